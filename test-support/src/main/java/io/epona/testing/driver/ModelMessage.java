@@ -57,6 +57,7 @@ public record ModelMessage(
                 + (priority == DEFAULT_PRIORITY ? "" : " priority=" + priority)
                 + (deliveryTimeMs == 0 ? "" : " deliveryTimeMs=" + deliveryTimeMs)
                 + (expirationMs == 0 ? "" : " expirationMs=" + expirationMs)
+                + (properties.routedFrom() == null ? "" : " routed")
                 + (properties.equals(ModelMessageProperties.NONE) ? "" : " " + properties) + " length=" + body.length()
                 + ")";
     }

@@ -17,6 +17,7 @@ public record ModelMessageProperties(String group, String key, String color, Str
     public static final String KEY = "symbol";
     public static final String COLOR = "color";
     public static final String DUPLICATE_ID = "JMS_Epona_DuplicateId";
+    public static final String ROUTED_FROM = "JMS_Epona_RoutedFrom";
     public static final ModelMessageProperties NONE = new ModelMessageProperties(null, null, "", null);
 
     public ModelMessageProperties(String group, String key, String color, String duplicateId) {
@@ -29,7 +30,7 @@ public record ModelMessageProperties(String group, String key, String color, Str
                 properties.get(KEY),
                 properties.getOrDefault(COLOR, ""),
                 properties.get(DUPLICATE_ID),
-                properties.get("JMS_Epona_RoutedFrom"));
+                properties.get(ROUTED_FROM));
     }
 
     public Map<String, String> properties() {

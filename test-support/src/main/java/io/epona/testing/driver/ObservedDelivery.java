@@ -38,6 +38,11 @@ public record ObservedDelivery(
         return properties.getOrDefault("JMS_Epona_DeadLetterCause", "");
     }
 
+    /** Null unless a route has made it. */
+    public String routedFrom() {
+        return properties.get(ModelMessageProperties.ROUTED_FROM);
+    }
+
     public boolean isReplayed() {
         return properties.containsKey("JMS_Epona_Replayed");
     }
@@ -46,6 +51,6 @@ public record ObservedDelivery(
     public String toString() {
         return id() + "(consumer=" + consumer + " count=" + count + " " + destination
                 + (isReplayed() ? " replayed" : "") + (deadLetterCause().isEmpty() ? "" : " " + deadLetterCause())
-                + ")";
+                + (routedFrom() == null ? "" : " routed") + ")";
     }
 }

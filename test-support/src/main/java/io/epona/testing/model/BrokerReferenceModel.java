@@ -8,12 +8,8 @@ import io.epona.testing.driver.ModelSessionId;
 import io.epona.testing.driver.ModelTestFeature;
 import io.epona.testing.driver.ObservedDelivery;
 import io.epona.testing.driver.ObservedDestination;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
-import java.util.Deque;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +34,7 @@ public final class BrokerReferenceModel {
     private final ConsumersModel consumers;
     private final TransactionsModel transactions;
     private final SchedulesModel schedules;
+    private final ArrivalOrderModel arrivalOrder;
     private final long[] connections = new long[ModelSessionId.CLIENTS];
     private long lastConnection;
     private boolean hasRaced;
@@ -50,6 +47,7 @@ public final class BrokerReferenceModel {
         consumers = new ConsumersModel(topology, lifecycle);
         transactions = new TransactionsModel(topology, lifecycle);
         schedules = new SchedulesModel(topology);
+        arrivalOrder = new ArrivalOrderModel(topology);
         Arrays.setAll(connections, client -> ++lastConnection);
     }
 
@@ -92,7 +90,9 @@ public final class BrokerReferenceModel {
     }
 
     public void publish(ModelSessionId session, ModelMessage message) {
-        topology.routes().copiesOf(message).forEach(copy -> topology.publishSent(copy, sender(session)));
+        List<ModelMessageCopy> added = new ArrayList<>();
+        topology.routes().copiesOf(message).forEach(copy -> added.addAll(topology.publishSent(copy, sender(session))));
+        arrivalOrder.onSent(added);
     }
 
     public ModelConsumer open(ModelConsumerSpec spec) {
@@ -240,7 +240,7 @@ public final class BrokerReferenceModel {
             sources.removeIf(source -> source.copies.isEmpty());
             isChanged = anyOf(sources, lifecycle::applyClock) || schedules.fire() | transactions.ask();
             if (!isChanged) {
-                adoptOrder(browser);
+                arrivalOrder.adopt(browser);
                 sources.forEach(lifecycle::replaceValues);
                 ModelDispatchRules dispatch = new ModelDispatchRules(topology);
                 isChanged = unexplained.removeIf(delivery -> explain(dispatch, delivery, credited, delivered))
@@ -258,7 +258,7 @@ public final class BrokerReferenceModel {
         if (isComplete) {
             checkConsumersWithCredit(delivered);
         }
-        topology.unordered.clear();
+        arrivalOrder.endStep();
         topology.step++;
     }
 
@@ -301,54 +301,6 @@ public final class BrokerReferenceModel {
                         .forEach(copy -> dispatch.checkPriority(consumer, copy));
             }
         }
-    }
-
-    /**
-     * Puts the messages that the broker has added to a queue in this step into the order that it has chosen. Those that a browser
-     * does not see any more were evicted or replaced, so they came before those that took their place.
-     */
-    private void adoptOrder(Function<ModelDestinationName, List<ObservedDelivery>> browser) {
-        Map<ModelQueue, List<ModelMessageCopy>> byQueue = new LinkedHashMap<>();
-        topology.unordered.stream()
-                .filter(copy -> copy.source.spec == null && copy.state != ModelMessageCopy.State.GONE)
-                .forEach(copy -> byQueue.computeIfAbsent(copy.source, queue -> new ArrayList<>())
-                        .add(copy));
-        byQueue.forEach((queue, copies) -> {
-            if (copies.size() > 1) {
-                adoptOrder(copies, browser.apply(queue.modelDestinationName));
-            }
-        });
-    }
-
-    private void adoptOrder(List<ModelMessageCopy> copies, List<ObservedDelivery> browsed) {
-        Deque<Long> orders =
-                copies.stream().map(copy -> copy.order).sorted().collect(Collectors.toCollection(ArrayDeque::new));
-        // One that may look either way must not take the place of a copy that can look only one way.
-        Map<String, Deque<ModelMessageCopy>> byId = copies.stream()
-                .sorted(Comparator.comparing(copy -> copy.arrival.isMarkOptional))
-                .collect(Collectors.groupingBy(copy -> copy.message().id(), Collectors.toCollection(ArrayDeque::new)));
-        Set<ModelMessageCopy> unseen = new LinkedHashSet<>(copies);
-        for (ObservedDelivery seen : browsed.stream()
-                .sorted(Comparator.comparingLong(ObservedDelivery::tag).reversed())
-                .toList()) {
-            Deque<ModelMessageCopy> candidates = byId.getOrDefault(seen.id(), new ArrayDeque<>());
-            candidates.stream().filter(copy -> copy.matches(seen)).findFirst().ifPresent(copy -> {
-                candidates.remove(copy);
-                unseen.remove(copy);
-                copy.order = orders.removeLast();
-            });
-        }
-        // Whether a byte limit evicts the last of them depends on its length, so that may have been the longest.
-        boolean isByLength =
-                topology.policy(copies.get(0).source.modelDestinationName).number("maxBytes") > 0;
-        List<ModelMessageCopy> departed = new ArrayList<>(unseen);
-        departed.sort(Comparator.comparingInt(
-                copy -> isByLength ? copy.message().body().length() : 0));
-        for (ModelMessageCopy copy : departed) {
-            copy.order = orders.removeFirst();
-            copy.arrival.isOrderUnknown = true;
-        }
-        copies.forEach(copy -> copy.arrival.order = copy.order);
     }
 
     /** Whether the broker has had a choice since the last call that the model does not observe. */

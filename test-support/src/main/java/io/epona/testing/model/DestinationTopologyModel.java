@@ -232,7 +232,7 @@ public final class DestinationTopologyModel {
     }
 
     /** Publishes a client's message, unless its id makes it a duplicate. */
-    void publishSent(ModelMessage message, ModelConnectionId sender) {
+    List<ModelMessageCopy> publishSent(ModelMessage message, ModelConnectionId sender) {
         ModelDestination destination = create(message.destination());
         ModelDestinationPolicy policy = policy(message.destination());
         String id = message.properties().properties().get(policy.text("duplicateIdKey"));
@@ -240,12 +240,12 @@ public final class DestinationTopologyModel {
             // The id of a routed copy counts only among those from the same source.
             String scoped = message.properties().routedFrom() + " " + id;
             if (destination.duplicateIds.contains(scoped)) {
-                return;
+                return List.of();
             }
             destination.duplicateIds.add(scoped);
             destination.trimDuplicateIds(policy.number("duplicateWindow"));
         }
-        publish(ModelMessageArrival.of(message), sender);
+        return publish(ModelMessageArrival.of(message), sender);
     }
 
     /**

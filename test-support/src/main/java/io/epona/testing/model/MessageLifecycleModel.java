@@ -101,6 +101,9 @@ final class MessageLifecycleModel {
             if (copy.state == ModelMessageCopy.State.DELAYED && copy.dueMs <= topology.nowMs && isKeyed(copy)) {
                 keyedArrivals.add(copy.source);
             }
+            if (copy.holdsGroupBack() && copy.dueMs <= topology.nowMs) {
+                source.released.add(copy);
+            }
             if (!copy.isInFlight() && copy.isExpired(topology.nowMs)) {
                 expire(copy);
                 isChanged = true;
@@ -126,6 +129,7 @@ final class MessageLifecycleModel {
         topology.unordered.stream().filter(this::isKeyed).forEach(copy -> keyedArrivals.add(copy.source));
         boolean isRace = keyedArrivals.stream().anyMatch(source -> keyedDepartures.contains(source) || hasLimit(source))
                 || expiries.stream().anyMatch(this::hasLimit);
+        topology.sources().forEach(source -> source.released.clear());
         expiries.clear();
         keyedArrivals.clear();
         keyedDepartures.clear();

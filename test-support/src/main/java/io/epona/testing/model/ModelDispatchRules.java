@@ -56,7 +56,7 @@ final class ModelDispatchRules {
                 Verdict verdict = verdict(consumer, other);
                 boolean isSkipped = other.sharesGroupWith(copy) && isSamePriority(other, copy)
                         ? verdict != Verdict.NEVER
-                        : isAlone && verdict == Verdict.MUST;
+                        : isAlone && verdict == Verdict.MUST && !mayStillWaitForGroup(other);
                 ModelViolation.unless(
                         !isSkipped, "delivered out of order", () -> "before " + other + " " + details.get());
             }
@@ -85,14 +85,26 @@ final class ModelDispatchRules {
                         + " length=" + delivery.body().length);
     }
 
-    /** Of what became ready in this step, the broker may have delivered some before it had the rest. */
+    /**
+     * Of what became ready in this step, the broker may have delivered some before it had the rest. A group, however, waits for its
+     * message with a redelivery delay.
+     */
     private boolean precedes(ModelMessageCopy first, ModelMessageCopy second) {
         boolean cameBefore = first.enteredStep == topology.step
                 && second.enteredStep == topology.step
                 && isSamePriority(first, second)
                 && !topology.unordered.contains(first);
+        boolean isAwaited = first.source.released.contains(first) && first.sharesGroupWith(second);
         return ModelMessageCopy.DELIVERY_ORDER.compare(first, second) < 0
-                && (first.readyStep < topology.step || cameBefore);
+                && (first.readyStep < topology.step || cameBefore || isAwaited);
+    }
+
+    /** Whether an earlier message of its group has become due in this step, which the broker may not have released yet. */
+    private static boolean mayStillWaitForGroup(ModelMessageCopy copy) {
+        return copy.source.released.stream()
+                .anyMatch(other -> other.sharesGroupWith(copy)
+                        && !other.isInFlight()
+                        && ModelMessageCopy.DELIVERY_ORDER.compare(other, copy) < 0);
     }
 
     private static boolean isSamePriority(ModelMessageCopy first, ModelMessageCopy second) {

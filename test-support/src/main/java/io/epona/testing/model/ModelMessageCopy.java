@@ -3,6 +3,7 @@ package io.epona.testing.model;
 import io.epona.testing.driver.ModelMessage;
 import io.epona.testing.driver.ObservedDelivery;
 import java.util.Comparator;
+import java.util.Objects;
 
 /** A message in one queue or subscription. */
 public final class ModelMessageCopy {
@@ -74,6 +75,11 @@ public final class ModelMessageCopy {
         return state == State.DELAYED || state == State.AWAITING_REDELIVERY;
     }
 
+    /** Whether later messages of its group wait for the end of its redelivery delay. */
+    boolean holdsGroupBack() {
+        return state == State.AWAITING_REDELIVERY && message().properties().group() != null && !isExpired(dueMs);
+    }
+
     boolean isExpired(long nowMs) {
         return message().expirationMs() != 0 && message().expirationMs() <= nowMs;
     }
@@ -88,9 +94,14 @@ public final class ModelMessageCopy {
         return group != null && group.equals(other.message().properties().group());
     }
 
-    /** Whether a delivery looks like this copy; other copies of the same message may look the same. */
+    /**
+     * Whether a delivery looks like this copy; other copies of the same message may look the same. A routed copy has the id of its
+     * original, and may meet it or another copy in a dead-letter queue or a wildcard subscription.
+     */
     boolean matches(ObservedDelivery seen) {
         return message().id().equals(seen.id())
+                && message().destination().equals(seen.destination())
+                && Objects.equals(message().properties().routedFrom(), seen.routedFrom())
                 && arrival.cause.equals(seen.deadLetterCause())
                 && (arrival.isReplayed == seen.isReplayed() || arrival.isMarkOptional);
     }

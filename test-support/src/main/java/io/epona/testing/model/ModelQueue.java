@@ -21,6 +21,9 @@ public final class ModelQueue {
     /** The open ones. */
     final List<ModelConsumer> consumers = new ArrayList<>();
 
+    /** The copies that held their group back until their redelivery delay ended in this step. They may have expired, too. */
+    final Set<ModelMessageCopy> released = new LinkedHashSet<>();
+
     Exclusivity exclusivity = Exclusivity.OFF;
     /** The consumer that an exclusive source has chosen; null if that is open. */
     ModelConsumer owner;

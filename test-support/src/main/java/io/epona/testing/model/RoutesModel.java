@@ -51,8 +51,46 @@ public final class RoutesModel {
         return found;
     }
 
-    private static void addMissing(ModelRoute route, List<ModelDestinationName> found) {
-        route.targets().stream().filter(target -> !found.contains(target)).forEach(found::add);
+    private void addMissing(ModelRoute route, List<ModelDestinationName> found) {
+        targetsOf(route).stream().filter(target -> !found.contains(target)).forEach(found::add);
+    }
+
+    /** A queue with wildcards stands for those that exist and match. A wildcard subscription's dead-letter queue has such a name. */
+    private List<ModelDestinationName> targetsOf(ModelRoute route) {
+        return route.targets().stream()
+                .flatMap(target -> isWildcardQueue(target)
+                        ? topology.destinations.keySet().stream().filter(each -> standsFor(target, each))
+                        : Stream.of(target))
+                .toList();
+    }
+
+    private static boolean isWildcardQueue(ModelDestinationName target) {
+        return !target.isTopic() && wordsOf(target).stream().anyMatch(word -> "*".equals(word) || "#".equals(word));
+    }
+
+    private static boolean standsFor(ModelDestinationName target, ModelDestinationName destination) {
+        return isWildcardQueue(target)
+                && !destination.isTopic()
+                && !destination.isTemporary()
+                && matches(wordsOf(target), wordsOf(destination));
+    }
+
+    private static List<String> wordsOf(ModelDestinationName destination) {
+        return List.of(destination.name().split("\\.", -1));
+    }
+
+    private static boolean matches(List<String> pattern, List<String> words) {
+        if (pattern.isEmpty()) {
+            return words.isEmpty();
+        }
+        String first = pattern.get(0);
+        List<String> rest = pattern.subList(1, pattern.size());
+        if ("#".equals(first)) {
+            return matches(rest, words) || !words.isEmpty() && matches(pattern, words.subList(1, words.size()));
+        }
+        return !words.isEmpty()
+                && ("*".equals(first) || first.equals(words.get(0)))
+                && matches(rest, words.subList(1, words.size()));
     }
 
     public boolean hasRoutes(ModelDestinationName destination) {
@@ -60,9 +98,13 @@ public final class RoutesModel {
     }
 
     public boolean wouldFormCycle(ModelDestinationName source, ModelRoute route) {
-        return route.targets().stream()
+        Stream<ModelRoute> following = targetsOf(route).stream()
                 .flatMap(target -> reachable(target).stream())
-                .anyMatch(reached -> appliesTo(source, reached));
+                .flatMap(reached -> routesOf(reached).stream());
+        // The source need not exist yet.
+        return Stream.concat(Stream.of(route), following)
+                .flatMap(each -> each.targets().stream())
+                .anyMatch(target -> appliesTo(source, target) || standsFor(target, source));
     }
 
     /** The message as each destination stores it. Creates the targets, if the message's own destination exists. */
@@ -75,7 +117,8 @@ public final class RoutesModel {
         for (int i = 0; i < found.size(); i++) {
             topology.create(found.get(i));
             List<ModelRoute> taking = routesOf(found.get(i)).stream()
-                    .filter(route -> route.selector().selects(message))
+                    .filter(route -> route.selector().selects(message)
+                            && !targetsOf(route).isEmpty())
                     .toList();
             taking.forEach(route -> addMissing(route, found));
             if (taking.stream().noneMatch(ModelRoute::isDivert)) {
