@@ -4,6 +4,7 @@ import io.epona.protocol.wire.BodyKind;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * The decoded form of a {@code Message} (template 100). A new one is non-persistent, has priority 4, and no body.
@@ -15,6 +16,10 @@ public final class GatewayMessage {
 
     /** The property with the position in the message group. */
     public static final String GROUP_SEQUENCE = "JMSXGroupSeq";
+
+    /** The properties that belong to one delivery. As in the JMS client, no sender can set them. */
+    public static final Set<String> DELIVERY_PROPERTIES =
+            Set.of("JMSXDeliveryCount", "JMS_Epona_FirstInGroup", "JMS_Epona_Replayed", "JMS_Epona_RoutedFrom");
 
     /** The priority of a message that states none. */
     public static final int DEFAULT_PRIORITY = 4;

@@ -11,14 +11,9 @@ import io.epona.protocol.wire.MessageFlagsEncoder;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Set;
 
 /** Validates and encodes a message. The core ends the connection for a malformed one, so none may get past this class. */
 final class GatewayMessageEncoder {
-    /** As in the JMS client: these belong to one delivery, and no sender can set them. */
-    private static final Set<String> DELIVERY_PROPERTIES =
-            Set.of("JMSXDeliveryCount", "JMS_Epona_FirstInGroup", "JMS_Epona_Replayed", "JMS_Epona_RoutedFrom");
-
     private GatewayMessageEncoder() {}
 
     static byte[] encode(GatewayMessage message) throws InvalidMessageException {
@@ -127,7 +122,7 @@ final class GatewayMessageEncoder {
             String name = property.getKey();
             if (name == null || name.isEmpty()) {
                 throw new InvalidMessageException("property has no name: name=" + name);
-            } else if (!DELIVERY_PROPERTIES.contains(name)) {
+            } else if (!GatewayMessage.DELIVERY_PROPERTIES.contains(name)) {
                 stored.put(name, typed(name, property.getValue()));
             }
         }

@@ -1,0 +1,139 @@
+package io.epona.amqp.message;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.UUID;
+import org.apache.qpid.protonj2.types.UnsignedLong;
+
+/** Writes AMQP values into a buffer that grows, and is reused for the next message. Not thread-safe. */
+final class AmqpWriter {
+    private static final int INITIAL_CAPACITY = 4096;
+
+    /** A buffer that grew beyond this is not kept. */
+    private static final int KEPT_CAPACITY = 64 * 1024;
+
+    private static final int MAX_FIXED_LENGTH = 1 + 2 * Long.BYTES;
+
+    private ByteBuffer out = ByteBuffer.allocate(INITIAL_CAPACITY);
+
+    /** Discards what has been written. */
+    void clear() {
+        out = out.capacity() > KEPT_CAPACITY ? ByteBuffer.allocate(INITIAL_CAPACITY) : out.clear();
+    }
+
+    /** Moves what has been written into a new buffer, which has room for exactly this many more bytes. */
+    ByteBuffer finish(int room) {
+        ByteBuffer finished = ByteBuffer.allocate(out.position() + room).put(out.flip());
+        clear();
+        return finished;
+    }
+
+    /** Writes the descriptor of a section, whose value must follow. */
+    void section(Section section) {
+        code(FormatCode.DESCRIBED).put((byte) FormatCode.SMALL_ULONG).put((byte) section.code());
+    }
+
+    /** Begins a list or map, and returns the mark for {@link #end}. */
+    int begin(int wideCode) {
+        return code(wideCode).putLong(0).position();
+    }
+
+    /** @param count the number of elements; for a map, keys and values together */
+    void end(int mark, int count) {
+        out.putInt(mark - 2 * Integer.BYTES, out.position() - mark + Integer.BYTES);
+        out.putInt(mark - Integer.BYTES, count);
+    }
+
+    /** Copies bytes, and leaves the position of their buffer. */
+    void raw(ByteBuffer bytes) {
+        room(bytes.remaining()).put(bytes.duplicate());
+    }
+
+    /** Writes the constructor and the size of a binary, string or symbol, whose content must follow. */
+    void size(int narrowCode, int size) {
+        if (size <= 0xFF) {
+            code(narrowCode).put((byte) size);
+        } else {
+            code(narrowCode + FormatCode.WIDE).putInt(size);
+        }
+    }
+
+    void ubyte(int value) {
+        code(FormatCode.UBYTE).put((byte) value);
+    }
+
+    void uint(int bits) {
+        code(FormatCode.UINT).putInt(bits);
+    }
+
+    /** Writes null for 0. */
+    void timestamp(long timeMs) {
+        if (timeMs == 0) {
+            value(null);
+        } else {
+            code(FormatCode.TIMESTAMP).putLong(timeMs);
+        }
+    }
+
+    void symbol(String text) {
+        if (text == null) {
+            value(null);
+        } else {
+            sized(FormatCode.SYMBOL8, text.getBytes(StandardCharsets.US_ASCII));
+        }
+    }
+
+    /** Writes a value of a JMS message, a UUID or an unsigned long. */
+    void value(Object value) {
+        if (value == null) {
+            code(FormatCode.NULL);
+        } else if (value instanceof String text) {
+            sized(FormatCode.STRING8, text.getBytes(StandardCharsets.UTF_8));
+        } else if (value instanceof Number number) {
+            number(number);
+        } else if (value instanceof Boolean isTrue) {
+            code(isTrue ? FormatCode.TRUE : FormatCode.FALSE);
+        } else if (value instanceof Character character) {
+            code(FormatCode.CHAR).putInt(character);
+        } else if (value instanceof UUID id) {
+            code(FormatCode.UUID).putLong(id.getMostSignificantBits()).putLong(id.getLeastSignificantBits());
+        } else {
+            sized(FormatCode.BINARY8, (byte[]) value);
+        }
+    }
+
+    private void number(Number number) {
+        if (number instanceof Integer) {
+            code(FormatCode.INT).putInt(number.intValue());
+        } else if (number instanceof Byte) {
+            code(FormatCode.BYTE).put(number.byteValue());
+        } else if (number instanceof Short) {
+            code(FormatCode.SHORT).putShort(number.shortValue());
+        } else if (number instanceof Float) {
+            code(FormatCode.FLOAT).putFloat(number.floatValue());
+        } else if (number instanceof Double) {
+            code(FormatCode.DOUBLE).putDouble(number.doubleValue());
+        } else {
+            code(number instanceof UnsignedLong ? FormatCode.ULONG : FormatCode.LONG)
+                    .putLong(number.longValue());
+        }
+    }
+
+    private void sized(int narrowCode, byte[] content) {
+        size(narrowCode, content.length);
+        room(content.length).put(content);
+    }
+
+    /** Writes a format code, and leaves room for any fixed-width value. */
+    private ByteBuffer code(int code) {
+        return room(MAX_FIXED_LENGTH).put((byte) code);
+    }
+
+    private ByteBuffer room(int length) {
+        if (out.remaining() < length) {
+            int capacity = Math.max(out.position() + length, out.capacity() + out.capacity() / 2);
+            out = ByteBuffer.allocate(capacity).put(out.flip());
+        }
+        return out;
+    }
+}

@@ -1,0 +1,131 @@
+package io.epona.amqp.message;
+
+import io.epona.gateway.message.GatewayMessage;
+import io.epona.gateway.message.InvalidMessageException;
+import io.epona.gateway.message.Values;
+import io.epona.protocol.text.Utf8;
+import io.epona.protocol.wire.BodyKind;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+
+/** Writes the properties, application properties and body of a message that did not come from AMQP, as Qpid JMS would. */
+final class BareMessageWriter {
+    private static final int PROPERTIES_FIELDS = 13;
+
+    /** Java's serialized form of null. */
+    private static final byte[] NULL_OBJECT = {(byte) 0xAC, (byte) 0xED, 0x00, 0x05, 0x70};
+
+    private final AmqpWriter out;
+
+    BareMessageWriter(AmqpWriter out) {
+        this.out = out;
+    }
+
+    /**
+     * Returns what the writer holds, followed by the bare message. Takes properties out of the message.
+     *
+     * @param body empty if the message has none
+     */
+    byte[] finishWith(GatewayMessage message, ByteBuffer body) throws InvalidMessageException {
+        writeProperties(message);
+        // These are annotations only: a client that forwards the bare message must not pass them on.
+        message.properties().keySet().removeAll(GatewayMessage.DELIVERY_PROPERTIES);
+        if (!message.properties().isEmpty()) {
+            out.section(Section.APPLICATION_PROPERTIES);
+            writeMap(message.properties());
+        }
+        boolean hasBody = message.body() != null;
+        return switch (message.bodyKind()) {
+            case TEXT -> hasBody ? finishWith(Section.VALUE, FormatCode.STRING8, wellFormed(body)) : finishWithNull();
+            case BYTES -> finishWith(Section.DATA, FormatCode.BINARY8, body);
+            case OBJECT -> finishWith(Section.DATA, FormatCode.BINARY8, hasBody ? body : ByteBuffer.wrap(NULL_OBJECT));
+            case MAP -> finishWithMap(Values.decodeMap(body));
+            case STREAM -> finishWithList(Values.decodeList(body));
+            default -> finishWithNull();
+        };
+    }
+
+    private void writeProperties(GatewayMessage message) {
+        Map<String, Object> properties = message.properties();
+        out.section(Section.PROPERTIES);
+        int list = out.begin(FormatCode.LIST32);
+        out.value(MessageIds.toAmqp(message.messageId()));
+        String userId = take(properties, JmsMapping.USER_ID, String.class);
+        out.value(userId == null ? null : userId.getBytes(StandardCharsets.UTF_8));
+        out.value(AmqpAddresses.format(message.destination()));
+        out.value(message.type());
+        out.value(message.replyTo() == null ? null : AmqpAddresses.format(message.replyTo()));
+        byte[] binaryId = message.correlationIdBytes();
+        out.value(binaryId != null ? binaryId : MessageIds.toAmqp(message.correlationId()));
+        out.symbol(contentTypeOf(message.bodyKind()));
+        // No content-encoding.
+        out.value(null);
+        out.timestamp(message.expirationMs());
+        out.timestamp(message.timestampMs());
+        out.value(take(properties, GatewayMessage.GROUP_ID, String.class));
+        Integer sequence = take(properties, GatewayMessage.GROUP_SEQUENCE, Integer.class);
+        if (sequence == null) {
+            out.value(null);
+        } else {
+            out.uint(sequence);
+        }
+        out.value(take(properties, JmsMapping.REPLY_TO_GROUP_ID, String.class));
+        out.end(list, PROPERTIES_FIELDS);
+    }
+
+    private static String contentTypeOf(BodyKind kind) {
+        return switch (kind) {
+            case BYTES -> ContentTypes.BYTES;
+            case OBJECT -> ContentTypes.SERIALIZED_OBJECT;
+            default -> null;
+        };
+    }
+
+    /** Removes and returns a property; one of another type stays an application property. */
+    private static <T> T take(Map<String, Object> properties, String name, Class<T> type) {
+        return type.isInstance(properties.get(name)) ? type.cast(properties.remove(name)) : null;
+    }
+
+    /** A JMS text may have half of a surrogate pair, which AMQP clients refuse to decode. */
+    private static ByteBuffer wellFormed(ByteBuffer utf8) {
+        String text = Utf8.decode(utf8.array(), utf8.arrayOffset() + utf8.position(), utf8.remaining());
+        return ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private void writeMap(Map<String, Object> values) {
+        int map = out.begin(FormatCode.MAP32);
+        values.forEach((name, value) -> {
+            out.value(name);
+            out.value(value);
+        });
+        out.end(map, 2 * values.size());
+    }
+
+    private byte[] finishWith(Section section, int narrowCode, ByteBuffer content) {
+        out.section(section);
+        out.size(narrowCode, content.remaining());
+        return out.finish(content.remaining()).put(content).array();
+    }
+
+    private byte[] finishWithNull() {
+        out.section(Section.VALUE);
+        out.value(null);
+        return out.finish(0).array();
+    }
+
+    private byte[] finishWithMap(Map<String, Object> values) {
+        out.section(Section.VALUE);
+        writeMap(values);
+        return out.finish(0).array();
+    }
+
+    private byte[] finishWithList(List<Object> values) {
+        out.section(Section.SEQUENCE);
+        int list = out.begin(FormatCode.LIST32);
+        values.forEach(out::value);
+        out.end(list, values.size());
+        return out.finish(0).array();
+    }
+}

@@ -1,0 +1,142 @@
+package io.epona.amqp.message;
+
+import io.epona.gateway.message.GatewayMessage;
+import io.epona.gateway.message.InvalidMessageException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * Translates a stored message into the payload of an AMQP transfer. One that came from AMQP is restored from its {@link
+ * Envelope}, and any other is converted. Reusable, by one thread at a time.
+ */
+public final class EponaToAmqp {
+    private static final long MAX_TTL_MS = 0xFFFF_FFFFL;
+    private static final int HEADER_FIELDS = 5;
+
+    /** The index of absolute-expiry-time among the properties. */
+    private static final int EXPIRY_FIELD = 8;
+
+    private final AmqpWriter out = new AmqpWriter();
+    private final BareMessageWriter bareMessage = new BareMessageWriter(out);
+
+    /**
+     * Returns the encoded sections.
+     *
+     * @param deliveryCount 1 for the first delivery
+     * @throws InvalidMessageException if the stored message is malformed
+     */
+    public byte[] convert(byte[] message, int deliveryCount, long nowMs) throws InvalidMessageException {
+        GatewayMessage decoded = GatewayMessage.decode(message);
+        ByteBuffer body = Objects.requireNonNullElseGet(decoded.body(), () -> ByteBuffer.allocate(0));
+        ByteBuffer encodedEnvelope = decoded.envelope();
+        Envelope envelope = encodedEnvelope == null ? null : Envelope.decode(encodedEnvelope, body.remaining());
+        out.clear();
+        writeHeader(decoded, envelope == null ? decoded.priority() : envelope.priority(), deliveryCount, nowMs);
+        writeAnnotations(decoded, envelope);
+        if (envelope == null) {
+            return bareMessage.finishWith(decoded, body);
+        }
+        if (decoded.expirationMs() != 0 || !tryWriteWithoutExpiry(envelope.properties())) {
+            out.raw(envelope.properties());
+        }
+        ByteBuffer payload = out.finish(envelope.restoredLength());
+        envelope.restore(body, payload);
+        return payload.array();
+    }
+
+    private void writeHeader(GatewayMessage message, int priority, int deliveryCount, long nowMs) {
+        out.section(Section.HEADER);
+        int list = out.begin(FormatCode.LIST32);
+        out.value(message.isPersistent());
+        out.ubyte(priority);
+        long ttlMs = message.expirationMs() > nowMs ? message.expirationMs() - nowMs : 1;
+        if (message.expirationMs() == 0 || ttlMs > MAX_TTL_MS) {
+            out.value(null);
+        } else {
+            out.uint((int) ttlMs);
+        }
+        // The first-acquirer field. False promises nothing: a message may have been released without being counted.
+        out.value(false);
+        out.uint(Math.max(0, deliveryCount - 1));
+        out.end(list, HEADER_FIELDS);
+    }
+
+    private void writeAnnotations(GatewayMessage message, Envelope envelope) {
+        List<String> added = new ArrayList<>();
+        for (String name : message.properties().keySet()) {
+            if (JmsMapping.isBrokerProperty(name)) {
+                added.add(name);
+            }
+        }
+        if (envelope != null && envelope.annotationCount() == 0 && added.isEmpty()) {
+            return;
+        }
+        out.section(Section.MESSAGE_ANNOTATIONS);
+        int map = out.begin(FormatCode.MAP32);
+        int count;
+        if (envelope == null) {
+            count = writeJmsAnnotations(message);
+        } else {
+            count = envelope.annotationCount();
+            out.raw(envelope.annotations());
+        }
+        for (String name : added) {
+            count += annotate(JmsMapping.OPTIONAL + name, message.properties().get(name));
+        }
+        out.end(map, count);
+    }
+
+    private int writeJmsAnnotations(GatewayMessage message) {
+        int count = annotate(JmsMapping.MESSAGE_TYPE, JmsMapping.messageTypeOf(message.bodyKind()));
+        count += annotate(JmsMapping.DESTINATION_TYPE, JmsMapping.destinationTypeOf(message.destination()));
+        if (message.replyTo() != null) {
+            count += annotate(JmsMapping.REPLY_TO_TYPE, JmsMapping.destinationTypeOf(message.replyTo()));
+        }
+        if (message.isDelayed()) {
+            count += annotate(JmsMapping.DELIVERY_TIME, message.deliveryTimeMs());
+        }
+        return count;
+    }
+
+    /** Returns the number of map elements written. */
+    private int annotate(String key, Object value) {
+        out.symbol(key);
+        out.value(value);
+        return 2;
+    }
+
+    /**
+     * The core clears the expiration of a dead letter and of a replayed message. If absolute-expiry-time stayed, Qpid JMS
+     * would discard such a message unseen, so this is the one change to a bare message.
+     *
+     * @return false if the section has no such time, and nothing has been written
+     */
+    private boolean tryWriteWithoutExpiry(ByteBuffer section) throws InvalidMessageException {
+        if (!section.hasRemaining()) {
+            return false;
+        }
+        AmqpValueCheck.checkFirst(section);
+        AmqpReader in = new AmqpReader(section);
+        int count = Section.read(in) == Section.PROPERTIES ? in.enter() : 0;
+        if (count <= EXPIRY_FIELD) {
+            return false;
+        }
+        int start = in.position();
+        for (int i = 0; i < EXPIRY_FIELD; i++) {
+            in.skip();
+        }
+        ByteBuffer before = in.since(start);
+        if (!(in.scalar() instanceof Number expiryMs) || expiryMs.longValue() <= 0) {
+            return false;
+        }
+        out.section(Section.PROPERTIES);
+        int list = out.begin(FormatCode.LIST32);
+        out.raw(before);
+        out.value(null);
+        out.raw(section.slice(in.position(), section.remaining() - in.position()));
+        out.end(list, count);
+        return true;
+    }
+}

@@ -1,0 +1,82 @@
+package io.epona.amqp.message;
+
+import io.epona.gateway.message.InvalidMessageException;
+import java.nio.ByteBuffer;
+
+/** Where the sections of an AMQP message are in its payload. An absent list or map reads as AMQP's null. */
+final class MessageSections {
+    private static final ByteBuffer NULL = ByteBuffer.wrap(new byte[] {FormatCode.NULL});
+
+    private final byte[] payload;
+    private ByteBuffer header = NULL;
+    private ByteBuffer annotations = NULL;
+    private ByteBuffer properties = NULL;
+    private ByteBuffer applicationProperties = NULL;
+    private int propertiesStart;
+    private int propertiesEnd;
+    private int bodyStart;
+    private int bodyEnd;
+
+    /** @throws InvalidMessageException unless the payload is well-formed sections in their order */
+    MessageSections(byte[] payload) throws InvalidMessageException {
+        this.payload = payload;
+        ByteBuffer values = ByteBuffer.wrap(payload);
+        AmqpValueCheck.check(values);
+        AmqpReader in = new AmqpReader(values);
+        Section previous = null;
+        while (in.hasRemaining()) {
+            Section section = Section.read(in);
+            section.requireAfter(previous);
+            previous = section;
+            switch (section) {
+                case HEADER -> header = in.encoded();
+                case MESSAGE_ANNOTATIONS -> annotations = in.encoded();
+                case PROPERTIES -> properties = in.encoded();
+                case APPLICATION_PROPERTIES -> applicationProperties = in.encoded();
+                default -> in.skip();
+            }
+            int end = in.position();
+            propertiesStart = section.compareTo(Section.PROPERTIES) < 0 ? end : propertiesStart;
+            propertiesEnd = section.compareTo(Section.PROPERTIES) <= 0 ? end : propertiesEnd;
+            bodyStart = section.compareTo(Section.DATA) < 0 ? end : bodyStart;
+            bodyEnd = section != Section.FOOTER ? end : bodyEnd;
+        }
+    }
+
+    ListFields header() {
+        return new ListFields(header);
+    }
+
+    /** The map of message annotations. */
+    ByteBuffer annotations() {
+        return annotations;
+    }
+
+    ListFields properties() {
+        return new ListFields(properties);
+    }
+
+    /** The map of application properties. */
+    ByteBuffer applicationProperties() {
+        return applicationProperties;
+    }
+
+    /** The properties with their descriptor; empty if there are none. */
+    ByteBuffer propertiesSection() {
+        return range(propertiesStart, propertiesEnd);
+    }
+
+    /** The sections of the body. */
+    ByteBuffer body() {
+        return range(bodyStart, bodyEnd);
+    }
+
+    /** The sections after the properties, including the footer. */
+    ByteBuffer afterProperties() {
+        return range(propertiesEnd, payload.length);
+    }
+
+    private ByteBuffer range(int start, int end) {
+        return ByteBuffer.wrap(payload, start, end - start);
+    }
+}
