@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** Routes, and the copies that they make of a send. */
@@ -109,13 +110,24 @@ public final class RoutesModel {
 
     /** The message as each destination stores it. Creates the targets, if the message's own destination exists. */
     List<ModelMessage> copiesOf(ModelMessage message) {
+        return follow(message, topology::create);
+    }
+
+    /** Whether the message would have these copies now, and create no destination. */
+    boolean leadsTo(ModelMessage message, List<ModelMessage> copies) {
+        List<ModelDestinationName> reached = new ArrayList<>();
+        return follow(message, reached::add).equals(copies)
+                && topology.destinations.keySet().containsAll(reached);
+    }
+
+    private List<ModelMessage> follow(ModelMessage message, Consumer<ModelDestinationName> onReached) {
         if (topology.find(message.destination()) == null) {
             return List.of(message);
         }
         List<ModelDestinationName> found = new ArrayList<>(List.of(message.destination()));
         List<ModelMessage> copies = new ArrayList<>();
         for (int i = 0; i < found.size(); i++) {
-            topology.create(found.get(i));
+            onReached.accept(found.get(i));
             List<ModelRoute> taking = routesOf(found.get(i)).stream()
                     .filter(route -> route.selector().selects(message)
                             && !targetsOf(route).isEmpty())

@@ -83,6 +83,15 @@ public final class TransactionsModel {
                 sends.replaceAll(send -> session.client() == client ? route(send.message()) : send));
     }
 
+    /** Whether the routes have changed so that the session's transaction would reach other destinations if it were sent again. */
+    public boolean isRoutedDifferentlyNow(ModelSessionId session) {
+        return !sends(session).stream()
+                .allMatch(send -> topology.routes()
+                        .leadsTo(
+                                send.message(),
+                                send.copies().stream().map(Copy::message).toList()));
+    }
+
     void abandon(int client) {
         open.keySet().removeIf(session -> session.client() == client);
     }

@@ -82,6 +82,8 @@ final class SettlementSteps {
         if (willSucceed(run, session, consumed)) {
             // A branch that has consumed nothing but volatile messages is empty after a crash.
             boolean isRepeatable = session.mode() != ModelSessionId.Mode.XA || !run.model.hasVolatileState();
+            // The moment of the crash would decide whether the former routes apply, or those at the time of the resend.
+            isRepeatable &= !run.model.transactions().isRoutedDifferentlyNow(session);
             boolean isVolatile =
                     ProducerSteps.isVolatile(run.model.transactions().pending(session));
             run.expect(true, isRepeatable ? run.crashable(isVolatile, call) : call.get());

@@ -4,6 +4,7 @@ import static io.epona.testing.driver.ModelDestinationName.queue;
 import static io.epona.testing.driver.ModelDestinationName.topic;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -157,6 +158,17 @@ class BrokerReferenceModelTest {
 
         assertTrue(routes.wouldFormCycle(DLQ, route(false, ORDERS)));
         assertFalse(routes.wouldFormCycle(AUDIT, route(false, ORDERS)));
+    }
+
+    @Test
+    void shouldKnowThatAResentTransactionWouldTakeANewRoute() {
+        model.transactions().send(SESSION, message("m1", Map.of()));
+        assertFalse(model.transactions().isRoutedDifferentlyNow(SESSION));
+
+        model.topology().routes().set(ORDERS, "route.r", route(false, AUDIT));
+
+        assertTrue(model.transactions().isRoutedDifferentlyNow(SESSION));
+        assertNull(model.topology().find(AUDIT));
     }
 
     @Test
