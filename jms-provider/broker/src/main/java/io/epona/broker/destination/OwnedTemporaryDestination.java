@@ -25,7 +25,7 @@ public final class OwnedTemporaryDestination {
         this.sendDestination = SendDestination.of(topic);
     }
 
-    String name() {
+    public String name() {
         return name;
     }
 

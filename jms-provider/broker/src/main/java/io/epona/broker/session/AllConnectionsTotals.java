@@ -48,9 +48,7 @@ final class AllConnectionsTotals {
 
     /** Rejects a new connection that exceeds the heap budget and its reserve. */
     void admitConnection(User user, ClientSocket socket) throws RequestRejectedException {
-        if (!heap.tryCharge(use(user, socket), ObjectSizeEstimates.CONNECTION)) {
-            throw heap.reject(ErrorCode.TOO_MANY_CONNECTIONS, ObjectSizeEstimates.CONNECTION);
-        }
+        heap.charge(use(user, socket), ObjectSizeEstimates.CONNECTION, ErrorCode.TOO_MANY_CONNECTIONS);
     }
 
     /** Rejects a connection-scoped object that exceeds the heap budget and its reserve. */

@@ -219,13 +219,19 @@ public final class BrokerConnection {
         return socket.isGateway();
     }
 
+    /** Returns the name of the protocol that the client speaks. */
+    String protocol() {
+        return socket.protocol();
+    }
+
     /** Sets the client id to which the subscription names of later requests belong; empty for none. */
     public void setSubscriptionScope(String clientId) {
         if (!isGateway()) {
             throw new ProtocolViolationException(
                     ErrorCode.PROTOCOL_VIOLATION, "only a gateway may set the subscription scope");
         }
-        subscriptionScope = clientId;
+        // A longer one is rejected when it is used, and must not take up memory.
+        subscriptionScope = clientId.substring(0, Math.min(clientId.length(), Protocol.MAX_NAME_LENGTH + 1));
     }
 
     /** Returns the key of the subscription that a request names. */

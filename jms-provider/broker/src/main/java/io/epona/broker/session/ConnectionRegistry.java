@@ -6,7 +6,6 @@ import io.epona.broker.destination.delivery.RedeliveryHandler.RequeueReason;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.CoreSettings;
-import io.epona.broker.runtime.ObjectSizeEstimates;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.security.access.AccessControl;
 import io.epona.broker.session.outbound.BrokerFrameEncoder;
@@ -30,7 +29,6 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
 import org.agrona.concurrent.EpochClock;
 
 /** The registry of all connections, attached or detached. Admits, resumes and closes them. Event loop only. */
@@ -181,8 +179,9 @@ public final class ConnectionRegistry implements JournaledState {
         int limit = settings.limits().connections();
         int count = isGateway ? gatewayCount : byId.size() - gatewayCount;
         if (count >= limit) {
+            String kind = isGateway ? "AMQP and STOMP connections" : "connections";
             throw new RequestRejectedException(
-                    ErrorCode.TOO_MANY_CONNECTIONS, "too many connections: count=" + count + " limit=" + limit);
+                    ErrorCode.TOO_MANY_CONNECTIONS, "too many " + kind + ": count=" + count + " limit=" + limit);
         }
     }
 
@@ -302,15 +301,7 @@ public final class ConnectionRegistry implements JournaledState {
 
     /** Adds the connections, sessions and consumers to a heap census. */
     public void count(HeapBudget.Tally tally) {
-        for (BrokerConnection connection : byId.values()) {
-            LongConsumer add = connection.isGateway() ? tally::addGateway : tally::addClient;
-            add.accept(ObjectSizeEstimates.CONNECTION
-                    + ObjectSizeEstimates.ofName(connection.clientId())
-                    + (long) ObjectSizeEstimates.SESSION * connection.sessions().size());
-            for (BrokerConsumer consumer : connection.consumers().all()) {
-                add.accept(ObjectSizeEstimates.CONSUMER + ObjectSizeEstimates.ofSelector(consumer.selector()));
-            }
-        }
+        byId.values().forEach(connection -> ConnectionHeapEstimator.count(connection, tally));
     }
 
     public BrokerEventLoop.SocketUsage socketUsage() {

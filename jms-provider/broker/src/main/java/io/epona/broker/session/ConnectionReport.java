@@ -17,7 +17,8 @@ public final class ConnectionReport implements Report {
             "consumers",
             "lost",
             "takesData",
-            "name");
+            "name",
+            "protocol");
 
     private final ConnectionRegistry connections;
 
@@ -56,6 +57,7 @@ public final class ConnectionReport implements Report {
                 (long) connection.consumers().count(),
                 socket == null,
                 socket != null && socket.isWritable(),
-                connection.displayName());
+                connection.displayName(),
+                connection.protocol());
     }
 }

@@ -28,7 +28,8 @@ public final class ConsumerReport implements Report {
             "acknowledgedMs",
             "closed",
             "slow",
-            "name");
+            "name",
+            "protocol");
 
     /** The maximum number of consumers and connections examined for one page. */
     private static final int SCAN_LIMIT = 1_000;
@@ -127,7 +128,8 @@ public final class ConsumerReport implements Report {
                 consumer.acknowledgedMs(nowMs),
                 consumer.isClosed(),
                 consumer.isSlow(nowMs),
-                connection.displayName());
+                connection.displayName(),
+                connection.protocol());
     }
 
     /** Returns the consumers numbered above the given one, in ascending order; all of them for -1. */

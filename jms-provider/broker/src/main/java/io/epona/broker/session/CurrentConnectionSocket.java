@@ -5,11 +5,13 @@ import java.util.function.Consumer;
 
 /** The socket that currently carries a connection. It is replaced by each resume. Event loop only. */
 final class CurrentConnectionSocket {
+    static final String NATIVE_PROTOCOL = "epona";
+
+    private final String gatewayProtocol;
     private ClientSocket clientSocket;
     private int generation;
     private String address = "";
     private String displayName = "";
-    private final String gatewayProtocol;
 
     /** @param gatewayProtocol see {@link ClientSocket#gatewayProtocol} */
     CurrentConnectionSocket(String gatewayProtocol) {
@@ -22,7 +24,7 @@ final class CurrentConnectionSocket {
 
     /** Returns the name of the protocol that the client speaks. */
     String protocol() {
-        return isGateway() ? gatewayProtocol : "epona";
+        return isGateway() ? gatewayProtocol : NATIVE_PROTOCOL;
     }
 
     void attach(ClientSocket newPeer, String newDisplayName) {

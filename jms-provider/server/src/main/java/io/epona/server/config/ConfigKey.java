@@ -207,7 +207,7 @@ public enum ConfigKey {
             "limits.connections",
             "10000",
             ConfigValueRule.number(1, 1_000_000, ""),
-            "maximum number of client connections"),
+            "maximum number of JMS connections, and separately of AMQP and STOMP connections together"),
     /** Heap budget. */
     MAX_HEAP(
             "limits.heap",

@@ -2,7 +2,6 @@ package io.epona.server.connection;
 
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.shell.AdminCommandOptions;
-import io.epona.server.text.CliTextTable;
 import io.epona.server.text.JsonWriter;
 import jakarta.jms.JMSException;
 import java.io.PrintWriter;
@@ -26,22 +25,23 @@ public record ReportPrinter(String report, String argument, String[] headings, S
                 admin.forEachRow(report, argument, row -> out.println(JsonWriter.of(row)));
                 return;
             }
-            ReportPrinter columns = admin.shards().addresses().size() > 1 ? withShard() : this;
-            CliTextTable table = new CliTextTable(columns.headings);
-            admin.forEachRow(report, argument, row -> table.stream(columns.values(row), out));
-            table.print(out);
+            ReportTable table =
+                    new ReportTable(admin.shards().addresses().size() > 1 ? with("SHARD", "shard") : this, out);
+            admin.forEachRow(report, argument, table::add);
+            table.finish();
         }
     }
 
-    private ReportPrinter withShard() {
-        return new ReportPrinter(report, argument, append(headings, "SHARD"), append(names, "shard"));
+    /** Returns a printer with one more column. */
+    ReportPrinter with(String heading, String name) {
+        return new ReportPrinter(report, argument, append(headings, heading), append(names, name));
     }
 
     private static String[] append(String[] values, String last) {
         return Stream.concat(Stream.of(values), Stream.of(last)).toArray(String[]::new);
     }
 
-    private Object[] values(Map<String, Object> row) {
+    Object[] values(Map<String, Object> row) {
         Object[] values = new Object[names.length];
         for (int i = 0; i < names.length; i++) {
             Object value = row.get(names[i]);

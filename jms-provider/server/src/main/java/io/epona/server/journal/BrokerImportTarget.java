@@ -194,7 +194,7 @@ final class BrokerImportTarget implements MessageImportTarget {
             send.remove("jmsDestination");
         }
         if (entry.get("dueTime") instanceof Long dueMs) {
-            boolean isDelayed = dueMs > QueueEntryDeadlines.DEAD_LETTER_DUE_MS;
+            boolean isDelayed = dueMs > 0 && !QueueEntryDeadlines.isDeadLetterDue(dueMs);
             send.put("delayed", isDelayed);
             send.put("deliveryTime", isDelayed ? dueMs : entry.get("deliveryTime"));
         }

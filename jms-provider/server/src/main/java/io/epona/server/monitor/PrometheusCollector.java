@@ -66,6 +66,7 @@ public final class PrometheusCollector {
         for (PrometheusMetric metric : PrometheusMetric.allOf(PrometheusMetric.MetricScope.BROKER)) {
             snapshots.add(snapshot(metric, List.of(broker), List.of(shard)));
         }
+        snapshots.addAll(protocols(admin, shard));
         snapshots.add(HistogramSnapshot.builder()
                 .name(SYNC_SECONDS)
                 .help("Time to write to the journal and fsync it")
@@ -138,6 +139,16 @@ public final class PrometheusCollector {
                 .toList();
         return PrometheusMetric.allOf(PrometheusMetric.MetricScope.SUBSCRIPTION).stream()
                 .map(metric -> snapshot(metric, shown, labels))
+                .toList();
+    }
+
+    private static List<MetricSnapshot> protocols(EponaAdmin admin, Labels shard) throws JMSException {
+        List<Map<String, Object>> rows = BrokerStatusSnapshot.rows(admin, "protocols", "");
+        List<Labels> labels = rows.stream()
+                .map(row -> shard.add("protocol", row.get("protocol").toString()))
+                .toList();
+        return PrometheusMetric.allOf(PrometheusMetric.MetricScope.PROTOCOL).stream()
+                .map(metric -> snapshot(metric, rows, labels))
                 .toList();
     }
 

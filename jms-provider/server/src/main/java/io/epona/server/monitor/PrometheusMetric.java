@@ -144,6 +144,11 @@ public enum PrometheusMetric {
     SESSIONS(MetricScope.BROKER, "sessions", "sessions", "Sessions on all connections"),
     /** All consumers. */
     ALL_CONSUMERS(MetricScope.BROKER, "consumers", "consumers", "Consumers on all connections"),
+    /** Connections of a protocol. */
+    PROTOCOL_CONNECTIONS(
+            MetricScope.PROTOCOL, "connections", "connections", "Client connections that use the `protocol`"),
+    /** Consumers of a protocol. */
+    PROTOCOL_CONSUMERS(MetricScope.PROTOCOL, "consumers", "consumers", "Consumers that use the `protocol`"),
     /** Slow consumers. */
     SLOW_CONSUMERS(
             MetricScope.BROKER,
@@ -388,6 +393,8 @@ public enum PrometheusMetric {
         SUBSCRIPTION("epona_subscription_"),
         /** One series per broker. */
         BROKER("epona_"),
+        /** One series per client protocol, with the label {@code protocol}. */
+        PROTOCOL("epona_protocol_"),
         /** One series per cluster node. */
         CLUSTER("epona_cluster_"),
         /** One series per possible role of a node, with the label {@code role}. */

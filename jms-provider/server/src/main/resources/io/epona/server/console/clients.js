@@ -19,6 +19,9 @@ function connectionState(row) {
 
 const destinationColumn = { title: "Destination", name: true, show: (row) => link(row.destination) };
 
+// A shard of an older release reports no protocol.
+const protocolColumn = { title: "Protocol", show: (row) => row.protocol ?? "epona" };
+
 const progressColumns = [
     { title: "Since", show: (row) => time(row.sinceMs) },
     { title: "Prefetched", number: true, show: (row) => count(row.prefetched) },
@@ -31,6 +34,7 @@ export const consumerColumns = [
     { title: "Client", name: true, show: clientLink },
     { title: "User", show: (row) => row.user || "–" },
     { title: "Address", show: addressOf },
+    protocolColumn,
     { title: "Name", name: true, show: (row) => row.name || "–" },
     ...progressColumns,
 ];
@@ -66,6 +70,7 @@ export function clients() {
                 { title: "Name", name: true, show: (row) => row.name },
                 { title: "User", show: (row) => row.user || "–" },
                 { title: "Address", show: addressOf },
+                protocolColumn,
                 { title: "Since", show: (row) => time(row.sinceMs) },
                 { title: "Sessions", number: true, show: (row) => count(row.sessions) },
                 { title: "Consumers", number: true, show: (row) => count(row.consumers) },
@@ -78,9 +83,10 @@ export function clients() {
 }
 
 function identification(row) {
+    const protocol = protocolColumn.show(row);
     const entries = { "Connection ID": row.connection, "Client ID": row.clientId, Name: row.name, User: row.user,
         "Client certificate": row.certificateNames, Address: addressOf(row), Since: time(row.sinceMs), State: connectionState(row),
-        "Protocol version": count(row.protocolVersion) };
+        Protocol: protocol, "Protocol version": protocol === "epona" ? count(row.protocolVersion) : "" };
     return h("dl", {}, Object.entries(entries).flatMap(([name, value]) => [h("dt", {}, name), h("dd", {}, value || "–")]));
 }
 

@@ -11,7 +11,8 @@ import { delayed, newSubscription, seek } from "./time.js";
 
 const PAGE = 20;
 
-const causes = { expired: "expired", maxDeliveries: "too many deliveries", limit: "limit exceeded" };
+const causes = { expired: "expired", maxDeliveries: "too many deliveries", rejected: "rejected by a consumer",
+    limit: "limit exceeded" };
 
 const pauseTargets = { both: "producers and consumers", receivers: "consumers", senders: "producers" };
 

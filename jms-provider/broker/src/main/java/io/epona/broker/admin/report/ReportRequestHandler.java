@@ -21,6 +21,7 @@ import io.epona.broker.session.ConnectionDetailReport;
 import io.epona.broker.session.ConnectionRegistry;
 import io.epona.broker.session.ConnectionReport;
 import io.epona.broker.session.ConsumerReport;
+import io.epona.broker.session.ProtocolReport;
 import io.epona.broker.storage.index.IndexedJournal;
 import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;
@@ -63,6 +64,7 @@ public final class ReportRequestHandler {
         byName.put("permissions", new EffectivePermissionReport(access));
         byName.put("connections", new ConnectionReport(connections));
         byName.put("connection", new ConnectionDetailReport(connections));
+        byName.put("protocols", new ProtocolReport(connections));
         byName.put("consumers", new ConsumerReport(state, connections, false));
         byName.put("slowConsumers", new ConsumerReport(state, connections, true));
         byName.put("browsableQueue", new QueueExistenceReport(state.destinations()));

@@ -103,7 +103,7 @@ public final class ConnectionAcceptor {
      */
     public ClientSocketHandler accept(ClientSocket socket) {
         Set<ClientSocketHandler> pending = socket.isGateway() ? halfOpenOfGateways : halfOpen;
-        if (!hasRoom(pending.size())) {
+        if (!hasRoom(pending.size(), socket.isGateway())) {
             pending.iterator()
                     .next()
                     .fail(
@@ -118,11 +118,12 @@ public final class ConnectionAcceptor {
 
     /**
      * After a restart all clients return at once, and closing handshakes for newer ones would let none complete. So they
-     * may use the free part of the heap budget, as their connections will.
+     * may use the free part of the heap budget, as their connections will. Those of gateways may use half of it.
      */
-    private boolean hasRoom(int pendingCount) {
+    private boolean hasRoom(int pendingCount, boolean isGateway) {
         return pendingCount < GUARANTEED_HANDSHAKES
-                || (pendingCount + 1L) * ObjectSizeEstimates.CONNECTION <= heap.limit() - heap.used();
+                || (pendingCount + 1L) * ObjectSizeEstimates.CONNECTION
+                        <= (heap.limit() - heap.used()) / (isGateway ? 2 : 1);
     }
 
     /** Stops counting a socket as half-open, because its handshake completed or it closed. */

@@ -99,6 +99,11 @@ public final class HeapBudget {
             gatewayBytes += objectBytes;
         }
 
+        /** Adds a destination that {@link #addClient} counts to the share of the gateways, one of whose clients needs it. */
+        public void attributeToGateway(long objectBytes) {
+            gatewayBytes += objectBytes;
+        }
+
         /** Notes the state of a queue's message groups. It is not counted here, but as part of the deliveries. */
         public void addGroups(long stateBytes) {
             groupBytes += stateBytes;
@@ -124,9 +129,25 @@ public final class HeapBudget {
 
     /** Charges bytes, or rejects the request with {@link ErrorCode#RESOURCES_EXHAUSTED}. */
     public void charge(Use use, long bytes) throws RequestRejectedException {
-        if (!tryCharge(use, bytes)) {
-            throw reject(ErrorCode.RESOURCES_EXHAUSTED, bytes);
+        charge(use, bytes, ErrorCode.RESOURCES_EXHAUSTED);
+    }
+
+    /** Charges bytes, or rejects the request with this code. */
+    public void charge(Use use, long bytes, ErrorCode code) throws RequestRejectedException {
+        if (tryCharge(use, bytes)) {
+            return;
+        } else if (!exceedsGatewayShare(use, bytes)) {
+            throw reject(code, bytes);
         }
+        rejectionCount++;
+        throw new RequestRejectedException(
+                code,
+                "AMQP and STOMP clients use their half of the heap budget, close some: usedBytes=" + gatewayBytes
+                        + " neededBytes=" + bytes + " budget=" + limit + " setting=limits.heap");
+    }
+
+    private boolean exceedsGatewayShare(Use use, long bytes) {
+        return use == Use.GATEWAY && gatewayBytes + bytes > limit / 2;
     }
 
     /** Charges bytes if they fit. */
@@ -169,7 +190,7 @@ public final class HeapBudget {
         }
         long sixteenth = limit / SIXTEENTHS;
         long ownBytes = bytes + (use == Use.GATEWAY ? gatewayBytes : clientBytes);
-        if (use == Use.GATEWAY && ownBytes > limit / 2) {
+        if (exceedsGatewayShare(use, bytes)) {
             return false;
         }
         return estimate() + bytes <= limit + sixteenth * use.reserveSixteenths
