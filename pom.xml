@@ -97,6 +97,7 @@
         <picocli.version>4.7.7</picocli.version>
         <prometheus.version>1.10.0</prometheus.version>
         <protonj2.version>1.5.0</protonj2.version>
+        <qpid-jms.version>2.10.0</qpid-jms.version>
         <sbe.version>1.37.1</sbe.version>
         <slf4j.version>2.0.20</slf4j.version>
         <unboundid-ldapsdk.version>7.0.6</unboundid-ldapsdk.version>

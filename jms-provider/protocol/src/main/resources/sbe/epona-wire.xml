@@ -356,6 +356,8 @@
     <sbe:message name="FailDeliveries" id="39" sinceVersion="19">
         <field name="consumer" id="1" type="uint32" />
         <field name="deadLetter" id="2" type="uint8" />
+        <!-- 1: the consumer has ended without saying which of them its application has received -->
+        <field name="lost" id="4" type="uint8" />
         <group name="ranges" id="3" dimensionType="groupSizeEncoding">
             <field name="from" id="1" type="int64" />
             <field name="to" id="2" type="int64" />

@@ -309,9 +309,9 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
     }
 
     /** Requeues or dead-letters any in-flight deliveries in the inclusive range, which the application failed to process. */
-    public void fail(long from, long to, boolean isRejected) {
+    public void fail(long from, long to, RequeueReason reason) {
         if (consumer.hasAnyInFlight(from, to)) {
-            requeue(from, to, isRejected ? RequeueReason.REJECTED : RequeueReason.DELIVERED);
+            requeue(from, to, reason);
         }
     }
 

@@ -28,8 +28,10 @@ import org.agrona.DirectBuffer;
  */
 public final class CoreConnection {
     private static final AsyncLogger LOGGER = AsyncLogger.of(CoreConnection.class);
-    private static final int MAX_IDLE_TRANSACTED_SESSIONS = 16;
-    private static final long MAX_BUFFERED_BYTES = 1024 * 1024;
+    private static final int MAX_IDLE_SESSIONS = 16;
+    /** So many times a consumer's prefetch may wait for the core's credit before the client's socket is paused. */
+    private static final long BUFFERED_PER_PREFETCHED = 32;
+
     private static final int MAX_PENDING_REQUESTS = 1_024;
     private static final SecureRandom PRODUCER_IDS = new SecureRandom();
     private static final CoreError LINK_CLOSED =
@@ -46,7 +48,8 @@ public final class CoreConnection {
     private final CoreDestinations destinations;
     private final Int2ObjectHashMap<CoreSession> sessions = new Int2ObjectHashMap<>();
     private final Set<CoreTransaction> transactions = new LinkedHashSet<>();
-    private final List<CoreSession> idleTransactedSessions = new ArrayList<>();
+    /** Sessions are reused, because opening one waits for the journal, and some clients open a link for each message. */
+    private final List<CoreSession> idleSessions = new ArrayList<>();
 
     private boolean isLinking;
     private FrameLink link;
@@ -144,6 +147,11 @@ public final class CoreConnection {
     }
 
     private CoreSession openSession(boolean isTransacted) {
+        for (int i = idleSessions.size() - 1; i >= 0; i--) {
+            if (idleSessions.get(i).isTransacted() == isTransacted) {
+                return idleSessions.remove(i);
+            }
+        }
         CoreSession session = new CoreSession(this, frames, ++lastSession, isTransacted);
         sessions.put(session.number(), session);
         openSession(session.number(), session::onOpened);
@@ -154,8 +162,10 @@ public final class CoreConnection {
         frames.openSession(requests.add(Long.class, credit), number, PRODUCER_IDS.nextLong() | 1);
     }
 
-    void closeSession(CoreSession session, boolean isKnownToCore) {
-        if (sessions.remove(session.number()) != null && isKnownToCore) {
+    void closeSession(CoreSession session) {
+        if (!session.hasFailed() && idleSessions.size() < MAX_IDLE_SESSIONS) {
+            idleSessions.add(session);
+        } else if (sessions.remove(session.number()) != null && !session.hasFailed()) {
             frames.closeSession(requests.add(Completion.IGNORED), session.number());
         }
     }
@@ -169,20 +179,14 @@ public final class CoreConnection {
 
     /** Begins a transaction, which can be used at once. The end of the connection rolls it back. */
     public CoreTransaction begin() {
-        int idle = idleTransactedSessions.size();
-        CoreSession session = idle == 0 ? openSession(true) : idleTransactedSessions.remove(idle - 1);
-        CoreTransaction transaction = new CoreTransaction(this, frames, requests, session);
+        CoreTransaction transaction = new CoreTransaction(this, frames, requests, openSession(true));
         transactions.add(transaction);
         return transaction;
     }
 
     void onTransactionEnded(CoreTransaction transaction, CoreSession session) {
         transactions.remove(transaction);
-        if (session.hasFailed() || idleTransactedSessions.size() == MAX_IDLE_TRANSACTED_SESSIONS) {
-            session.close();
-        } else {
-            idleTransactedSessions.add(session);
-        }
+        closeSession(session);
     }
 
     void loadIntoTransactions(CoreConsumer consumer) {
@@ -274,7 +278,7 @@ public final class CoreConnection {
 
     /** Whether so much is waiting for the core that nothing more should be read from the client. */
     public boolean isCongested() {
-        return bufferedBytes > MAX_BUFFERED_BYTES
+        return bufferedBytes > BUFFERED_PER_PREFETCHED * owner.prefetchBytes()
                 || requests.count() > MAX_PENDING_REQUESTS
                 || link != null && !link.isWritable();
     }

@@ -16,6 +16,7 @@ import io.epona.protocol.wire.ConsumerCreditEncoder;
 import io.epona.protocol.wire.CreateTemporaryEncoder;
 import io.epona.protocol.wire.DeleteTemporaryEncoder;
 import io.epona.protocol.wire.DisconnectEncoder;
+import io.epona.protocol.wire.ExpiredEncoder;
 import io.epona.protocol.wire.FailDeliveriesEncoder;
 import io.epona.protocol.wire.GiveBackEncoder;
 import io.epona.protocol.wire.HelloEncoder;
@@ -290,7 +291,14 @@ final class CoreFrameWriter {
     }
 
     void settle(int consumer, long from, long to, Settlement wanted) {
-        if (consumer != settledConsumer || wanted != settlement || ranges.count() == MAX_RANGES) {
+        if (wanted == Settlement.EXPIRE) {
+            end(new ExpiredEncoder()
+                    .wrapAndApplyHeader(begin(0), frames.offset(), header)
+                    .consumer(consumer)
+                    .deliveryId(from)
+                    .encodedLength());
+            return;
+        } else if (consumer != settledConsumer || wanted != settlement || ranges.count() == MAX_RANGES) {
             writeSettlements();
             settledConsumer = consumer;
             settlement = wanted;
@@ -307,7 +315,7 @@ final class CoreFrameWriter {
                     switch (settlement) {
                         case ACKNOWLEDGE -> acknowledge(buffer, ++acknowledgementSequence);
                         case RELEASE -> giveBack(buffer);
-                        case REDELIVER, DEAD_LETTER -> failDeliveries(buffer);
+                        default -> failDeliveries(buffer);
                     };
             frames.end(Protocol.HEADER_LENGTH + length);
             ranges.clear();
@@ -341,7 +349,8 @@ final class CoreFrameWriter {
         FailDeliveriesEncoder frame = new FailDeliveriesEncoder()
                 .wrapAndApplyHeader(buffer, frames.offset(), header)
                 .consumer(settledConsumer)
-                .deadLetter(flag(settlement == Settlement.DEAD_LETTER));
+                .deadLetter(flag(settlement == Settlement.DEAD_LETTER))
+                .lost(flag(settlement == Settlement.ABANDON));
         FailDeliveriesEncoder.RangesEncoder group = frame.rangesCount(ranges.count());
         for (int i = 0; i < ranges.count(); i++) {
             group.next().from(ranges.from(i)).to(ranges.to(i));

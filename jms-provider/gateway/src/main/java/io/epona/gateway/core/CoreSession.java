@@ -88,14 +88,18 @@ public final class CoreSession {
         }
     }
 
-    /** Closes the session once its sends have completed. */
+    /** Closes the session once its sends have completed. It must not be used afterwards. */
     public void close() {
-        whenIdle(() -> connection.closeSession(this, failure == null));
+        whenIdle(() -> connection.closeSession(this));
     }
 
     /** Whether a send outside a transaction has yet to complete. */
     boolean isBusy() {
         return !isTransacted && !(waiting.isEmpty() && unconfirmed.isEmpty());
+    }
+
+    boolean isTransacted() {
+        return isTransacted;
     }
 
     boolean hasFailed() {

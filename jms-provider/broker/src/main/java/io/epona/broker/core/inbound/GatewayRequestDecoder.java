@@ -1,5 +1,6 @@
 package io.epona.broker.core.inbound;
 
+import io.epona.broker.destination.delivery.RedeliveryHandler.RequeueReason;
 import io.epona.broker.runtime.ProtocolViolationException;
 import io.epona.broker.session.BrokerConnection;
 import io.epona.broker.session.BrokerConsumer;
@@ -44,9 +45,10 @@ public final class GatewayRequestDecoder {
     private static void fail(BrokerConnection connection, FailDeliveriesDecoder frame) {
         BrokerConsumer consumer = connection.consumers().find((int) frame.consumer());
         if (consumer != null) {
-            boolean isRejected = frame.deadLetter() != 0;
+            RequeueReason failure = frame.lost() == 1 ? RequeueReason.LOST : RequeueReason.DELIVERED;
+            RequeueReason reason = frame.deadLetter() != 0 ? RequeueReason.REJECTED : failure;
             for (FailDeliveriesDecoder.RangesDecoder range : frame.ranges()) {
-                consumer.fail(range.from(), range.to(), isRejected);
+                consumer.fail(range.from(), range.to(), reason);
             }
             connection.consumers().removeIfSettled(consumer);
         }

@@ -1,0 +1,154 @@
+package io.epona.amqp.link;
+
+import io.epona.amqp.frame.AmqpException;
+import io.epona.amqp.frame.Frame;
+import io.epona.gateway.core.Completion;
+import java.util.HashMap;
+import java.util.Map;
+import org.apache.qpid.protonj2.types.transport.AmqpError;
+import org.apache.qpid.protonj2.types.transport.Attach;
+import org.apache.qpid.protonj2.types.transport.Begin;
+import org.apache.qpid.protonj2.types.transport.ConnectionError;
+import org.apache.qpid.protonj2.types.transport.Detach;
+import org.apache.qpid.protonj2.types.transport.Disposition;
+import org.apache.qpid.protonj2.types.transport.End;
+import org.apache.qpid.protonj2.types.transport.Flow;
+import org.apache.qpid.protonj2.types.transport.Role;
+import org.apache.qpid.protonj2.types.transport.SessionError;
+import org.apache.qpid.protonj2.types.transport.Transfer;
+
+/** A session: its links by handle, and its transfer windows. It has the same channel as the client's end. */
+public final class AmqpSession {
+    private static final int MAX_HANDLE = 65_535;
+    private static final int ESTIMATED_BYTES = 512;
+    /** Link credit and TCP provide the backpressure. Each {@code flow} renews this window. */
+    private static final int WINDOW = Integer.MAX_VALUE;
+
+    private final LinkContext context;
+    private final int channel;
+    private final Map<Long, LinkEndpoint> links = new HashMap<>();
+    private final OutgoingTransfers outgoing;
+    private int nextIncomingId;
+
+    private AmqpSession(LinkContext context, int channel, Begin begin) {
+        this.context = context;
+        this.channel = channel;
+        this.outgoing = new OutgoingTransfers(context, channel, begin.getIncomingWindow());
+        this.nextIncomingId = (int) begin.getNextOutgoingId();
+    }
+
+    /** Responds to a client's {@code begin}. */
+    public static AmqpSession begin(LinkContext context, int channel, Begin begin) {
+        AmqpSession session = new AmqpSession(context, channel, begin);
+        context.hold(ESTIMATED_BYTES);
+        session.write(new Begin()
+                .setRemoteChannel(channel)
+                .setNextOutgoingId(0)
+                .setIncomingWindow(WINDOW)
+                .setOutgoingWindow(WINDOW)
+                .setHandleMax(MAX_HANDLE));
+        return session;
+    }
+
+    /** @throws AmqpException if the frame breaks the protocol */
+    public void onFrame(Frame frame) {
+        Object body = frame.body();
+        if (body instanceof Transfer transfer) {
+            onTransfer(transfer, frame);
+        } else if (body instanceof Disposition disposition) {
+            // As a sender, the client can only settle what the broker has already forgotten.
+            if (disposition.getRole() == Role.RECEIVER) {
+                outgoing.onDisposition(disposition);
+            }
+        } else if (body instanceof Flow flow) {
+            onFlow(flow);
+        } else if (body instanceof Attach attach) {
+            onAttach(attach, frame.bytes().length);
+        } else if (body instanceof Detach detach) {
+            LinkEndpoint endpoint = endpoint(detach.getHandle());
+            links.remove(detach.getHandle());
+            endpoint.onDetach(detach);
+        } else {
+            onEnd();
+        }
+    }
+
+    private LinkEndpoint endpoint(long handle) {
+        LinkEndpoint endpoint = links.get(handle);
+        if (endpoint == null) {
+            throw new AmqpException(SessionError.UNATTACHED_HANDLE, "no such link: handle=" + handle);
+        }
+        return endpoint;
+    }
+
+    private void onTransfer(Transfer transfer, Frame frame) {
+        nextIncomingId++;
+        if (!(endpoint(transfer.getHandle()).link() instanceof IncomingLink link)) {
+            throw new AmqpException(AmqpError.NOT_ALLOWED, "a receiver cannot send: handle=" + transfer.getHandle());
+        }
+        link.onTransfer(transfer, frame);
+    }
+
+    private void onFlow(Flow flow) {
+        outgoing.setWindow(flow.hasNextIncomingId() ? (int) flow.getNextIncomingId() : 0, flow.getIncomingWindow());
+        if (flow.hasHandle()) {
+            LinkEndpoint endpoint = endpoint(flow.getHandle());
+            if (!endpoint.isDetached()) {
+                endpoint.link().onFlow(flow);
+            }
+        } else if (flow.getEcho()) {
+            write(flow());
+        }
+        outgoing.send();
+    }
+
+    private void onAttach(Attach attach, int frameLength) {
+        long handle = attach.getHandle();
+        if (attach.getName() == null || attach.getRole() == null) {
+            throw new AmqpException(AmqpError.DECODE_ERROR, "attach needs a name and a role");
+        } else if (handle > MAX_HANDLE) {
+            throw new AmqpException(
+                    ConnectionError.FRAMING_ERROR, "handle too high: handle=" + handle + " limit=" + MAX_HANDLE);
+        } else if (links.containsKey(handle)) {
+            throw new AmqpException(SessionError.HANDLE_IN_USE, "link is attached: handle=" + handle);
+        }
+        LinkEndpoint endpoint = new LinkEndpoint(this, attach, frameLength);
+        links.put(handle, endpoint);
+        endpoint.attach();
+    }
+
+    private void onEnd() {
+        Runnable resume = context.gate().suspend();
+        context.hold(-ESTIMATED_BYTES);
+        links.values().forEach(endpoint -> endpoint.free(false, Completion.IGNORED));
+        context.core().consumers().whenSettled(() -> {
+            write(new End());
+            resume.run();
+        });
+    }
+
+    LinkContext context() {
+        return context;
+    }
+
+    int channel() {
+        return channel;
+    }
+
+    OutgoingTransfers outgoing() {
+        return outgoing;
+    }
+
+    void write(Object performative) {
+        context.writer().write(channel, performative);
+    }
+
+    /** The session's part of a {@code flow}. */
+    Flow flow() {
+        return new Flow()
+                .setNextIncomingId(nextIncomingId)
+                .setIncomingWindow(WINDOW)
+                .setNextOutgoingId(outgoing.nextTransferId())
+                .setOutgoingWindow(WINDOW);
+    }
+}

@@ -1,0 +1,106 @@
+package io.epona.amqp.link;
+
+import io.epona.gateway.core.Completion;
+import io.epona.gateway.core.CoreError;
+import io.epona.gateway.core.CoreTransaction;
+import io.epona.gateway.core.Settlement;
+import io.epona.protocol.ErrorCode;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import org.apache.qpid.protonj2.types.Binary;
+import org.apache.qpid.protonj2.types.messaging.Accepted;
+import org.apache.qpid.protonj2.types.messaging.Outcome;
+import org.apache.qpid.protonj2.types.transactions.TransactionalState;
+import org.apache.qpid.protonj2.types.transport.DeliveryState;
+
+/**
+ * A local transaction. Its sends and acceptances are atomic; other outcomes follow the commit. A rollback redelivers what
+ * the client has settled, and leaves with the client what it has not (AMQP 4.4.4.2).
+ */
+final class AmqpTransaction {
+    private final Binary id;
+    private final CoordinatorTarget coordinator;
+    private final CoreTransaction core;
+    private final TransactionalState accepted;
+    private final Set<SentDelivery> deliveries = new LinkedHashSet<>();
+    private int incompleteMessages;
+    private boolean isDischarged;
+
+    AmqpTransaction(Binary id, CoordinatorTarget coordinator, CoreTransaction core) {
+        this.id = id;
+        this.coordinator = coordinator;
+        this.core = core;
+        this.accepted = new TransactionalState().setTxnId(id).setOutcome(Accepted.getInstance());
+    }
+
+    Binary id() {
+        return id;
+    }
+
+    CoordinatorTarget coordinator() {
+        return coordinator;
+    }
+
+    boolean isDischarged() {
+        return isDischarged;
+    }
+
+    /** The state that reports an outcome within this transaction. */
+    DeliveryState state(Outcome outcome) {
+        return outcome instanceof Accepted
+                ? accepted
+                : new TransactionalState().setTxnId(id).setOutcome(outcome);
+    }
+
+    void send(byte[] message, Completion completion) {
+        core.send(message, completion);
+    }
+
+    void fail(CoreError error) {
+        core.fail(error);
+    }
+
+    /** Counts the messages of which only the first frames have arrived. */
+    void addIncomplete(int count) {
+        incompleteMessages += count;
+    }
+
+    void add(SentDelivery delivery) {
+        deliveries.add(delivery);
+    }
+
+    /** Passes a closing link's acceptances to the core. Its other deliveries are requeued with the link. */
+    void takeOverFrom(ConsumerLink link) {
+        deliveries.removeIf(delivery -> {
+            if (delivery.link() == link && delivery.settlement() == Settlement.ACKNOWLEDGE) {
+                delivery.acknowledgeIn(core);
+            }
+            if (delivery.link() == link) {
+                delivery.forget();
+            }
+            return delivery.link() == link;
+        });
+    }
+
+    void commit(Completion completion) {
+        isDischarged = true;
+        if (incompleteMessages > 0) {
+            core.fail(new CoreError(ErrorCode.TRANSACTION_ROLLED_BACK, "a message of the transaction is incomplete"));
+        }
+        for (SentDelivery delivery : deliveries) {
+            if (delivery.settlement() == Settlement.ACKNOWLEDGE) {
+                delivery.acknowledgeIn(core);
+            }
+        }
+        core.commit(error -> {
+            deliveries.forEach(delivery -> delivery.onDischarged(error == null));
+            completion.done(error);
+        });
+    }
+
+    void rollback(Runnable onDone) {
+        isDischarged = true;
+        deliveries.forEach(SentDelivery::onRolledBack);
+        core.rollback(onDone);
+    }
+}

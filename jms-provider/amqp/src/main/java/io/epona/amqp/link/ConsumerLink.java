@@ -1,0 +1,184 @@
+package io.epona.amqp.link;
+
+import io.epona.amqp.frame.AmqpErrors;
+import io.epona.gateway.core.Completion;
+import io.epona.gateway.core.ConsumerSpec;
+import io.epona.gateway.core.CoreDelivery;
+import io.epona.gateway.core.CoreError;
+import io.epona.gateway.core.MessageSource;
+import io.epona.gateway.core.Settlement;
+import io.epona.gateway.message.InvalidMessageException;
+import io.epona.logging.AsyncLogger;
+import io.epona.protocol.ErrorCode;
+import org.apache.qpid.protonj2.types.UnsignedLong;
+import org.apache.qpid.protonj2.types.transport.Flow;
+import org.apache.qpid.protonj2.types.transport.SenderSettleMode;
+
+/** A link on which the client receives, from a consumer or a browser in the core. */
+final class ConsumerLink implements Link {
+    private static final AsyncLogger LOGGER = AsyncLogger.of(ConsumerLink.class);
+
+    private final LinkEndpoint endpoint;
+    private final LinkContext context;
+    private final OutgoingTransfers outgoing;
+    private final SourceRequest request;
+    private ConsumerSpec spec;
+    private MessageSource source;
+    private int deliveryCount;
+    private long credit;
+    private boolean isDraining;
+    private boolean isFlowDue;
+    private boolean hasTurn;
+    /** The presettled delivery that is being sent; 0 for none. */
+    private long presettledId;
+
+    /** A delivery, converted. */
+    record Message(CoreDelivery delivery, byte[] payload) {}
+
+    ConsumerLink(LinkEndpoint endpoint) {
+        this.endpoint = endpoint;
+        this.context = endpoint.context();
+        this.outgoing = endpoint.session().outgoing();
+        this.request = new SourceRequest(endpoint.request(), context);
+    }
+
+    LinkEndpoint endpoint() {
+        return endpoint;
+    }
+
+    LinkContext context() {
+        return context;
+    }
+
+    MessageSource source() {
+        return source;
+    }
+
+    boolean isPresettled() {
+        return endpoint.request().getSenderSettleMode() == SenderSettleMode.SETTLED;
+    }
+
+    /** Whether a delivery that ends without an outcome keeps its delivery count. */
+    boolean releasesByDefault() {
+        return request.releasesByDefault();
+    }
+
+    @Override
+    public void attach(Runnable onDone) {
+        Completion onOpened = error -> {
+            if (error == null) {
+                endpoint.accept(request.describe(spec));
+            } else {
+                endpoint.refuse(error);
+            }
+            onDone.run();
+        };
+        request.resolve((resolved, error) -> {
+            spec = resolved;
+            if (error != null) {
+                onOpened.done(error);
+            } else if (request.isBrowser(spec)) {
+                source = context.core().consumers().browse(spec, this::onAvailable, onOpened);
+            } else {
+                source = context.core().consumers().open(spec, this::onAvailable, onOpened);
+            }
+        });
+    }
+
+    @Override
+    public void onFlow(Flow flow) {
+        if (flow.hasLinkCredit()) {
+            int known = flow.hasDeliveryCount() ? (int) flow.getDeliveryCount() : 0;
+            credit = Math.max(0, flow.getLinkCredit() - Integer.toUnsignedLong(deliveryCount - known));
+        }
+        isDraining = flow.getDrain();
+        source.setCredit(credit);
+        if (isDraining) {
+            source.drain(this::onDrained);
+        } else if (flow.getEcho()) {
+            writeFlow();
+        }
+    }
+
+    private void onDrained() {
+        deliveryCount += (int) credit;
+        credit = 0;
+        writeFlow();
+    }
+
+    /** The delivery count includes a message that is partly sent, so the flow follows its last frame. */
+    private void writeFlow() {
+        isFlowDue = outgoing.isSending(this);
+        if (!isFlowDue) {
+            endpoint.flow(deliveryCount, credit, isDraining);
+        }
+    }
+
+    private void onAvailable() {
+        if (!hasTurn) {
+            hasTurn = true;
+            outgoing.add(this);
+        }
+        outgoing.send();
+    }
+
+    /** Returns the next message, which uses one credit; null if there is none, which ends the link's turns. */
+    Message poll() {
+        for (CoreDelivery delivery = source.poll(); delivery != null; delivery = source.poll()) {
+            try {
+                return take(new Message(delivery, context.converter().toAmqp(delivery)));
+            } catch (InvalidMessageException e) {
+                LOGGER.warn(
+                        "malformed message is skipped: destination={} cause={}",
+                        spec.address().name(),
+                        e.getMessage());
+                source.settle(delivery.id(), Settlement.DEAD_LETTER);
+                source.setCredit(credit);
+                if (isDraining) {
+                    source.drain(this::onDrained);
+                }
+            }
+        }
+        hasTurn = false;
+        return null;
+    }
+
+    private Message take(Message message) {
+        UnsignedLong limit = endpoint.request().getMaxMessageSize();
+        if (limit != null && limit.longValue() > 0 && message.payload().length > limit.longValue()) {
+            source.settle(message.delivery().id(), Settlement.RELEASE);
+            endpoint.detach(AmqpErrors.of(new CoreError(
+                    ErrorCode.MESSAGE_TOO_LONG,
+                    "next message exceeds the link's max-message-size: length=" + message.payload().length + " limit="
+                            + limit)));
+            return null;
+        }
+        credit--;
+        deliveryCount++;
+        presettledId = isPresettled() ? message.delivery().id() : 0;
+        return message;
+    }
+
+    /** The last frame of a message has been written. */
+    void onSent() {
+        if (presettledId != 0) {
+            source.settle(presettledId, Settlement.ACKNOWLEDGE);
+        }
+        if (isFlowDue) {
+            writeFlow();
+        }
+    }
+
+    @Override
+    public void release(boolean isClosing, Completion onReleased) {
+        context.transactions().takeOverFrom(this);
+        outgoing.removeAll(this);
+        if (source == null) {
+            onReleased.done(null);
+            return;
+        }
+        source.close(
+                releasesByDefault() ? Settlement.RELEASE : Settlement.ABANDON,
+                error -> request.release(spec, isClosing, onReleased));
+    }
+}

@@ -1,0 +1,188 @@
+package io.epona.amqp.link;
+
+import io.epona.amqp.frame.AmqpErrors;
+import io.epona.amqp.frame.AmqpException;
+import io.epona.amqp.frame.Frame;
+import io.epona.gateway.core.Completion;
+import io.epona.gateway.core.CoreError;
+import io.epona.protocol.ErrorCode;
+import java.io.ByteArrayOutputStream;
+import java.util.Arrays;
+import java.util.function.Consumer;
+import org.apache.qpid.protonj2.types.messaging.Outcome;
+import org.apache.qpid.protonj2.types.messaging.Rejected;
+import org.apache.qpid.protonj2.types.transactions.TransactionalState;
+import org.apache.qpid.protonj2.types.transport.AmqpError;
+import org.apache.qpid.protonj2.types.transport.DeliveryState;
+import org.apache.qpid.protonj2.types.transport.Flow;
+import org.apache.qpid.protonj2.types.transport.LinkError;
+import org.apache.qpid.protonj2.types.transport.ReceiverSettleMode;
+import org.apache.qpid.protonj2.types.transport.Role;
+import org.apache.qpid.protonj2.types.transport.Transfer;
+
+/** A link on which the client sends: it grants credit, reassembles messages, and reports their outcomes. */
+final class IncomingLink implements Link {
+    private static final int MAX_WINDOW = 2_048;
+    private static final int MIN_WINDOW = 2;
+    /** The window is sized for this many bytes, so that a blocked link seldom has to pause its whole connection. */
+    private static final int WINDOW_BYTES = 4 * 1024 * 1024;
+
+    private static final int ASSUMED_MESSAGE_LENGTH = 8 * 1024;
+
+    private final LinkEndpoint endpoint;
+    private final LinkContext context;
+    private final LinkTarget target;
+    private int deliveryCount;
+    private int credit;
+    private int withoutOutcome;
+    private long averageLength = ASSUMED_MESSAGE_LENGTH;
+
+    /** The first frame of the message that is arriving; null between messages. */
+    private Transfer first;
+
+    private boolean isSettled;
+    private AmqpTransaction transaction;
+    private ByteArrayOutputStream parts;
+
+    IncomingLink(LinkEndpoint endpoint, LinkTarget target) {
+        this.endpoint = endpoint;
+        this.context = endpoint.context();
+        this.target = target;
+        this.deliveryCount = (int) endpoint.request().getInitialDeliveryCount();
+    }
+
+    @Override
+    public void attach(Runnable onDone) {
+        target.open((terminus, error) -> {
+            if (error == null) {
+                endpoint.accept(terminus);
+                grantCredit();
+            } else {
+                endpoint.refuse(error);
+            }
+            onDone.run();
+        });
+    }
+
+    private void grantCredit() {
+        int window = (int) Math.max(MIN_WINDOW, Math.min(MAX_WINDOW, WINDOW_BYTES / (averageLength + 1)));
+        if (credit + withoutOutcome <= window / 2 && !endpoint.isDetached()) {
+            credit = window - withoutOutcome;
+            endpoint.flow(deliveryCount, credit, false);
+        }
+    }
+
+    @Override
+    public void onFlow(Flow flow) {
+        if (flow.getEcho()) {
+            endpoint.flow(deliveryCount, credit, false);
+        }
+    }
+
+    void onTransfer(Transfer transfer, Frame frame) {
+        if (endpoint.isDetached()) {
+            AmqpTransaction affected = context.transactions().find(transfer.getState());
+            if (affected != null) {
+                affected.fail(new CoreError(ErrorCode.CLOSED, "a message was sent on a closed link"));
+            }
+            return;
+        } else if (first == null) {
+            begin(transfer);
+        }
+        isSettled |= transfer.getSettled();
+        int length = frame.bytes().length - frame.payloadOffset();
+        long total = (long) length + (parts == null ? 0 : parts.size());
+        if (transfer.getAborted()) {
+            end();
+            grantCredit();
+        } else if (total > context.core().maxMessageLength()) {
+            endpoint.detach(AmqpErrors.of(context.core().tooLong(total)));
+        } else if (parts == null && !transfer.getMore()) {
+            complete(Arrays.copyOfRange(frame.bytes(), frame.payloadOffset(), frame.bytes().length));
+        } else {
+            parts = parts == null ? new ByteArrayOutputStream(length) : parts;
+            parts.write(frame.bytes(), frame.payloadOffset(), length);
+            context.hold(length);
+            if (!transfer.getMore()) {
+                complete(parts.toByteArray());
+            }
+        }
+    }
+
+    private void begin(Transfer transfer) {
+        if (!transfer.hasDeliveryId()) {
+            throw new AmqpException(AmqpError.DECODE_ERROR, "first transfer of a message has no delivery-id");
+        } else if (credit == 0) {
+            throw new AmqpException(LinkError.TRANSFER_LIMIT_EXCEEDED, "message sent without link credit");
+        }
+        first = transfer;
+        isSettled = false;
+        transaction = context.transactions().find(transfer.getState());
+        if (transaction != null) {
+            transaction.addIncomplete(1);
+        }
+    }
+
+    private void end() {
+        credit--;
+        deliveryCount++;
+        if (transaction != null) {
+            transaction.addIncomplete(-1);
+        }
+        context.hold(parts == null ? 0 : -parts.size());
+        first = null;
+        transaction = null;
+        parts = null;
+    }
+
+    private void complete(byte[] payload) {
+        DeliveryState state = first.getState();
+        long format = first.getMessageFormat();
+        AmqpTransaction enclosing = transaction;
+        Consumer<Outcome> outcome = outcomeOf((int) first.getDeliveryId(), isSettled, enclosing);
+        end();
+        withoutOutcome++;
+        averageLength += (payload.length - averageLength) / 8;
+        if (state instanceof TransactionalState && (enclosing == null || enclosing.isDischarged())) {
+            outcome.accept(Transactions.unknown());
+        } else if (format != 0) {
+            CoreError error = new CoreError(ErrorCode.NOT_SUPPORTED, "message format not supported: format=" + format);
+            if (enclosing != null) {
+                enclosing.fail(error);
+            }
+            outcome.accept(new Rejected(AmqpErrors.of(error)));
+        } else {
+            target.onMessage(payload, enclosing, outcome);
+        }
+    }
+
+    private Consumer<Outcome> outcomeOf(int deliveryId, boolean isPresettled, AmqpTransaction enclosing) {
+        return outcome -> {
+            withoutOutcome--;
+            if (!isPresettled && !endpoint.isDetached()) {
+                context.writer()
+                        .disposition(
+                                endpoint.session().channel(),
+                                Role.RECEIVER,
+                                deliveryId,
+                                enclosing == null ? (DeliveryState) outcome : enclosing.state(outcome),
+                                endpoint.request().getReceiverSettleMode() != ReceiverSettleMode.SECOND);
+            } else if (outcome instanceof Rejected rejected) {
+                // The only way to tell a client that has asked for no outcome.
+                endpoint.detach(rejected.getError());
+            }
+            grantCredit();
+        };
+    }
+
+    @Override
+    public void release(boolean isClosing, Completion onReleased) {
+        if (transaction != null) {
+            transaction.fail(new CoreError(ErrorCode.CLOSED, "a link was closed in the middle of a message"));
+        }
+        if (first != null) {
+            end();
+        }
+        target.close(() -> onReleased.done(null));
+    }
+}

@@ -1,0 +1,96 @@
+package io.epona.amqp.link;
+
+import io.epona.amqp.frame.AmqpCodec;
+import io.epona.amqp.frame.FrameWriter;
+import io.epona.gateway.GatewaySocket;
+import io.epona.gateway.core.CoreConnection;
+import java.util.LinkedHashSet;
+import java.util.Set;
+
+/** What the sessions and links of one open connection share. */
+public final class LinkContext {
+    private final GatewaySocket socket;
+    private final FrameWriter writer;
+    private final FrameGate gate;
+    private final AmqpCodec codec;
+    private final MessageConverter converter;
+    private final String containerId;
+    private final Transactions transactions;
+    /** The sessions that have messages to send once the socket takes them, in the order of their turns. */
+    private final Set<OutgoingTransfers> stalled = new LinkedHashSet<>();
+
+    private long heldBytes;
+
+    /** @param containerId the client's, to which its subscription names belong */
+    public LinkContext(
+            GatewaySocket socket,
+            FrameWriter writer,
+            FrameGate gate,
+            AmqpCodec codec,
+            MessageConverter converter,
+            String containerId) {
+        this.socket = socket;
+        this.writer = writer;
+        this.gate = gate;
+        this.codec = codec;
+        this.converter = converter;
+        this.containerId = containerId;
+        this.transactions = new Transactions(socket.core());
+    }
+
+    CoreConnection core() {
+        return socket.core();
+    }
+
+    FrameWriter writer() {
+        return writer;
+    }
+
+    FrameGate gate() {
+        return gate;
+    }
+
+    AmqpCodec codec() {
+        return codec;
+    }
+
+    MessageConverter converter() {
+        return converter;
+    }
+
+    String containerId() {
+        return containerId;
+    }
+
+    Transactions transactions() {
+        return transactions;
+    }
+
+    /** Whether the socket takes another transfer. If not, the session continues when it does. */
+    boolean admits(OutgoingTransfers transfers) {
+        boolean isWritable = socket.isWritable();
+        if (!isWritable) {
+            stalled.add(transfers);
+        }
+        return isWritable;
+    }
+
+    /** Continues the deliveries that the socket has held up. */
+    public void onWritable() {
+        while (!stalled.isEmpty() && socket.isWritable()) {
+            OutgoingTransfers next = stalled.iterator().next();
+            stalled.remove(next);
+            next.send();
+        }
+    }
+
+    /** Charges state or a partial message to the gateway's budget; a negative amount frees it. */
+    void hold(long bytes) {
+        heldBytes += bytes;
+    }
+
+    /** The estimated size of the sessions, links, unsettled deliveries and partial messages. */
+    public long heldBytes() {
+        return heldBytes;
+    }
+}

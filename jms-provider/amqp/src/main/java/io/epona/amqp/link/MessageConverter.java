@@ -1,0 +1,22 @@
+package io.epona.amqp.link;
+
+import io.epona.amqp.message.AmqpToEpona;
+import io.epona.amqp.message.EponaToAmqp;
+import io.epona.gateway.core.CoreDelivery;
+import io.epona.gateway.message.Address;
+import io.epona.gateway.message.InvalidMessageException;
+
+/** Converts the messages of all connections of a gateway, at the current time. */
+public final class MessageConverter {
+    private final AmqpToEpona inbound = new AmqpToEpona();
+    private final EponaToAmqp outbound = new EponaToAmqp();
+
+    /** @param target null on the anonymous relay */
+    byte[] toEpona(byte[] payload, Address target) throws InvalidMessageException {
+        return inbound.convert(payload, target, AmqpClock.nowMs());
+    }
+
+    byte[] toAmqp(CoreDelivery delivery) throws InvalidMessageException {
+        return outbound.convert(delivery.message(), delivery.deliveryCount(), AmqpClock.nowMs());
+    }
+}

@@ -1,0 +1,134 @@
+package io.epona.amqp.link;
+
+import io.epona.gateway.core.CoreConsumer;
+import io.epona.gateway.core.CoreDelivery;
+import io.epona.gateway.core.CoreTransaction;
+import io.epona.gateway.core.Settlement;
+import org.apache.qpid.protonj2.types.messaging.Accepted;
+import org.apache.qpid.protonj2.types.messaging.Modified;
+import org.apache.qpid.protonj2.types.messaging.Outcome;
+import org.apache.qpid.protonj2.types.messaging.Rejected;
+import org.apache.qpid.protonj2.types.transactions.TransactionalState;
+import org.apache.qpid.protonj2.types.transport.DeliveryState;
+import org.apache.qpid.protonj2.types.transport.Role;
+
+/** A message that the client has been sent, until its outcome has taken effect. */
+final class SentDelivery {
+    private static final int ESTIMATED_BYTES = 128;
+    private static final Modified FAILED = new Modified(true, false);
+
+    private final ConsumerLink link;
+    private final int id;
+    private final long coreId;
+    private final long expirationMs;
+    private boolean isSettledByClient;
+    private boolean isForgotten;
+
+    // Set while the outcome waits for a transaction.
+    private AmqpTransaction transaction;
+    private Outcome outcome;
+
+    /** @param id the session's delivery id */
+    SentDelivery(ConsumerLink link, int id, CoreDelivery delivery) {
+        this.link = link;
+        this.id = id;
+        this.coreId = delivery.id();
+        this.expirationMs = delivery.expirationMs();
+        link.context().hold(ESTIMATED_BYTES);
+    }
+
+    ConsumerLink link() {
+        return link;
+    }
+
+    int id() {
+        return id;
+    }
+
+    void onDisposition(DeliveryState state, boolean isSettled) {
+        isSettledByClient |= isSettled;
+        if (transaction != null) {
+            // The transaction decides, even if the client settles with a plain outcome meanwhile.
+            return;
+        } else if (state instanceof TransactionalState transactional && transactional.getOutcome() != null) {
+            join(transactional);
+        } else if (state instanceof Outcome given) {
+            outcome = given;
+            link.source().settle(coreId, settlement());
+            conclude(state);
+        } else if (isSettled) {
+            link.source().settle(coreId, link.releasesByDefault() ? Settlement.RELEASE : Settlement.REDELIVER);
+            forget();
+        }
+    }
+
+    private void join(TransactionalState state) {
+        transaction = link.context().transactions().find(state);
+        if (transaction == null) {
+            // Its rollback has overtaken this disposition.
+            link.source().settle(coreId, Settlement.REDELIVER);
+            conclude(FAILED);
+        } else {
+            outcome = state.getOutcome();
+            transaction.add(this);
+        }
+    }
+
+    /** What the client's outcome means to the core. */
+    Settlement settlement() {
+        if (outcome instanceof Accepted) {
+            return Settlement.ACKNOWLEDGE;
+        } else if (outcome instanceof Modified modified && modified.isUndeliverableHere()) {
+            // Qpid JMS reports a message that has expired in its prefetch buffer like this.
+            return expirationMs != 0 && expirationMs <= AmqpClock.nowMs() ? Settlement.EXPIRE : Settlement.DEAD_LETTER;
+        } else if (outcome instanceof Modified modified && modified.isDeliveryFailed()) {
+            return Settlement.REDELIVER;
+        }
+        return outcome instanceof Rejected ? Settlement.DEAD_LETTER : Settlement.RELEASE;
+    }
+
+    void acknowledgeIn(CoreTransaction core) {
+        if (link.source() instanceof CoreConsumer consumer) {
+            core.acknowledge(consumer, coreId);
+        }
+    }
+
+    /** A commit has succeeded or failed. In both cases the core has dealt with the acceptances. */
+    void onDischarged(boolean isCommitted) {
+        if (settlement() != Settlement.ACKNOWLEDGE) {
+            link.source().settle(coreId, isCommitted ? settlement() : Settlement.REDELIVER);
+        }
+        forget();
+        report(isCommitted ? (DeliveryState) outcome : FAILED);
+    }
+
+    void onRolledBack() {
+        transaction = null;
+        if (isSettledByClient) {
+            link.source().settle(coreId, Settlement.REDELIVER);
+            forget();
+        }
+    }
+
+    /** A client that has not settled waits for the broker to do so, once the outcome is durable. */
+    private void conclude(DeliveryState state) {
+        forget();
+        if (!isSettledByClient) {
+            link.context().core().consumers().whenSettled(() -> report(state));
+        }
+    }
+
+    private void report(DeliveryState state) {
+        if (!isSettledByClient && !link.endpoint().isDetached()) {
+            link.context().writer().disposition(link.endpoint().session().channel(), Role.SENDER, id, state, true);
+        }
+    }
+
+    void forget() {
+        if (!isForgotten) {
+            isForgotten = true;
+            link.endpoint().session().outgoing().remove(this);
+            link.context().hold(-ESTIMATED_BYTES);
+        }
+    }
+}
