@@ -35,6 +35,9 @@ public final class BrokerBuilder {
 
     private static final int MAX_PORT = 65_535;
 
+    /** Any other text would never match what a browser sends. */
+    private static final String ORIGIN = "\\*|\\p{Alpha}[\\w+.-]*://[^\\s/?#@*,]+";
+
     /** How many messages of the maximum size the heap and the direct memory must each hold, for the console and clients in this JVM. */
     private static final long MESSAGES_IN_MEMORY = 6;
 
@@ -134,8 +137,16 @@ public final class BrokerBuilder {
     /**
      * Sets the origins of the web pages that may open a WebSocket to the STOMP port, such as
      * {@code https://shop.example.com}; {@code *} allows all. By default only pages of the same host may.
+     *
+     * @throws IllegalArgumentException if one has no scheme, or has a path
      */
     public BrokerBuilder stompOrigins(List<String> origins) {
+        for (String origin : origins) {
+            if (!origin.matches(ORIGIN)) {
+                throw new IllegalArgumentException(
+                        "origin must be scheme://host, scheme://host:port or *: origin=" + origin);
+            }
+        }
         stompOrigins = List.copyOf(origins);
         return this;
     }

@@ -25,7 +25,7 @@ record GatewayShares(Budgets core, int socketLimit, long bufferBytes) {
         if (gatewayCount == 0) {
             return new GatewayShares(all, 0, 0);
         }
-        long byDescriptors = all.sockets(false) / 2;
+        long byDescriptors = 2L * all.sockets(false) / 3;
         long byHeap = all.heap() / 2 / (hasTls ? TLS_SOCKET_BYTES : SOCKET_BYTES);
         long byConnections = limits.connections() - limits.connections() / 8;
         long sockets = Math.min(byDescriptors, Math.min(byHeap, byConnections));

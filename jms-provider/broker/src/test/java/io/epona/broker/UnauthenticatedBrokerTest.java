@@ -20,6 +20,8 @@ class UnauthenticatedBrokerTest {
                 EponaBroker.builder().host(host).users(Path.of("users.txt"))));
         assertFalse(EponaBroker.isUnintentionallyOpen(
                 EponaBroker.builder().host(host).withoutTcp()));
+        assertTrue(EponaBroker.isUnintentionallyOpen(
+                EponaBroker.builder().host(host).withoutTcp().amqpPort(0)));
     }
 
     @Test
