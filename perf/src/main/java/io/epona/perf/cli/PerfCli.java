@@ -25,6 +25,7 @@ import picocli.CommandLine.Spec;
             FootprintBenchmarkCommand.class,
             BacklogBenchmarkCommand.class,
             ShardsBenchmarkCommand.class,
+            AmqpBenchmarkCommand.class,
             FailoverBenchmarkCommand.class,
             ReplayBenchmarkCommand.class,
             SearchBenchmarkCommand.class,

@@ -4,6 +4,7 @@ import io.epona.perf.machine.HardwareLimitsBenchmark;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,11 +30,16 @@ final class ArtemisBenchmarkPreset implements ProviderPreset {
             "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn",
             "-Dorg.slf4j.simpleLogger.log.org.apache.activemq.artemis.core.server=info");
 
+    /** The options of the AMQP acceptor that {@code artemis create} writes. */
+    private static final String AMQP_ACCEPTOR =
+            "AMQP;amqpCredits=1000;amqpLowCredits=300;amqpMinLargeMessageSize=102400;amqpDuplicateDetection=true";
+
     private static final long CALIBRATION_MS = 300;
     private static final int BLOCK_LENGTH = 4096;
     private static final double MEDIAN = 50;
 
     private final Variant variant;
+    private final List<String> jvmOptions;
 
     /** The journal configuration. */
     enum Variant {
@@ -45,6 +51,8 @@ final class ArtemisBenchmarkPreset implements ProviderPreset {
         AIO("artemis-aio", "ASYNCIO", "4096", "2.56.0"),
         /** libaio with an immediate buffer flush. */
         AIO_BEST("artemis-aio-best", "ASYNCIO", "4096", "2.56.0"),
+        /** As {@link #BEST}, with an acceptor for AMQP instead of its own protocol. */
+        AMQP("artemis-amqp", "NIO", "1", "2.57.0"),
         /** As {@link #BEST}, with synchronous replication to a backup. */
         REPLICATED("artemis-replicated", "NIO", "1", "2.57.0");
 
@@ -61,12 +69,24 @@ final class ArtemisBenchmarkPreset implements ProviderPreset {
         }
 
         private boolean isImmediate() {
-            return this == BEST || this == AIO_BEST || this == REPLICATED;
+            return this == BEST || this == AIO_BEST || this == AMQP || this == REPLICATED;
         }
     }
 
     ArtemisBenchmarkPreset(Variant variant) {
+        this(variant, JVM);
+    }
+
+    private ArtemisBenchmarkPreset(Variant variant, List<String> jvmOptions) {
         this.variant = variant;
+        this.jvmOptions = jvmOptions;
+    }
+
+    @Override
+    public ProviderPreset withJvmOption(String option) {
+        List<String> all = new ArrayList<>(jvmOptions);
+        all.add(option);
+        return new ArtemisBenchmarkPreset(variant, all);
     }
 
     @Override
@@ -89,11 +109,13 @@ final class ArtemisBenchmarkPreset implements ProviderPreset {
 
     @Override
     public List<Path> jars() throws ProviderException {
+        boolean isAmqp = variant == Variant.AMQP;
         return new MavenArtifactDownloader(
-                        "artemis-" + variant.version,
+                        (isAmqp ? "artemis-amqp-" : "artemis-") + variant.version,
                         List.of(
                                 "org.apache.artemis:artemis-jakarta-server:" + variant.version,
-                                "org.apache.artemis:artemis-jakarta-client:" + variant.version,
+                                "org.apache.artemis:artemis-" + (isAmqp ? "amqp-protocol:" : "jakarta-client:")
+                                        + variant.version,
                                 "org.slf4j:slf4j-simple:2.0.17"))
                 .files();
     }
@@ -131,7 +153,7 @@ final class ArtemisBenchmarkPreset implements ProviderPreset {
         settings.put("journal-buffer-timeout", timeoutNs);
         settings.put("journal-max-io", variant.maxIo);
         settings.put("security-enabled", false);
-        settings.put("jvm", JVM);
+        settings.put("jvm", jvmOptions);
         if (!isReplicated()) {
             return new BrokerLaunchSpec(command(directory, "broker", port, timeoutNs, ""), settings);
         }
@@ -156,7 +178,7 @@ final class ArtemisBenchmarkPreset implements ProviderPreset {
             throws ProviderException, IOException {
         Path configuration = directory.resolve(name + ".xml");
         Files.writeString(configuration, configuration(directory.resolve(name), port, timeoutNs, more));
-        return BrokerLaunchSpec.peer(JVM, jars(), "artemis", configuration.toString());
+        return BrokerLaunchSpec.peer(jvmOptions, jars(), "artemis", configuration.toString());
     }
 
     /** The additional configuration of a replicated pair. */
@@ -204,7 +226,8 @@ final class ArtemisBenchmarkPreset implements ProviderPreset {
                 "<page-sync-timeout>" + timeoutNs + "</page-sync-timeout>",
                 "<global-max-messages>-1</global-max-messages>",
                 "<acceptors><acceptor name=\"artemis\">tcp://127.0.0.1:" + port
-                        + "?tcpSendBufferSize=1048576;tcpReceiveBufferSize=1048576;useEpoll=true;protocols=CORE"
+                        + "?tcpSendBufferSize=1048576;tcpReceiveBufferSize=1048576;useEpoll=true;protocols="
+                        + (variant == Variant.AMQP ? AMQP_ACCEPTOR : "CORE")
                         + "</acceptor></acceptors>",
                 "<address-settings><address-setting match=\"#\">",
                 "<dead-letter-address>DLQ</dead-letter-address>",

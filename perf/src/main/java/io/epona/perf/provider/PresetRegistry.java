@@ -24,7 +24,10 @@ public final class PresetRegistry {
             new KafkaBenchmarkPreset(1, false),
             new KafkaBenchmarkPreset(3, true),
             new KafkaBenchmarkPreset(3, false),
-            new RocketMqBenchmarkPreset());
+            new RocketMqBenchmarkPreset(),
+            new AmqpBenchmarkPreset("epona-amqp", new EponaBenchmarkPreset()),
+            new AmqpBenchmarkPreset("artemis-amqp", new ArtemisBenchmarkPreset(Variant.AMQP)),
+            new AmqpBenchmarkPreset("rabbitmq-amqp", new RabbitMqQuorumBenchmarkPreset(1, null)));
 
     private PresetRegistry() {}
 

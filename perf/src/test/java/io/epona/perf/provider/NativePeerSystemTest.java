@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Each native driver against its real broker. Needs Maven Central, {@code ss}, and {@code rabbitmq-server} on the PATH. */
+/** Each native driver against its real broker. Needs Maven Central, {@code ss}, and {@code rabbitmq-server} 4 on the PATH. */
 @EnabledIfSystemProperty(named = "epona.peers", matches = "true", disabledReason = "needs -Ppeers")
 class NativePeerSystemTest {
     private static final int MESSAGES = 2_000;
@@ -51,7 +51,9 @@ class NativePeerSystemTest {
                 "kafka-cluster-nosync",
                 "rabbitmq-quorum",
                 "rabbitmq-cluster",
-                "rocketmq"
+                "rocketmq",
+                "artemis-amqp",
+                "rabbitmq-amqp"
             })
     void shouldDeliverEverythingOnLoopbackAndLeaveNothing(String name) throws Exception {
         List<ProcessHandle> processes;
