@@ -100,6 +100,11 @@
 
         <dependency>
             <groupId>io.epona</groupId>
+            <artifactId>epona-stomp</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>io.epona</groupId>
             <artifactId>epona-test-support</artifactId>
         </dependency>
         <dependency>

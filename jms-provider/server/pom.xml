@@ -28,6 +28,14 @@
         </dependency>
         <dependency>
             <groupId>io.epona</groupId>
+            <artifactId>epona-amqp</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>io.epona</groupId>
+            <artifactId>epona-stomp</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>io.epona</groupId>
             <artifactId>epona-bridge</artifactId>
         </dependency>
         <dependency>

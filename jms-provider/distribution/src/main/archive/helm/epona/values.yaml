@@ -31,8 +31,18 @@ tls:
   # Required if enabled: a Secret with the keys tls.crt and tls.key, and for a cluster or several shards ca.crt.
   secret: ""
 
-# Further settings, as in a configuration file. The chart sets host, port, data, users, rights, probe.*, the certificates,
-# and cluster.members, cluster.node and cluster.mtu.
+amqp:
+  # Serves AMQP 1.0 clients on port 5672, with the same users and TLS.
+  enabled: false
+
+stomp:
+  # Serves STOMP clients on port 61613, over TCP and WebSocket, with the same users and TLS.
+  enabled: false
+  # The web pages that may open a WebSocket, such as https://shop.example.com, or "*" for all; empty: pages of the same host.
+  origins: []
+
+# Further settings, as in a configuration file. The chart sets host, port, data, users, rights, probe.*, amqp.*, stomp.*, the
+# certificates, and cluster.members, cluster.node and cluster.mtu.
 config: ""
 
 # true runs the pods with their volumes but without a broker, for epona restore and the journal tools. To switch it,
@@ -83,7 +93,7 @@ metrics:
 networkPolicy:
   # Opens the cluster ports to the nodes alone.
   enabled: true
-  # Who may reach the client port and the probe port, as NetworkPolicy peers; empty: everyone.
+  # Who may reach the client ports and the probe port, as NetworkPolicy peers; empty: everyone.
   clientsFrom: []
   probesFrom: []
 

@@ -1,7 +1,9 @@
 package io.epona.spring;
 
 import java.time.Duration;
+import java.util.List;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
@@ -64,6 +66,27 @@ public record EponaProperties(
      * @param enabled Whether to start an embedded broker when epona-broker is on the class path and no URL is set.
      * @param dataDirectory Directory of the journal. If not set, messages are kept in memory and lost at shutdown.
      * @param port TCP port on 127.0.0.1, 0 for a free one. If not set, only this JVM can connect.
+     * @param amqpPort Port for AMQP 1.0 clients on 127.0.0.1, 0 for a free one. Needs epona-amqp on the class path.
+     * @param stompPort Port for STOMP clients on 127.0.0.1, 0 for a free one. Needs epona-stomp on the class path.
+     * @param stompOrigins Origins of the web pages that may open a WebSocket to the STOMP port, * for all. If not set, only pages of
+     *     the same host may.
      */
-    public record Embedded(@DefaultValue("true") boolean enabled, String dataDirectory, Integer port) {}
+    public record Embedded(
+            @DefaultValue("true") boolean enabled,
+            String dataDirectory,
+            Integer port,
+            Integer amqpPort,
+            Integer stompPort,
+            List<String> stompOrigins) {
+        /** The constructor that Spring binds. */
+        @ConstructorBinding
+        public Embedded {
+            stompOrigins = stompOrigins == null ? List.of() : List.copyOf(stompOrigins);
+        }
+
+        /** Without gateways. */
+        public Embedded(@DefaultValue("true") boolean enabled, String dataDirectory, Integer port) {
+            this(enabled, dataDirectory, port, null, null, null);
+        }
+    }
 }

@@ -37,6 +37,7 @@ final class SpringEmbeddedBrokerConfiguration {
         } else {
             builder.port(settings.port());
         }
+        addGateways(settings, builder);
         if (StringUtils.hasText(settings.dataDirectory())) {
             builder.dataDirectory(Path.of(settings.dataDirectory()));
         } else {
@@ -47,12 +48,29 @@ final class SpringEmbeddedBrokerConfiguration {
         try {
             EponaBroker broker = builder.start();
             LOG.info("embedded broker started: url={}", broker.uri());
+            if (broker.amqpPort() != 0 || broker.stompPort() != 0) {
+                LOG.info("gateways started: amqpPort={} stompPort={}", broker.amqpPort(), broker.stompPort());
+            }
             return broker;
         } catch (BrokerStartException e) {
             throw new SpringConfigurationException(
                     "cannot start the embedded broker: " + e.getMessage(),
-                    "Check epona.embedded.data-directory and epona.embedded.port, or set epona.url to use a running broker.",
+                    "Check epona.embedded.data-directory and the ports under epona.embedded, or set epona.url to use a running broker.",
                     e);
+        }
+    }
+
+    private static void addGateways(EponaProperties.Embedded settings, BrokerBuilder builder) {
+        if (settings.amqpPort() != null) {
+            builder.amqpPort(settings.amqpPort());
+        }
+        if (settings.stompPort() != null) {
+            builder.stompPort(settings.stompPort());
+        }
+        try {
+            builder.stompOrigins(settings.stompOrigins());
+        } catch (IllegalArgumentException e) {
+            throw new SpringConfigurationException(e.getMessage(), "Correct epona.embedded.stomp-origins.", e);
         }
     }
 

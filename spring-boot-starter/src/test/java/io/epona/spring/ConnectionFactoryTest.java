@@ -26,6 +26,19 @@ import org.springframework.jms.core.JmsTemplate;
 @Tag("slow")
 class ConnectionFactoryTest {
     @Test
+    void shouldStartAGatewayWithoutTheMainPort() {
+        try (var context = TestApplication.with(
+                        "epona.embedded.stomp-port=0",
+                        "epona.embedded.stomp-origins=https://a.example,https://b.example")
+                .start()) {
+            EponaBroker broker = context.getBean(EponaBroker.class);
+
+            assertEquals(0, broker.port());
+            assertTrue(broker.stompPort() > 0);
+        }
+    }
+
+    @Test
     void shouldGiveEachContextAnEmbeddedBrokerAndIgnoreCredentialsThere() {
         EponaBroker broker;
         try (var first = TestApplication.with().start();

@@ -3,6 +3,12 @@
 EPONA_HOST: 0.0.0.0
 EPONA_LOG_LEVEL: {{ .Values.logLevel }}
 EPONA_PORT: "7667"
+{{- range $protocol, $port := include "epona.gateways" . | fromYaml }}
+EPONA_{{ upper $protocol }}_PORT: {{ $port | quote }}
+{{- end }}
+{{- with (.Values.stomp).origins }}
+EPONA_STOMP_ORIGINS: {{ join "," . | quote }}
+{{- end }}
 # A subdirectory, since the root of a volume may have lost+found.
 EPONA_DATA: /var/lib/epona/epona-data
 EPONA_PROBE_HOST: 0.0.0.0
@@ -28,6 +34,16 @@ EPONA_CLUSTER_TLS_CERTIFICATE: /etc/epona/tls/tls.crt
 EPONA_CLUSTER_TLS_KEY: /etc/epona/tls/tls.key
 EPONA_CLUSTER_TLS_TRUST: /etc/epona/tls/ca.crt
 {{- end }}
+{{- end }}
+{{- end }}
+
+{{/* The ports of the enabled gateways, by protocol. After an upgrade with --reuse-values, their values may be missing. */}}
+{{- define "epona.gateways" -}}
+{{- if (.Values.amqp).enabled }}
+amqp: 5672
+{{- end }}
+{{- if (.Values.stomp).enabled }}
+stomp: 61613
 {{- end }}
 {{- end }}
 

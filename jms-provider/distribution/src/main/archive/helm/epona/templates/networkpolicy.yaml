@@ -19,6 +19,9 @@ spec:
               {{- include "epona.selector" . | nindent 14 }}
     - ports:
         - port: clients
+        {{- range $protocol, $port := include "epona.gateways" . | fromYaml }}
+        - port: {{ $protocol }}
+        {{- end }}
       {{- with .Values.networkPolicy.clientsFrom }}
       from:
         {{- toYaml . | nindent 8 }}

@@ -37,5 +37,10 @@ spec:
     - name: clients
       port: 7667
       targetPort: clients
+    {{- range $protocol, $port := include "epona.gateways" $ | fromYaml }}
+    - name: {{ $protocol }}
+      port: {{ $port }}
+      targetPort: {{ $protocol }}
+    {{- end }}
 {{- end }}
 {{- end }}

@@ -86,6 +86,10 @@ spec:
               containerPort: 7667
             - name: probes
               containerPort: 7669
+            {{- range $protocol, $port := include "epona.gateways" . | fromYaml }}
+            - name: {{ $protocol }}
+              containerPort: {{ $port }}
+            {{- end }}
           {{- if not .Values.maintenance }}
           # The probe port opens before the journal is recovered, so a long recovery or resync restarts nothing.
           startupProbe:

@@ -10,6 +10,7 @@ import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +19,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
@@ -67,6 +69,29 @@ class ArchiveTest {
 
             assertEquals(
                     List.of("two horses"), ShellCommand.run(scratch, epona, "receive", "queue://orders", "--url", url));
+        }
+    }
+
+    @Test
+    void shouldAnnounceItsGatewaysAndServeThem() throws IOException, InterruptedException {
+        try (ShellCommand broker = ShellCommand.start(
+                scratch, Map.of(), epona, "run", "--memory", "--port=0", "--amqp-port=0", "--stomp-port=0")) {
+            broker.awaitReady();
+
+            Matcher ports = Pattern.compile(", AMQP on port (\\d+), STOMP on port (\\d+), ")
+                    .matcher(broker.out().get(0));
+            assertTrue(ports.find(), broker.out()::toString);
+            assertResponds(ports.group(1), "AMQP\3\1\0\0", "AMQP");
+            assertResponds(ports.group(2), "CONNECT\naccept-version:1.2\nhost:localhost\n\n\0", "CONNECTED");
+            assertEquals(0, broker.terminate());
+        }
+    }
+
+    private static void assertResponds(String port, String request, String start) throws IOException {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), Integer.parseInt(port))) {
+            socket.setSoTimeout(20_000);
+            socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
+            assertEquals(start, new String(socket.getInputStream().readNBytes(start.length()), StandardCharsets.UTF_8));
         }
     }
 

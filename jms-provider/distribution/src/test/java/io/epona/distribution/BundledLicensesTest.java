@@ -54,7 +54,9 @@ class BundledLicensesTest {
         }
 
         assertEquals(List.of(), missing);
-        assertTrue(libraries.containsAll(List.of("logback-core", "slf4j-jdk14", "epona-shaded")), libraries::toString);
+        assertTrue(
+                libraries.containsAll(List.of("logback-core", "protonj2", "slf4j-jdk14", "epona-shaded")),
+                libraries::toString);
     }
 
     /** Returns the artifact ids of the jars that hold code of other projects. */

@@ -44,6 +44,25 @@ class ComposeSystemTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"compose.yaml, gateways.yaml, 1", CLUSTER + ", gateways-cluster.yaml, 3"})
+    void shouldAddTheGatewaysOnLoopbackOnly(String base, String file, int count) throws Exception {
+        YamlNode services = resolve(
+                file, "-f", image.home().resolve("compose").resolve(base).toString());
+
+        Set<String> published = new HashSet<>();
+        for (String name : services.texts().keySet()) {
+            YamlNode variables = services.at(name, "environment");
+            List<YamlNode> ports = services.at(name, "ports").items();
+            assertEquals(
+                    List.of("7667", variables.text("EPONA_AMQP_PORT"), variables.text("EPONA_STOMP_PORT")),
+                    ports.stream().map(port -> port.text("target")).toList());
+            ports.forEach(port -> assertEquals("127.0.0.1", port.text("host_ip")));
+            ports.forEach(port -> published.add(port.text("published")));
+        }
+        assertEquals(3 * count, published.size());
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"compose.yaml", CLUSTER})
     void shouldBuildFromTheArchiveAndPublishOnLoopbackOnly(String file) throws Exception {
         YamlNode services = resolve(file);

@@ -28,7 +28,7 @@ class HelmChartTest {
                 "maintenance=true",
                 "shards=2,users.adminSecret=a,image.pullSecrets={a},nodeSelector.a=b,metrics.enabled=true,metrics.podMonitor=true",
                 "replicas=1,users.enabled=false,tls.enabled=false,networkPolicy.enabled=false",
-                "replicas=7,users.permissions=true,metrics.enabled=true,metrics.podMonitor=true,podLabels.a=b,"
+                "replicas=7,amqp.enabled=true,stomp.enabled=true,stomp.origins={*},users.permissions=true,metrics.enabled=true,metrics.podMonitor=true,podLabels.a=b,"
                         + "metrics.podMonitorLabels.a=b,podAnnotations.a=b,service.annotations.a=b,nodeSelector.a=b,"
                         + "cluster.antiAffinity=preferred,storage.className=fast,image.pullSecrets={a},"
                         + "tolerations[0].key=a,priorityClassName=a,networkPolicy.clientsFrom[0].podSelector.matchLabels.a=b"
@@ -143,6 +143,39 @@ class HelmChartTest {
                                 .items()
                                 .get(1))
                         .map(peer -> peer.at("podSelector", "matchLabels"))
+                        .toList());
+    }
+
+    @Test
+    void shouldOpenTheGatewaysOnlyOnRequest() throws Exception {
+        // As after an upgrade with --reuse-values from a chart without these values.
+        RenderedChart off = RenderedChart.of(directory, REQUIRED + ",amqp=null,stomp=null");
+        RenderedChart on = RenderedChart.of(
+                directory,
+                REQUIRED + ",amqp.enabled=true,stomp.enabled=true,stomp.origins={https://a.example,https://b.example}");
+
+        assertFalse(off.manifests().toString().matches("(?is).*(amqp|stomp).*"));
+        assertEquals(RenderedChart.of(directory, REQUIRED), off);
+        YamlNode variables = on.container().at("env");
+        assertEquals("5672", variables.named("EPONA_AMQP_PORT").text("value"));
+        assertEquals("61613", variables.named("EPONA_STOMP_PORT").text("value"));
+        assertEquals(
+                "https://a.example,https://b.example",
+                variables.named("EPONA_STOMP_ORIGINS").text("value"));
+        assertEquals(List.of("5672", "61613"), List.of(on.port("amqp"), on.port("stomp")));
+        for (YamlNode service : on.all("Service").subList(1, 4)) {
+            assertEquals(
+                    List.of("7667 clients", "5672 amqp", "61613 stomp"),
+                    service.at("spec", "ports").items().stream()
+                            .map(port -> port.text("port") + " " + port.text("targetPort"))
+                            .toList());
+        }
+        YamlNode clients =
+                on.all("NetworkPolicy").get(0).at("spec", "ingress").items().get(1);
+        assertEquals(
+                List.of("clients", "amqp", "stomp"),
+                clients.at("ports").items().stream()
+                        .map(port -> port.text("port"))
                         .toList());
     }
 

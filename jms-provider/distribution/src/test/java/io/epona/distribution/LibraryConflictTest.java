@@ -82,7 +82,20 @@ class LibraryConflictTest {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"shaded", "buffer", "journal", "protocol", "client", "broker", "tools", "cluster", "server"})
+            strings = {
+                "shaded",
+                "buffer",
+                "journal",
+                "protocol",
+                "client",
+                "broker",
+                "tools",
+                "gateway",
+                "amqp",
+                "stomp",
+                "cluster",
+                "server"
+            })
     void shouldHaveAStableModuleNameAndNoClassOfAnotherProject(String artifact) throws IOException {
         Path jar = Path.of(jars("epona-" + artifact));
 

@@ -36,6 +36,9 @@ class ArchitectureTest {
     private static final String BROKER = "io.epona.broker..";
     private static final String TRANSPORT = "io.epona.broker.core.transport..";
     private static final String TOOLS = "io.epona.tools..";
+    private static final String GATEWAY = "io.epona.gateway..";
+    private static final String AMQP = "io.epona.amqp..";
+    private static final String STOMP = "io.epona.stomp..";
     private static final String SHADED = "io.epona.shaded..";
     private static final String NETTY = "io.epona.shaded.io.netty..";
 
@@ -105,6 +108,13 @@ class ArchitectureTest {
         check(onlyDependOn("io.epona.bridge..", CLIENT, PROTOCOL, LOGGING));
     }
 
+    @Test
+    void shouldHideTheBrokerAndEachOtherFromTheGateways() {
+        check(onlyDependOn(GATEWAY, PROTOCOL, BUFFER, LOGGING));
+        check(onlyDependOn(AMQP, GATEWAY, PROTOCOL, BUFFER, LOGGING));
+        check(onlyDependOn(STOMP, GATEWAY, PROTOCOL, BUFFER, LOGGING));
+    }
+
     /** The drawing in the manual is the rule: a package may use only those in the rows below its own. */
     @Test
     void shouldLetTheBrokersSubsystemsDependOnlyDownwards() throws IOException {
@@ -149,7 +159,7 @@ class ArchitectureTest {
     void shouldLogOnlyAsynchronouslyInsideAnApplication() {
         check(noClasses()
                 .that()
-                .resideInAnyPackage(CLIENT, BROKER, PROTOCOL, JOURNAL, BUFFER)
+                .resideInAnyPackage(CLIENT, BROKER, GATEWAY, AMQP, STOMP, PROTOCOL, JOURNAL, BUFFER)
                 .should()
                 .dependOnClassesThat()
                 .haveNameMatching(

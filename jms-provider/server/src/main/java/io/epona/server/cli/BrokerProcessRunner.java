@@ -158,8 +158,10 @@ record BrokerProcessRunner(ServerConfiguration configuration, boolean isUntilStd
                 .filter(uri -> !uri.equals(broker.uri()))
                 .map(uri -> ", " + uri)
                 .orElse("");
-        out.println("Epona " + BuildVersion.text() + " ready in " + readyMs + " ms at " + broker.uri() + secure + ", "
-                + where + monitoring);
+        String gateways = (broker.amqpPort() == 0 ? "" : ", AMQP on port " + broker.amqpPort())
+                + (broker.stompPort() == 0 ? "" : ", STOMP on port " + broker.stompPort());
+        out.println("Epona " + BuildVersion.text() + " ready in " + readyMs + " ms at " + broker.uri() + secure
+                + gateways + ", " + where + monitoring);
         out.flush();
     }
 

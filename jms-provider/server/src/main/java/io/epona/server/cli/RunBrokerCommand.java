@@ -70,6 +70,18 @@ final class RunBrokerCommand implements Callable<Integer> {
     private Integer port;
 
     @Option(
+            names = "--amqp-port",
+            paramLabel = "PORT",
+            description = "Port for AMQP 1.0 clients, usually 5672; 0 picks a free port (default: off).")
+    private Integer amqpPort;
+
+    @Option(
+            names = "--stomp-port",
+            paramLabel = "PORT",
+            description = "Port for STOMP clients, usually 61613; 0 picks a free port (default: off).")
+    private Integer stompPort;
+
+    @Option(
             names = "--http-port",
             paramLabel = "PORT",
             description = "Port for the console and metrics; 0 picks a free port, -1 disables it (default: "
@@ -180,6 +192,8 @@ final class RunBrokerCommand implements Callable<Integer> {
             return ServerConfiguration.read(configFile)
                     .override(ConfigKey.HOST, host)
                     .override(ConfigKey.PORT, port)
+                    .override(ConfigKey.AMQP_PORT, amqpPort)
+                    .override(ConfigKey.STOMP_PORT, stompPort)
                     .override(ConfigKey.HTTP_PORT, httpPort)
                     .override(ConfigKey.DURABILITY, durability == null ? null : durability.label())
                     .override(ConfigKey.SEGMENT_LENGTH, segmentLength)

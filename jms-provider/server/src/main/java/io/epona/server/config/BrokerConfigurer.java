@@ -58,6 +58,7 @@ public final class BrokerConfigurer {
         if (configuration.has(ConfigKey.ANONYMOUS)) {
             builder.anonymous(configuration.flag(ConfigKey.ANONYMOUS));
         }
+        GatewayConfigurer.apply(configuration, builder);
         directories(configuration).ifPresent(builder::directoryLogins);
         Optional<ServerTls> tls = tls(configuration);
         if (tls.isPresent() && configuration.has(ConfigKey.TLS_PORT)) {

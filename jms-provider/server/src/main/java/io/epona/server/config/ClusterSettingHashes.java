@@ -21,6 +21,8 @@ final class ClusterSettingHashes implements Supplier<Map<String, Integer>> {
             ConfigKey.NAME,
             ConfigKey.HOST,
             ConfigKey.PORT,
+            ConfigKey.AMQP_PORT,
+            ConfigKey.STOMP_PORT,
             ConfigKey.HTTP_HOST,
             ConfigKey.HTTP_PORT,
             ConfigKey.PROBE_HOST,
@@ -48,6 +50,7 @@ final class ClusterSettingHashes implements Supplier<Map<String, Integer>> {
 
     /** Older releases lack these. They are left out at their defaults, or every rolling upgrade would log a difference. */
     private static final Set<ConfigKey> ADDED = EnumSet.of(
+            ConfigKey.STOMP_ORIGINS,
             ConfigKey.MAX_HEAP,
             ConfigKey.QUEUE_CACHE,
             ConfigKey.MAX_MESSAGE_SIZE,

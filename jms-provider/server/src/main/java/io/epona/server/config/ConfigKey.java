@@ -16,6 +16,24 @@ public enum ConfigKey {
     HOST("host", "127.0.0.1", ConfigValueRule.text(), "host name or address to listen on"),
     /** Port. */
     PORT("port", "" + Protocol.DEFAULT_PORT, ConfigValueRule.number(0, 65_535, ""), "client port; 0: any free port"),
+    /** Port of the AMQP gateway. */
+    AMQP_PORT(
+            "amqp.port",
+            "",
+            ConfigValueRule.number(0, 65_535, ""),
+            "port for AMQP 1.0 clients, usually 5672; 0: any free port; if unset, AMQP is off"),
+    /** Port of the STOMP gateway. */
+    STOMP_PORT(
+            "stomp.port",
+            "",
+            ConfigValueRule.number(0, 65_535, ""),
+            "port for STOMP clients over TCP and WebSocket, usually 61613; 0: any free port; if unset, STOMP is off"),
+    /** Origins of WebSocket clients. */
+    STOMP_ORIGINS(
+            "stomp.origins",
+            "",
+            ConfigValueRule.text(),
+            "comma-separated origins of the web pages that may open a WebSocket, such as `https://shop.example.com`; `*`: all; if unset, only pages of the same host"),
     /** Address for monitoring. */
     HTTP_HOST(
             "http.host",

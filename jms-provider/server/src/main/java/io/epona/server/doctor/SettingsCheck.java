@@ -1,11 +1,13 @@
 package io.epona.server.doctor;
 
+import io.epona.broker.EponaBroker;
 import io.epona.broker.users.PermissionRules;
 import io.epona.broker.users.UsersFile;
 import io.epona.protocol.tls.ServerTls;
 import io.epona.protocol.tls.TlsException;
 import io.epona.server.config.BrokerConfigurer;
 import io.epona.server.config.ConfigKey;
+import io.epona.server.config.GatewayConfigurer;
 import io.epona.server.config.ServerConfiguration;
 import io.epona.server.shell.CommandErrorReporter;
 import java.io.IOException;
@@ -35,9 +37,12 @@ final class SettingsCheck {
     void run(boolean isRunning, Instant now) {
         checkUsers();
         checkDirectories();
+        checkGateways();
         checkCertificate(now);
         checkPort(ConfigKey.HOST, ConfigKey.PORT, isRunning);
         checkPort(ConfigKey.HOST, ConfigKey.TLS_PORT, isRunning);
+        checkPort(ConfigKey.HOST, ConfigKey.AMQP_PORT, isRunning);
+        checkPort(ConfigKey.HOST, ConfigKey.STOMP_PORT, isRunning);
         checkPort(ConfigKey.PROBE_HOST, ConfigKey.PROBE_PORT, isRunning);
         if (!configuration.isDefault(ConfigKey.HTTP_PORT)) {
             checkPort(ConfigKey.HTTP_HOST, ConfigKey.HTTP_PORT, isRunning);
@@ -84,6 +89,14 @@ final class SettingsCheck {
     private void checkDirectories() {
         try {
             BrokerConfigurer.directories(configuration);
+        } catch (IllegalArgumentException e) {
+            report.addFinding("settings", "are invalid: " + e.getMessage(), "correct them");
+        }
+    }
+
+    private void checkGateways() {
+        try {
+            GatewayConfigurer.apply(configuration, EponaBroker.builder());
         } catch (IllegalArgumentException e) {
             report.addFinding("settings", "are invalid: " + e.getMessage(), "correct them");
         }

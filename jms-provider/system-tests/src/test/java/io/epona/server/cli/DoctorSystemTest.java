@@ -77,6 +77,26 @@ class DoctorSystemTest {
     }
 
     @Test
+    void shouldFindGatewayPortsThatAreTaken() throws Exception {
+        try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            int port = other.getLocalPort();
+            Path settings = Files.write(
+                    directory.resolve("epona.properties"),
+                    List.of("memory=true", "port=0", "amqp.port=" + port, "stomp.port=" + port));
+
+            CliRun doctor = CliRun.run("", "doctor", "--config", settings.toString());
+
+            assertTrue(line(doctor, "! settings ").contains("amqp.port=" + port + " stomp.port=" + port));
+            assertEquals(
+                    2,
+                    doctor.out().stream()
+                            .filter(line -> line.matches("! port .* (amqp|stomp).port=" + port + " .*"))
+                            .count(),
+                    doctor.out()::toString);
+        }
+    }
+
+    @Test
     void shouldSuggestARemedyForEachProblem() throws Exception {
         Path journal = Files.createDirectories(directory.resolve("data/journal"));
         Files.write(journal.resolve("00000000000000000000.epj"), new byte[4096]);
