@@ -117,7 +117,7 @@
         <dependency>
             <groupId>org.apache.qpid</groupId>
             <artifactId>qpid-jms-client</artifactId>
-            <version>2.10.0</version>
+            <version>${qpid-jms.version}</version>
             <scope>test</scope>
         </dependency>
         <dependency>

@@ -83,7 +83,7 @@ public final class EponaBroker implements AutoCloseable {
         this.brokerBuilder = brokerBuilder;
         this.shares = GatewayShares.of(
                 brokerBuilder.budgets(),
-                brokerBuilder.limits(),
+                brokerBuilder.limits().messageSize(),
                 brokerBuilder.gatewayPorts().size(),
                 brokerBuilder.tls().isPresent());
         this.pageFile = brokerBuilder.isDurable() ? new TemporaryScratchFile(brokerBuilder.directory()) : null;

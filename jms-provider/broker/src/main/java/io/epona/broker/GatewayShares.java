@@ -1,7 +1,6 @@
 package io.epona.broker;
 
 import io.epona.broker.settings.Budgets;
-import io.epona.broker.settings.Limits;
 
 /**
  * Divides a broker's budgets between its core and its gateways. The shares are fixed, so an overloaded gateway cannot
@@ -21,17 +20,15 @@ record GatewayShares(Budgets core, int socketLimit, long bufferBytes) {
     /** For the framing of a message of the maximum size, and for other clients meanwhile. */
     private static final int SPARE_BUFFER_BYTES = 1024 * 1024;
 
-    static GatewayShares of(Budgets all, Limits limits, int gatewayCount, boolean hasTls) {
+    static GatewayShares of(Budgets all, int messageSize, int gatewayCount, boolean hasTls) {
         if (gatewayCount == 0) {
             return new GatewayShares(all, 0, 0);
         }
         long byDescriptors = 2L * all.sockets(false) / 3;
         long byHeap = all.heap() / 2 / (hasTls ? TLS_SOCKET_BYTES : SOCKET_BYTES);
-        long byConnections = limits.connections() - limits.connections() / 8;
-        long sockets = Math.min(byDescriptors, Math.min(byHeap, byConnections));
-        int socketLimit = (int) Math.max(MIN_SOCKETS, sockets / gatewayCount);
+        int socketLimit = (int) Math.max(MIN_SOCKETS, Math.min(byDescriptors, byHeap) / gatewayCount);
         long buffers = Math.min(all.heap() / 4, all.directMemory() / 8);
-        long bufferBytes = Math.max(buffers / gatewayCount, limits.messageSize() + SPARE_BUFFER_BYTES);
+        long bufferBytes = Math.max(buffers / gatewayCount, messageSize + SPARE_BUFFER_BYTES);
         // A broker may use twice its heap budget. The core with its reserve gets one half of that, and the gateways
         // three eighths. Of the direct memory, the core never takes the gateways' eighth.
         Budgets core = new Budgets(

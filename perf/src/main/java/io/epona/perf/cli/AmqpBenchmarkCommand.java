@@ -142,12 +142,12 @@ final class AmqpBenchmarkCommand implements Callable<Integer> {
         }
     }
 
-    /** Epona reserves a part of its connection limit for JMS clients. */
+    /** Only Epona has a default limit of connections. */
     private ProviderPreset forIdle(ProviderPreset preset) throws ProviderException {
         ProviderPreset limited = preset.withJvmOption("-Xms" + heapMib + "m").withJvmOption("-Xmx" + heapMib + "m");
         return preset.name().equals(EPONA)
                 ? limited.with(Map.of(
-                        "limits.connections", Integer.toString(Math.max(DEFAULT_CONNECTION_LIMIT, 2 * connections))))
+                        "limits.connections", Integer.toString(Math.max(DEFAULT_CONNECTION_LIMIT, connections + 1))))
                 : limited;
     }
 

@@ -59,7 +59,7 @@ class AmqpComparisonTest {
         }
 
         assertTrue(
-                comparison.markdown().matches("(?s).*responding \\| (2\\d) of 40 .*connection failed: opened=\\1 .*"),
+                comparison.markdown().matches("(?s).*responding \\| 32 of 40 .*connection failed: opened=32 .*"),
                 comparison::markdown);
     }
 
