@@ -100,7 +100,7 @@
 
         <dependency>
             <groupId>io.epona</groupId>
-            <artifactId>epona-stomp</artifactId>
+            <artifactId>epona-amqp</artifactId>
             <scope>test</scope>
         </dependency>
         <dependency>

@@ -27,14 +27,11 @@ import org.springframework.jms.core.JmsTemplate;
 class ConnectionFactoryTest {
     @Test
     void shouldStartAGatewayWithoutTheMainPort() {
-        try (var context = TestApplication.with(
-                        "epona.embedded.stomp-port=0",
-                        "epona.embedded.stomp-origins=https://a.example,https://b.example")
-                .start()) {
+        try (var context = TestApplication.with("epona.embedded.amqp-port=0").start()) {
             EponaBroker broker = context.getBean(EponaBroker.class);
 
             assertEquals(0, broker.port());
-            assertTrue(broker.stompPort() > 0);
+            assertTrue(broker.amqpPort() > 0);
         }
     }
 

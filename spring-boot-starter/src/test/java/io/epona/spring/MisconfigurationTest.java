@@ -21,7 +21,7 @@ class MisconfigurationTest {
     @CsvSource({
         "epona.url=tcp://127.0.0.1:61616, must start with epona://, Correct epona.url",
         "epona.url=epona://alice:s3cret@127.0.0.1, do not belong in a URI, Correct epona.url",
-        "epona.embedded.amqp-port=0, artifact=io.epona:epona-amqp, the ports under epona.embedded",
+        "epona.embedded.stomp-port=0, artifact=io.epona:epona-stomp, the ports under epona.embedded",
         "epona.embedded.stomp-origins=shop.example.com, origin=shop.example.com, Correct epona.embedded.stomp-origins",
         "epona.pasword=s3cret, unknown Epona properties: epona.pasword, epona.password"
     })

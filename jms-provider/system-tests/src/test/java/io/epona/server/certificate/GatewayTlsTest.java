@@ -11,8 +11,8 @@ import io.epona.protocol.tls.ServerTls.ClientCertificates;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Arrays;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,19 +39,14 @@ class GatewayTlsTest {
     }
 
     private static boolean acceptsPlaintext(BrokerBuilder builder) throws Exception {
-        try (EponaBroker broker = builder.amqpPort(0).stompPort(0).start();
-                Socket socket = new Socket(InetAddress.getLoopbackAddress(), broker.stompPort())) {
-            for (int port : new int[] {broker.amqpPort(), broker.stompPort()}) {
-                assertEquals(
-                        certificates.shownAt(
-                                URI.create(broker.tlsUri().orElseThrow()).getPort(), "TLSv1.3"),
-                        certificates.shownAt(port, "TLSv1.3"));
-            }
+        try (EponaBroker broker = builder.amqpPort(0).start();
+                Socket socket = new Socket(InetAddress.getLoopbackAddress(), broker.amqpPort())) {
+            int tlsPort = URI.create(broker.tlsUri().orElseThrow()).getPort();
+            assertEquals(certificates.shownAt(tlsPort, "TLSv1.3"), certificates.shownAt(broker.amqpPort(), "TLSv1.3"));
+            byte[] saslHeader = {'A', 'M', 'Q', 'P', 3, 1, 0, 0};
             socket.setSoTimeout(20_000);
-            socket.getOutputStream()
-                    .write("CONNECT\naccept-version:1.2\nhost:localhost\n\n\0".getBytes(StandardCharsets.UTF_8));
-            return new String(socket.getInputStream().readNBytes("CONNECTED".length()), StandardCharsets.UTF_8)
-                    .equals("CONNECTED");
+            socket.getOutputStream().write(saslHeader);
+            return Arrays.equals(saslHeader, socket.getInputStream().readNBytes(saslHeader.length));
         }
     }
 }

@@ -21,22 +21,20 @@ import org.junit.jupiter.api.io.TempDir;
 class GatewayLeadershipTest {
     @Test
     void shouldListenOnlyOnTheLeaderAndAgainInALaterTerm(@TempDir Path directory) throws Exception {
-        List<Integer> ports = IntStream.range(0, 2 * InMemoryNodes.COUNT)
+        List<Integer> ports = IntStream.range(0, InMemoryNodes.COUNT)
                 .mapToObj(each -> Ports.next())
                 .toList();
         Iterator<Integer> next = ports.iterator();
         try (InMemoryNodes nodes = new InMemoryNodes(
                 directory,
                 new InMemoryConsensus(new Random(0)),
-                builder -> builder.amqpPort(next.next())
-                        .stompPort(next.next())
-                        .journal(journal -> journal.segmentLength(1 << 20)))) {
+                builder -> builder.amqpPort(next.next()).journal(journal -> journal.segmentLength(1 << 20)))) {
             assertEquals(List.of(), open(ports));
 
             for (int leader : new int[] {0, 1, 0}) {
                 nodes.elect(leader);
 
-                List<Integer> own = ports.subList(2 * leader, 2 * leader + 2);
+                List<Integer> own = List.of(ports.get(leader));
                 assertTrue(open(ports).containsAll(own));
                 InMemoryNodes.await(() -> open(ports).equals(own), "only the leader listens: leader=" + leader);
             }
