@@ -277,6 +277,14 @@ public final class EncodedMessage {
         return true;
     }
 
+    /** A copy of the properties without the {@linkplain TypedValue#valuesLength envelope}; throws as {@link #offset}. */
+    public byte[] propertyValues() {
+        int start = offset(MessagePart.PROPERTIES);
+        byte[] values = new byte[TypedValue.valuesLength(buffer, start, length(MessagePart.PROPERTIES))];
+        buffer.getBytes(start, values);
+        return values;
+    }
+
     /** A copy of the content of a part; throws as {@link #offset}. */
     public byte[] bytes(MessagePart part) {
         byte[] bytes = new byte[length(part)];

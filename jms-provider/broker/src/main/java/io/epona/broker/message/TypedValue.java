@@ -7,10 +7,12 @@ import io.epona.protocol.wire.MessageHeaderEncoder;
 import io.epona.protocol.wire.ValueKind;
 import io.epona.protocol.wire.ValuesDecoder;
 import io.epona.protocol.wire.ValuesEncoder;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import org.agrona.DirectBuffer;
 
 /**
  * A property, or an element of a map or stream body, in its encoded form.
@@ -36,6 +38,42 @@ public record TypedValue(byte[] name, ValueKind kind, long bits, byte[] content)
         }
         ValueKind kind = value instanceof Integer ? ValueKind.INT : ValueKind.LONG;
         return new TypedValue(encodedName, kind, ((Number) value).longValue());
+    }
+
+    /**
+     * The length of the values at the start of a message's properties. What follows them is its <em>envelope</em>: bytes
+     * that only a gateway understands, and that every copy of the message must keep.
+     *
+     * @return the whole length if the values are malformed
+     */
+    public static int valuesLength(DirectBuffer properties, int offset, int length) {
+        int end = offset + length;
+        if (length < Protocol.HEADER_LENGTH) {
+            return length;
+        }
+        long at = offset + Protocol.HEADER_LENGTH + unsignedShort(properties, offset);
+        if (at + ValuesDecoder.EntriesDecoder.HEADER_SIZE > end) {
+            return length;
+        }
+        int blockLength = unsignedShort(properties, (int) at);
+        int count = unsignedShort(properties, (int) at + Short.BYTES);
+        at += ValuesDecoder.EntriesDecoder.HEADER_SIZE;
+        for (int i = 0; i < count; i++) {
+            at += blockLength;
+            if (at + Short.BYTES > end) {
+                return length;
+            }
+            at += Short.BYTES + unsignedShort(properties, (int) at);
+            if (at + Integer.BYTES > end) {
+                return length;
+            }
+            at += Integer.BYTES + Integer.toUnsignedLong(properties.getInt((int) at, ByteOrder.LITTLE_ENDIAN));
+        }
+        return (int) Math.min(at - offset, length);
+    }
+
+    private static int unsignedShort(DirectBuffer buffer, int offset) {
+        return Short.toUnsignedInt(buffer.getShort(offset, ByteOrder.LITTLE_ENDIAN));
     }
 
     /** Decodes untrusted bytes into a new list. Returns null if they are malformed, as from a faulty client. */

@@ -6,6 +6,7 @@ import io.epona.protocol.Protocol;
 import io.epona.protocol.text.Utf8;
 import io.epona.protocol.wire.BodyKind;
 import io.epona.protocol.wire.DestinationKind;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.Locale;
@@ -36,7 +37,7 @@ final class MessageExportDecoder {
         putIf(message.isDelayed(), fields, "delayed", true);
         fields.put("priority", message.priority());
         fields.put("persistent", message.isPersistent());
-        putProperties(fields, message.bytes(MessagePart.PROPERTIES));
+        putProperties(fields, message);
         putBody(fields, message);
         return fields;
     }
@@ -64,14 +65,20 @@ final class MessageExportDecoder {
         }
     }
 
-    private static void putProperties(Map<String, Object> fields, byte[] encoded) {
-        if (encoded.length > 0) {
-            Map<String, Object> properties = TypedValueExportDecoder.named(encoded);
-            if (properties == null) {
-                fields.put("propertiesBase64", base64(encoded));
-            } else {
-                fields.put("properties", properties);
-            }
+    private static void putProperties(Map<String, Object> fields, EncodedMessage message) {
+        if (!message.has(MessagePart.PROPERTIES)) {
+            return;
+        }
+        byte[] encoded = message.bytes(MessagePart.PROPERTIES);
+        byte[] values = message.propertyValues();
+        Map<String, Object> properties = TypedValueExportDecoder.named(values);
+        if (properties == null) {
+            fields.put("propertiesBase64", base64(encoded));
+            return;
+        }
+        fields.put("properties", properties);
+        if (values.length < encoded.length) {
+            fields.put("envelope", base64(Arrays.copyOfRange(encoded, values.length, encoded.length)));
         }
     }
 

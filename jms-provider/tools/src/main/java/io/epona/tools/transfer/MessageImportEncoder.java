@@ -14,6 +14,7 @@ import io.epona.protocol.wire.MessageEncoder;
 import io.epona.protocol.wire.MessageFlagsEncoder;
 import io.epona.protocol.wire.MessageHeaderEncoder;
 import io.epona.tools.inspect.NumericHeader;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -210,7 +211,15 @@ public final class MessageImportEncoder {
             return encoded;
         }
         Map<?, ?> properties = fields.map("properties");
-        return properties == null ? NOTHING : TypedValueImportEncoder.named("properties", properties);
+        byte[] envelope = fields.bytes("envelope");
+        if (envelope == null) {
+            return properties == null ? NOTHING : TypedValueImportEncoder.named("properties", properties);
+        }
+        byte[] values = TypedValueImportEncoder.named("properties", properties == null ? Map.of() : properties);
+        return ByteBuffer.allocate(values.length + envelope.length)
+                .put(values)
+                .put(envelope)
+                .array();
     }
 
     /** A kind that this version does not know is exported as its number, and yields {@code NULL_VAL}. */

@@ -78,7 +78,7 @@ public final class EncodedMessageCopier {
 
     private StoredMessage finishWith(StoredMessage source, Map<String, Object> properties) {
         append(message.end(MessagePart.DESTINATION), message.end(MessagePart.REPLY_TO));
-        appendProperties(message.bytes(MessagePart.PROPERTIES), properties);
+        appendProperties(properties);
         append(message.end(MessagePart.PROPERTIES), source.offset() + source.length());
         return finish();
     }
@@ -122,12 +122,11 @@ public final class EncodedMessageCopier {
         setDue(dueMs);
         append(message.end(MessagePart.DESTINATION), message.end(MessagePart.REPLY_TO));
         int start = message.offset(MessagePart.PROPERTIES);
-        int formerLength = message.length(MessagePart.PROPERTIES);
+        int formerLength = TypedValue.valuesLength(source.buffer(), start, message.length(MessagePart.PROPERTIES));
         if (formerLength == 0 || isExtensible(source.buffer(), start, formerLength)) {
             appendReplayed(start, formerLength);
         } else {
-            appendProperties(
-                    message.bytes(MessagePart.PROPERTIES), Map.of(new String(REPLAYED, StandardCharsets.UTF_8), true));
+            appendProperties(Map.of(new String(REPLAYED, StandardCharsets.UTF_8), true));
         }
         append(message.end(MessagePart.PROPERTIES), source.offset() + source.length());
         return finish();
@@ -187,6 +186,12 @@ public final class EncodedMessageCopier {
         length += Short.BYTES + REPLAYED.length;
         copy.putInt(length, 0, ByteOrder.LITTLE_ENDIAN);
         length += Integer.BYTES;
+        endProperties(field, formerLength);
+    }
+
+    /** Copies the envelope, which follows the former values, and sets the length of the properties. */
+    private void endProperties(int field, int formerLength) {
+        append(message.offset(MessagePart.PROPERTIES) + formerLength, message.end(MessagePart.PROPERTIES));
         copy.putInt(field, length - field - Integer.BYTES, ByteOrder.LITTLE_ENDIAN);
     }
 
@@ -210,12 +215,14 @@ public final class EncodedMessageCopier {
         length += to - from;
     }
 
-    private void appendProperties(byte[] former, Map<String, Object> properties) {
+    private void appendProperties(Map<String, Object> properties) {
+        byte[] former = message.propertyValues();
+        int field = length;
         byte[] encoded = withProperties(former, properties);
         copy.checkLimit(length + Integer.BYTES + encoded.length);
-        copy.putInt(length, encoded.length, ByteOrder.LITTLE_ENDIAN);
         copy.putBytes(length + Integer.BYTES, encoded);
         length += Integer.BYTES + encoded.length;
+        endProperties(field, former.length);
     }
 
     /** Properties that are malformed, or too many to add to, are passed on unchanged. */
