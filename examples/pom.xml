@@ -17,7 +17,7 @@
         <maven.deploy.skip>true</maven.deploy.skip>
         <skipTests>false</skipTests>
         <!-- The directories whose first command every build runs. The profile "examples" runs all commands of all. -->
-        <epona.examples>plain-jms,javax,spring-boot</epona.examples>
+        <epona.examples>plain-jms,javax,spring-boot,amqp-java,amqp-node,amqp-python</epona.examples>
         <epona.examples.allCommands>false</epona.examples.allCommands>
         <!-- The first run downloads a framework. -->
         <epona.test.timeout>20m</epona.test.timeout>
@@ -40,6 +40,11 @@
         <dependency>
             <groupId>io.epona</groupId>
             <artifactId>epona-broker</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>io.epona</groupId>
+            <artifactId>epona-amqp</artifactId>
             <scope>test</scope>
         </dependency>
         <dependency>
@@ -92,6 +97,7 @@
                             <directory>${project.basedir}</directory>
                             <includes>
                                 <include>*/target/**</include>
+                                <include>*/node_modules/**</include>
                             </includes>
                         </fileset>
                     </filesets>

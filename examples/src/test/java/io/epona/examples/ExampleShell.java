@@ -11,20 +11,35 @@ import java.util.stream.Collectors;
 
 /**
  * Runs a README's command in {@code sh}. There, {@code mvn} is the Maven of this build, with its JDK and settings; it runs the
- * example's tests before the goals that it is given, and fails on compiler warnings.
+ * example's tests before the goals that it is given, and fails on compiler warnings. {@code python3} is the system's, if there
+ * is one, since no other sees the distribution's packages.
  */
 final class ExampleShell {
+    private static final String PYTHON =
+            Files.isExecutable(Path.of("/usr/bin/python3")) ? "python3() { /usr/bin/python3 \"$@\"; }\n" : "";
+
     private ExampleShell() {}
 
+    static boolean succeeds(String script) throws IOException, InterruptedException {
+        Process process = new ProcessBuilder("sh", "-ec", PYTHON + script)
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .start();
+        return process.waitFor() == 0;
+    }
+
     /** Returns the exit code. The test's timeout bounds the wait and kills the processes. */
-    static int run(ReadmeCommand command, Path repository, Path log) throws IOException, InterruptedException {
+    static int run(ReadmeCommand command, Path repository, Map<String, String> variables, Path log)
+            throws IOException, InterruptedException {
         String maven =
                 mavenCommand(repository).stream().map(ExampleShell::quote).collect(Collectors.joining(" "));
-        ProcessBuilder builder = new ProcessBuilder("sh", "-ec", "mvn() { " + maven + " \"$@\"; }\n" + command.script())
+        ProcessBuilder builder = new ProcessBuilder(
+                        "sh", "-ec", PYTHON + "mvn() { " + maven + " \"$@\"; }\n" + command.script())
                 .directory(command.example().toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile());
         Map<String, String> environment = builder.environment();
+        environment.putAll(variables);
         String javaHome = System.getProperty("java.home");
         environment.put("JAVA_HOME", javaHome);
         environment.put("PATH", Path.of(javaHome, "bin") + File.pathSeparator + environment.get("PATH"));

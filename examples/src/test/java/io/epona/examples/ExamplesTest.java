@@ -3,7 +3,9 @@ package io.epona.examples;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.epona.broker.EponaBroker;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -11,6 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,13 +23,23 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ExamplesTest {
     private static final Path ROOT = Path.of("").toAbsolutePath();
     private static final int LOG_TAIL = 10_000;
+    /** For the examples that are not in Java: a command that succeeds if their client can be used. */
+    private static final Map<String, String> PREREQUISITES = Map.of(
+            "amqp-python", "python3 -c 'import proton'",
+            "amqp-node", "command -v node; command -v npm");
 
     static List<Path> examples() throws IOException {
         try (Stream<Path> entries = Files.list(ROOT)) {
-            return entries.filter(entry -> Files.exists(entry.resolve("pom.xml")))
+            return entries.filter(entry -> Files.exists(entry.resolve("README.md")))
                     .sorted()
                     .toList();
         }
+    }
+
+    static List<Path> mavenExamples() throws IOException {
+        return examples().stream()
+                .filter(example -> Files.exists(example.resolve("pom.xml")))
+                .toList();
     }
 
     static List<ReadmeCommand> selectedCommands() throws IOException {
@@ -46,14 +59,20 @@ class ExamplesTest {
     @ParameterizedTest
     @MethodSource("selectedCommands")
     void shouldPassItsTestsAndPrintWhatItsReadmeShows(ReadmeCommand command, @TempDir Path scratch) throws Exception {
+        String prerequisite =
+                PREREQUISITES.getOrDefault(command.example().getFileName().toString(), "true");
+        assumeTrue(ExampleShell.succeeds(prerequisite), "client is not installed: check=" + prerequisite);
         Path log = recreate(command.example().resolve("target")).resolve("example.log");
 
         int exitCode;
         try (RepositoryOverlay repository = new RepositoryOverlay(
-                scratch.resolve("repository"),
-                ROOT.resolve("target/staged"),
-                Path.of(System.getProperty("epona.maven.repository")))) {
-            exitCode = ExampleShell.run(command, repository.directory(), log);
+                        scratch.resolve("repository"),
+                        ROOT.resolve("target/staged"),
+                        Path.of(System.getProperty("epona.maven.repository")));
+                EponaBroker broker =
+                        EponaBroker.builder().inMemory().port(0).amqpPort(0).start()) {
+            Map<String, String> variables = Map.of("AMQP_URL", "amqp://127.0.0.1:" + broker.amqpPort());
+            exitCode = ExampleShell.run(command, repository.directory(), variables, log);
         }
 
         String output = new String(Files.readAllBytes(log), StandardCharsets.UTF_8);
@@ -68,15 +87,21 @@ class ExamplesTest {
     }
 
     @ParameterizedTest
-    @MethodSource("examples")
-    void shouldBeStandaloneCurrentLintedAndListed(Path example) throws IOException {
+    @MethodSource("mavenExamples")
+    void shouldBeStandaloneCurrentAndLinted(Path example) throws IOException {
         String pom = Files.readString(example.resolve("pom.xml"));
         String version = "<epona.version>" + System.getProperty("epona.version") + "</epona.version>";
-        String link = "(../../examples/" + example.getFileName() + ")";
 
         assertFalse(pom.contains("epona-parent"), "has Epona's parent: example=" + example);
         assertTrue(pom.contains(version), "POM lacks " + version + ": example=" + example);
         assertTrue(pom.contains("<arg>-Xlint:all"), "POM lacks -Xlint:all: example=" + example);
+    }
+
+    @ParameterizedTest
+    @MethodSource("examples")
+    void shouldBeListedInTheManual(Path example) throws IOException {
+        String link = "(../../examples/" + example.getFileName() + ")";
+
         assertTrue(
                 Files.readString(ROOT.resolve("../docs/guide/examples.md")).contains(link),
                 "examples.md lacks " + link);
