@@ -8,6 +8,11 @@ public interface BrokerDriver extends AutoCloseable {
 
     FaultDriver faults();
 
+    /** Only for a driver that has {@link ModelTestFeature#GATEWAYS}. */
+    default GatewayDriver gateways() {
+        throw new UnsupportedOperationException("driver has no gateways");
+    }
+
     @Override
     void close();
 }

@@ -2,6 +2,8 @@ package io.epona.testing.driver;
 
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
 
 /**
  * The broker of one run.
@@ -12,6 +14,18 @@ import java.util.Set;
 public record BrokerSetup(long seed, Set<ModelTestFeature> features, Map<String, String> patternSettings) {
     public boolean has(ModelTestFeature feature) {
         return features.contains(feature);
+    }
+
+    /** Whether a client uses a gateway, so that it cannot resume: one with a client id and one without. */
+    public boolean isGateway(int client) {
+        return has(ModelTestFeature.GATEWAYS) && (client == 0 || client == ModelSessionId.CLIENTS - 1);
+    }
+
+    /** Adds the gateways' clients, which every restart loses, to other lost clients. */
+    public Set<Integer> withGateways(Set<Integer> lostClients) {
+        Set<Integer> all = new TreeSet<>(lostClients);
+        IntStream.range(0, ModelSessionId.CLIENTS).filter(this::isGateway).forEach(all::add);
+        return all;
     }
 
     /** The broker's message limit: above the default in runs with maximum bodies, unless there may be older clients. */

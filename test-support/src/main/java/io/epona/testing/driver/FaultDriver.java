@@ -24,7 +24,7 @@ public interface FaultDriver {
     /** Whether the broker has crashed since {@link #armCrash}. Disarms the crash. */
     boolean disarmCrash();
 
-    /** A client loses its socket and resumes in time. */
+    /** A client loses its socket and resumes in time. That of a gateway is replaced by a new one. */
     void dropSocket(int client);
 
     /**

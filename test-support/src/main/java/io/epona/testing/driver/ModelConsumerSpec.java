@@ -36,6 +36,11 @@ public record ModelConsumerSpec(
         }
     }
 
+    /** The same consumer in another session. */
+    public ModelConsumerSpec in(ModelSessionId other) {
+        return new ModelConsumerSpec(id, other, destination, selector, kind, subscription, isNoLocal, priority, fromMs);
+    }
+
     @Override
     public String toString() {
         return "consumer " + id + "(" + session + " " + destination

@@ -60,5 +60,7 @@ public enum ModelTestFeature {
     REPLICATION,
     /** The test sets the broker's clock, and need not wait for timeouts. */
     VIRTUAL_TIME,
-    CLOCK_JUMPS
+    CLOCK_JUMPS,
+    /** Clients that cannot resume, fail or reject deliveries, and use the subscriptions of other client ids. */
+    GATEWAYS
 }

@@ -96,7 +96,12 @@ public final class BrokerReferenceModel {
     }
 
     public ModelConsumer open(ModelConsumerSpec spec) {
-        return consumers.open(spec, sender(spec.session()));
+        return open(spec, spec.session());
+    }
+
+    /** Opens a consumer in a session, with the subscription names of the client that the spec names. */
+    public ModelConsumer open(ModelConsumerSpec spec, ModelSessionId session) {
+        return consumers.open(spec, session, sender(session));
     }
 
     public void commit(ModelSessionId session, List<ModelMessageCopy> consumed) {
@@ -135,8 +140,12 @@ public final class BrokerReferenceModel {
         disconnected.forEach(this::resume);
     }
 
-    /** A client has lost its socket, and is back in time. */
+    /** A client has lost its socket, and is back in time. That of a gateway cannot come back. */
     public void resume(int client) {
+        if (setup.isGateway(client)) {
+            replaceClient(client);
+            return;
+        }
         consumers.ofClient(client).forEach(consumer -> consumer.credit = 0);
         transactions.resend(client);
     }
@@ -156,7 +165,8 @@ public final class BrokerReferenceModel {
      *
      * @return the deliveries whose messages were superseded, and are gone now
      */
-    public List<ObservedDelivery> restart(Set<Integer> lostClients) {
+    public List<ObservedDelivery> restart(Set<Integer> vanishedClients) {
+        Set<Integer> lostClients = setup.withGateways(vanishedClients);
         List<ObservedDelivery> gone = consumers.all().stream()
                 .filter(consumer -> !lostClients.contains(consumer.session().client()))
                 .flatMap(consumer -> consumer.held.stream())

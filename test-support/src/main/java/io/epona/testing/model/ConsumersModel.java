@@ -1,5 +1,6 @@
 package io.epona.testing.model;
 
+import io.epona.testing.driver.DeliveryFailure;
 import io.epona.testing.driver.ModelConsumerSpec;
 import io.epona.testing.driver.ModelSessionId;
 import io.epona.testing.driver.ObservedDelivery;
@@ -83,7 +84,7 @@ public final class ConsumersModel {
     }
 
     /** A durable subscription with different settings is replaced. */
-    ModelConsumer open(ModelConsumerSpec spec, ModelConnectionId sender) {
+    ModelConsumer open(ModelConsumerSpec spec, ModelSessionId session, ModelConnectionId sender) {
         topology.create(spec.destination());
         ModelQueue source = existingSource(spec);
         if (source == null) {
@@ -94,7 +95,7 @@ public final class ConsumersModel {
             topology.add(source);
         }
         updateExclusivity(source);
-        ModelConsumer consumer = new ModelConsumer(spec, source);
+        ModelConsumer consumer = new ModelConsumer(spec.in(session), source);
         source.consumers.add(consumer);
         byId.put(spec.id(), consumer);
         return consumer;
@@ -132,6 +133,15 @@ public final class ConsumersModel {
         lifecycle.requeue(copy, MessageLifecycleModel.Return.UNSEEN);
     }
 
+    /** Requeues or dead-letters the messages that a gateway's client returns. */
+    public void fail(List<ModelMessageCopy> copies, DeliveryFailure failure) {
+        switch (failure) {
+            case REJECTED -> copies.forEach(lifecycle::reject);
+            case LOST -> requeueLost(copies);
+            default -> copies.forEach(copy -> lifecycle.requeue(copy, MessageLifecycleModel.Return.SEEN));
+        }
+    }
+
     /** Moves messages to a new, closed consumer of another session. */
     public void load(List<ModelMessageCopy> copies, List<ObservedDelivery> renamed, ModelSessionId session) {
         ModelConsumer from = copies.get(0).holder;
@@ -162,8 +172,12 @@ public final class ConsumersModel {
      */
     void giveUp(ModelConsumer consumer) {
         close(consumer, consumer.held());
+        requeueLost(consumer.held());
+    }
+
+    private void requeueLost(List<ModelMessageCopy> copies) {
         MessageLifecycleModel.Return reason = MessageLifecycleModel.Return.SEEN;
-        for (ModelMessageCopy copy : consumer.held()) {
+        for (ModelMessageCopy copy : copies) {
             lifecycle.requeue(copy, reason);
             reason = MessageLifecycleModel.Return.PERHAPS_SEEN;
         }

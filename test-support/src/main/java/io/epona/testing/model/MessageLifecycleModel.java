@@ -10,6 +10,8 @@ import java.util.Set;
 
 /** Models requeueing, delayed delivery, and the ways in which a message leaves its queue without being consumed. */
 final class MessageLifecycleModel {
+    private static final long REJECTION_DELAY_MS = 1_000;
+
     private final DestinationTopologyModel topology;
     /** Where last values have become due in this step, and where some have expired, were evicted or may have been taken. */
     private final Set<ModelQueue> keyedArrivals = new HashSet<>();
@@ -53,17 +55,37 @@ final class MessageLifecycleModel {
         }
     }
 
+    void reject(ModelMessageCopy copy) {
+        ModelDestinationPolicy policy = topology.policy(copy.source.modelDestinationName);
+        copy.deliveryCount++;
+        copy.release(ModelMessageCopy.State.READY);
+        if (copy.isExpired(topology.nowMs)) {
+            expire(copy);
+        } else if (!keepsFailures(copy.source.modelDestinationName)) {
+            deadLetter(copy, policy.queueOf("deadLetterQueue"), "rejected");
+        } else if (copy.isSuperseded) {
+            copy.remove();
+        } else {
+            copy.state = ModelMessageCopy.State.AWAITING_REDELIVERY;
+            copy.dueMs = topology.nowMs + Math.max(REJECTION_DELAY_MS, policy.redeliveryDelayMs(copy.deliveryCount));
+        }
+    }
+
     /** 0 for no limit. */
     private long maxDeliveries(ModelDestinationName destination) {
+        return keepsFailures(destination) ? 0 : topology.policy(destination).number("maxDeliveries");
+    }
+
+    /** Whether it is a dead-letter queue that redelivers without limit. */
+    private boolean keepsFailures(ModelDestinationName destination) {
         ModelDestinationPolicy policy = topology.policy(destination);
         if (destination.equals(policy.queueOf("deadLetterQueue"))) {
-            return 0;
+            return true;
         } else if (policy.hasAnyOf("maxDeliveries", "deadLetterQueue")) {
-            return policy.number("maxDeliveries");
+            return false;
         }
         boolean isDefault = !policy.pattern().containsKey("maxDeliveries");
-        boolean isExempt = policy.isPatternsDeadLetterQueue() || isDefault && isNamedForDeadLetters(destination);
-        return isExempt ? 0 : policy.number("maxDeliveries");
+        return policy.isPatternsDeadLetterQueue() || isDefault && isNamedForDeadLetters(destination);
     }
 
     private boolean isNamedForDeadLetters(ModelDestinationName queue) {

@@ -17,7 +17,8 @@ import java.util.stream.Stream;
 
 /** Scenario steps of consumers and browsers. */
 final class ConsumerSteps {
-    private static final int MAX_CONSUMERS = 10;
+    static final int MAX_CONSUMERS = 10;
+
     private static final List<Integer> FAN_OUTS = List.of(30, 300, 300, 700, 5_000);
     private static final String FAN_OUT_PREFIX = "fan";
 

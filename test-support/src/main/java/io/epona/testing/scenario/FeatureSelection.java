@@ -55,6 +55,7 @@ final class FeatureSelection {
                     switch (feature) {
                         case DUPLICATE_IDS -> seed % 4 == 3;
                         case ROUTES -> seed % 5 == 3;
+                        case GATEWAYS -> seed % 7 == 5;
                         default -> random.nextInt(100) < CHANCES.getOrDefault(feature, usualChance);
                     };
             if (isDrawn && supported.contains(feature)) {

@@ -17,8 +17,7 @@ record ModelTestOperation(OperationKind kind, long seed) {
         List<ModelTestOperation> operations = new ArrayList<>();
         List<OperationKind> lots = new ArrayList<>();
         for (OperationKind kind : OperationKind.values()) {
-            // No draw for routes unless the seed has them, so that the seeds in regression tests keep their scenarios.
-            if (kind != OperationKind.ROUTE || setup.has(ModelTestFeature.ROUTES)) {
+            if (kind.isDrawn(setup.features())) {
                 lots.addAll(Collections.nCopies(kind.weight(setup.features()) * random.nextInt(1, 4), kind));
             }
         }

@@ -4,6 +4,7 @@ import io.epona.testing.driver.ModelTestFeature;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** The kinds of operations, with their frequencies and the features that they require. */
 enum OperationKind {
@@ -62,7 +63,12 @@ enum OperationKind {
     DROP_SOCKET(2, FaultSteps::dropSocket, ModelTestFeature.CLIENT_FAILURES),
     LOSE_CLIENT(1, FaultSteps::loseClient, ModelTestFeature.CLIENT_FAILURES),
     FILL_DISK(1, FaultSteps::fillDisk, ModelTestFeature.FULL_DISK),
-    ROUTE(6, AdminSteps::route, ModelTestFeature.ROUTES);
+    ROUTE(6, AdminSteps::route, ModelTestFeature.ROUTES),
+
+    FAIL_DELIVERIES(10, GatewaySteps::fail, ModelTestFeature.GATEWAYS),
+    SUBSCRIBE_IN_SCOPE(3, GatewaySteps::subscribeInScope, ModelTestFeature.GATEWAYS, ModelTestFeature.TOPICS),
+    UNSUBSCRIBE_IN_SCOPE(1, GatewaySteps::unsubscribeInScope, ModelTestFeature.GATEWAYS, ModelTestFeature.TOPICS),
+    CHECK_DESTINATION(1, GatewaySteps::checkDestination, ModelTestFeature.GATEWAYS);
 
     private final int weight;
     private final Consumer<RunContext> step;
@@ -77,6 +83,12 @@ enum OperationKind {
     /** 0 if it cannot be done with these features. */
     int weight(Set<ModelTestFeature> features) {
         return features.containsAll(needs) ? weight : 0;
+    }
+
+    /** Whether its frequency is drawn. Kinds that were added later must not shift the draws of seeds without their feature. */
+    boolean isDrawn(Set<ModelTestFeature> features) {
+        return Stream.of(ModelTestFeature.ROUTES, ModelTestFeature.GATEWAYS)
+                .allMatch(feature -> !needs.contains(feature) || features.contains(feature));
     }
 
     void apply(RunContext run) {

@@ -5,6 +5,7 @@ import io.epona.testing.driver.BrokerDriver;
 import io.epona.testing.driver.BrokerResponse;
 import io.epona.testing.driver.ClientDriver;
 import io.epona.testing.driver.FaultDriver;
+import io.epona.testing.driver.GatewayDriver;
 import io.epona.testing.driver.ModelDestinationName;
 import io.epona.testing.driver.ModelSelector;
 import io.epona.testing.driver.ModelSessionId;
@@ -51,6 +52,7 @@ final class RunContext {
 
     SplittableRandom random;
 
+    private final BrokerDriver driver;
     private final List<String> trace;
     private int lastId;
     private boolean hasCrashed;
@@ -59,6 +61,7 @@ final class RunContext {
     /** @param trace is given a line for everything that is done */
     RunContext(FeatureSelection features, BrokerDriver driver, List<String> trace) {
         this.features = features;
+        this.driver = driver;
         this.trace = trace;
         clients = driver.clients();
         admin = driver.admin();
@@ -72,6 +75,10 @@ final class RunContext {
     void begin(long seed) {
         random = new SplittableRandom(seed);
         faults.beginOperation(seed);
+    }
+
+    GatewayDriver gateways() {
+        return driver.gateways();
     }
 
     void note(String line) {

@@ -52,6 +52,7 @@ final class BrokerSimulation implements FaultDriver {
     private final List<ObservedDelivery> deliveries = new ArrayList<>();
     private long lastId;
     private boolean hasCrashed;
+    private boolean isCrashDeferred;
     private boolean areSettingsChanged;
 
     BrokerSimulation(BrokerSetup setup, WireCoverage coverage) {
@@ -144,9 +145,21 @@ final class BrokerSimulation implements FaultDriver {
         } catch (SimulatedCrash crash) {
             hasCrashed = true;
             broker.restart(broker.anyCrash());
-            resume(clients, settling);
+            resumeAllBut(setup.withGateways(Set.of()), settling);
             return call.get();
         }
+    }
+
+    /** After a restart. New clients take the place of the lost ones. */
+    private void resumeAllBut(Set<Integer> lostClients, List<ObservedDelivery> settling) {
+        lostClients.forEach(client -> clients.get(client).consumers.clear());
+        resume(
+                IntStream.rangeClosed(0, ADMIN)
+                        .filter(client -> !lostClients.contains(client))
+                        .mapToObj(clients::get)
+                        .toList(),
+                settling);
+        lostClients.forEach(this::replace);
     }
 
     private void resume(List<WireApplication> resuming, List<ObservedDelivery> settling) {
@@ -157,6 +170,10 @@ final class BrokerSimulation implements FaultDriver {
     /** Resumes the clients that the broker has disconnected because a destination of theirs was deleted. */
     void resumeDisconnected() {
         String code = Integer.toString(ErrorCode.DESTINATION_DELETED.number());
+        setup.withGateways(Set.of()).stream()
+                .filter(client ->
+                        String.valueOf(client(client).wire.disconnection()).startsWith(code))
+                .forEach(this::replace);
         resume(
                 clients.stream()
                         .filter(client ->
@@ -215,14 +232,7 @@ final class BrokerSimulation implements FaultDriver {
             broker.sync();
             broker.restart(how);
         }
-        lostClients.forEach(client -> clients.get(client).consumers.clear());
-        resume(
-                IntStream.rangeClosed(0, ADMIN)
-                        .filter(client -> !lostClients.contains(client))
-                        .mapToObj(clients::get)
-                        .toList(),
-                List.of());
-        lostClients.forEach(this::replace);
+        resumeAllBut(setup.withGateways(lostClients), List.of());
         awaitRecovery();
     }
 
@@ -238,11 +248,23 @@ final class BrokerSimulation implements FaultDriver {
     @Override
     public void armCrash() {
         broker.sync();
+        // A gateway's client cannot repeat a call, so the crash follows the response.
+        isCrashDeferred = setup.has(ModelTestFeature.GATEWAYS);
+        if (!isCrashDeferred) {
+            crashSoon();
+        }
+    }
+
+    private void crashSoon() {
         broker.crashAfter(broker.random().nextInt(1 << broker.random().nextInt(2, 8)));
     }
 
     @Override
     public boolean disarmCrash() {
+        if (isCrashDeferred) {
+            isCrashDeferred = false;
+            crashSoon();
+        }
         if (broker.isArmed()) {
             // Right after the response, or during the broker's subsequent background work.
             repeating(() -> {
@@ -272,10 +294,18 @@ final class BrokerSimulation implements FaultDriver {
                 broker.await(() -> application.wire.disconnection() != null, "disconnection for a wrong checksum");
             }
             default -> {
-                // The broker notices only when the client reconnects.
+                // Otherwise the broker notices only when the client reconnects.
+                if (setup.isGateway(client)) {
+                    application.close(false);
+                }
             }
         }
-        resume(List.of(application), List.of());
+        if (setup.isGateway(client)) {
+            settle();
+            replace(client);
+        } else {
+            resume(List.of(application), List.of());
+        }
     }
 
     @Override
@@ -283,7 +313,7 @@ final class BrokerSimulation implements FaultDriver {
         WireConnection lost = clients.get(client).wire;
         if (broker.random().nextBoolean()) {
             lost.breakOff();
-            broker.idle(SimulatedSettings.GRACE_MS + SETTLE_MS);
+            broker.idle(SETTLE_MS + (setup.isGateway(client) ? 0 : SimulatedSettings.GRACE_MS));
         } else {
             WireConnection wire = admin().wire;
             wire.ask(request -> new CloseConnectionEncoder()

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.testing.driver.BrokerSetup;
+import io.epona.testing.driver.DeliveryFailure;
 import io.epona.testing.driver.ModelConsumerSpec;
 import io.epona.testing.driver.ModelDestinationName;
 import io.epona.testing.driver.ModelMessage;
@@ -77,6 +78,29 @@ class MassDeadLetterTest {
         simulation.restart(RestartKind.GRACEFUL, Set.of());
 
         assertAllAreMovedInSteps(0);
+    }
+
+    @Test
+    void shouldFinishDeadLetteringARejectedBacklogAfterARestart() {
+        fill(Map.of("deadLetterQueue", DEAD.name()));
+        List<ObservedDelivery> received = receiveAll();
+        long before = simulation.broker.journal().appendPosition();
+        new WireGateways(simulation, clients).fail(received, DeliveryFailure.REJECTED);
+        simulation.broker.await(() -> simulation.broker.journal().appendPosition() > before, "first dead letters");
+        assertTrue(simulation.broker.journal().appendPosition() - before < COUNT * LENGTH / 2, "too late to restart");
+
+        simulation.broker.restart(RestartKind.GRACEFUL);
+        simulation.broker.idle(2 * SimulatedSettings.GRACE_MS);
+        simulation.broker.setClock(simulation.nowMs() + BrokerSimulation.CLOCK_CHECK_MS);
+        simulation.restart(RestartKind.GRACEFUL, Set.of());
+
+        assertAllAreMovedInSteps(0);
+        assertEquals(
+                List.of("rejected"),
+                clients.browse(DEAD, ModelSelector.ALL).stream()
+                        .map(ObservedDelivery::deadLetterCause)
+                        .distinct()
+                        .toList());
     }
 
     @Test

@@ -193,8 +193,8 @@ final class SimulatedNode implements DurabilityListener {
     }
 
     /** @param client receives the broker's frames, in global order across all clients */
-    SimulatedPeer connect(SimulatedPeer.FrameSink client) {
-        SimulatedPeer socket = new SimulatedPeer(loop, toClients::add, client, ++socketCount % 3 != 0);
+    SimulatedPeer connect(SimulatedPeer.FrameSink client, boolean isGateway) {
+        SimulatedPeer socket = new SimulatedPeer(loop, toClients::add, client, ++socketCount % 3 != 0, isGateway);
         socket.bind(core.accept(socket));
         sockets.removeIf(SimulatedPeer::isClosed);
         sockets.add(socket);

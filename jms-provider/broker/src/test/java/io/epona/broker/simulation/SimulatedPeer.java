@@ -17,6 +17,7 @@ final class SimulatedPeer implements ClientSocket {
     private final SimulatedLoop loop;
     private final NioBuffer outgoing = NioBuffer.growable(1024);
     private final boolean mayBatch;
+    private final boolean isGateway;
     private final Deque<byte[]> toBroker = new ArrayDeque<>();
     private final Executor transit;
     private final FrameSink client;
@@ -37,7 +38,8 @@ final class SimulatedPeer implements ClientSocket {
      * @param transit runs each task later, in order, which is when the client reads a frame
      * @param mayBatch whether consecutive sends, and consecutive deliveries, share frames
      */
-    SimulatedPeer(SimulatedLoop loop, Executor transit, FrameSink client, boolean mayBatch) {
+    SimulatedPeer(SimulatedLoop loop, Executor transit, FrameSink client, boolean mayBatch, boolean isGateway) {
+        this.isGateway = isGateway;
         this.transit = transit;
         this.mayBatch = mayBatch;
         this.loop = loop;
@@ -154,6 +156,11 @@ final class SimulatedPeer implements ClientSocket {
     @Override
     public long lastReadNs() {
         return loop.nowNs();
+    }
+
+    @Override
+    public String gatewayProtocol() {
+        return isGateway ? "amqp" : null;
     }
 
     @Override

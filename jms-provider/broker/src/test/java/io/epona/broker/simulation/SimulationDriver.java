@@ -11,6 +11,7 @@ import io.epona.testing.driver.BrokerDriver;
 import io.epona.testing.driver.BrokerSetup;
 import io.epona.testing.driver.ClientDriver;
 import io.epona.testing.driver.FaultDriver;
+import io.epona.testing.driver.GatewayDriver;
 import org.slf4j.LoggerFactory;
 
 /** Runs the model's operations against a simulated broker. An error in the broker's log fails the run. */
@@ -46,6 +47,11 @@ final class SimulationDriver implements BrokerDriver {
     @Override
     public FaultDriver faults() {
         return simulation;
+    }
+
+    @Override
+    public GatewayDriver gateways() {
+        return new WireGateways(simulation, clients);
     }
 
     @Override

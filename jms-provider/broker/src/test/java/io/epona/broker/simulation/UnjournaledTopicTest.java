@@ -63,6 +63,7 @@ class UnjournaledTopicTest {
                 1_000,
                 "",
                 WireConnection.Compression.RECEIVES,
+                false,
                 frame -> lost.contains(frame.template()));
         WireSession producer = new WireSession(wire, SESSION, 1_000, false);
         byte[] order = WireMessages.encode(message(ORDERS, 0, 1));

@@ -56,7 +56,8 @@ final class WireApplication {
         String clientId = client < ModelSessionId.CLIENTS ? ModelSessionId.clientId(client) : "";
         boolean isChecked =
                 setup.has(ModelTestFeature.CHECKED_TRANSACTIONS) && client == TransactionsModel.CHECKED_CLIENT;
-        wire = new WireConnection(broker, coverage, id, clientId, compression(setup, client), this::onFrame);
+        wire = new WireConnection(
+                broker, coverage, id, clientId, compression(setup, client), setup.isGateway(client), this::onFrame);
         for (ModelSessionId.Mode mode : ModelSessionId.Mode.values()) {
             sessions.add(new WireSession(wire, new ModelSessionId(client, mode), id + mode.ordinal(), isChecked));
         }

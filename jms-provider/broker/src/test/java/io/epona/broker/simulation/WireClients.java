@@ -155,8 +155,12 @@ final class WireClients implements ClientDriver {
 
     @Override
     public BrokerResponse open(ModelConsumerSpec spec) {
-        WireApplication client = simulation.client(spec.session().client());
-        WireConsumer consumer = new WireConsumer(spec.id(), spec.session(), spec);
+        return open(spec, spec.session());
+    }
+
+    BrokerResponse open(ModelConsumerSpec spec, ModelSessionId session) {
+        WireApplication client = simulation.client(session.client());
+        WireConsumer consumer = new WireConsumer(spec.id(), session, spec);
         BrokerResponse response = consumer.open(client.wire, false, 0).brokerResponse();
         if (response.isAccepted()) {
             client.consumers.put(spec.id(), consumer);
@@ -297,7 +301,12 @@ final class WireClients implements ClientDriver {
 
     @Override
     public BrokerResponse unsubscribe(int client, String subscription) {
+        return unsubscribe(client, client, subscription);
+    }
+
+    BrokerResponse unsubscribe(int client, int owner, String subscription) {
         WireConnection wire = simulation.client(client).wire;
+        wire.setSubscriptionScope(ModelSessionId.clientId(owner));
         return simulation.repeating(() -> wire.ask(request -> new UnsubscribeEncoder()
                         .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
                         .request(request)

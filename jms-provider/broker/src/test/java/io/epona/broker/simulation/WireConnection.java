@@ -15,6 +15,7 @@ import io.epona.protocol.wire.MessageHeaderDecoder;
 import io.epona.protocol.wire.MessageHeaderEncoder;
 import io.epona.protocol.wire.ProofEncoder;
 import io.epona.protocol.wire.ResponseDecoder;
+import io.epona.protocol.wire.SubscriptionScopeEncoder;
 import io.epona.protocol.wire.WelcomeDecoder;
 import io.epona.testing.driver.BrokerResponse;
 import java.util.ArrayDeque;
@@ -36,6 +37,7 @@ final class WireConnection {
     private final long id;
     private final String clientId;
     private final Compression compression;
+    private final boolean isGateway;
     private final Predicate<Frame> listener;
     private final NioBuffer buffer = NioBuffer.growable(1024);
     private final Queue<Frame> handshake = new ArrayDeque<>();
@@ -45,6 +47,7 @@ final class WireConnection {
     private SimulatedPeer socket;
     private long lastRequest;
     private long brokerRun;
+    private String subscriptionScope;
     private String disconnection;
 
     private boolean isCompressionAccepted;
@@ -92,19 +95,22 @@ final class WireConnection {
             long id,
             String clientId,
             Compression compression,
+            boolean isGateway,
             Predicate<Frame> listener) {
         this.broker = broker;
         this.coverage = coverage;
         this.id = id;
         this.clientId = clientId;
         this.compression = compression;
+        this.isGateway = isGateway;
+        this.subscriptionScope = clientId;
         this.listener = listener;
     }
 
     /** Opens a socket; returns whether the broker has restarted since the last one. */
     boolean connect() {
         boolean isResumed = socket != null;
-        socket = broker.connect(this::onFrame);
+        socket = broker.connect(this::onFrame, isGateway);
         disconnection = null;
         responses.clear();
         handshake.clear();
@@ -129,6 +135,17 @@ final class WireConnection {
         brokerRun = fields.brokerRunId();
         isCompressionAccepted = fields.acceptsCompression() == 1;
         return brokerRun != formerRun;
+    }
+
+    /** Makes the subscription names of later frames those of a client id. Only a gateway may choose another than its own. */
+    void setSubscriptionScope(String scope) {
+        if (!scope.equals(subscriptionScope)) {
+            subscriptionScope = scope;
+            write(new SubscriptionScopeEncoder()
+                    .wrapAndApplyHeader(buffer, 0, HEADER)
+                    .clientId(scope)
+                    .limit());
+        }
     }
 
     int protocolVersion() {

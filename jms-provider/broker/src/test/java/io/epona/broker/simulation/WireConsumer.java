@@ -39,14 +39,17 @@ final class WireConsumer {
                 || destination.isTopic() && !spec.kind().isDurable();
     }
 
+    private String subscriptionScope() {
+        return ModelSessionId.clientId(spec.session().client());
+    }
+
     /** Whether both consume from the same non-durable subscription. */
     boolean sharesSubscriptionWith(WireConsumer other) {
         return spec.id() == other.spec.id()
                 || spec.kind() == ModelConsumerSpec.Kind.SHARED
                         && other.spec.kind() == ModelConsumerSpec.Kind.SHARED
                         && spec.subscription().equals(other.spec.subscription())
-                        && ModelSessionId.clientId(session.client())
-                                .equals(ModelSessionId.clientId(other.session.client()));
+                        && subscriptionScope().equals(other.subscriptionScope());
     }
 
     /**
@@ -55,6 +58,7 @@ final class WireConsumer {
      * @param inFirstFrame how many deliveries {@code OpenConsumer} names at most; {@code HeldMore} has the others
      */
     WireConnection.Frame open(WireConnection wire, boolean isResumed, int inFirstFrame) {
+        wire.setSubscriptionScope(subscriptionScope());
         List<Long> ids = List.copyOf(held.keySet());
         List<Long> first = ids.subList(0, Math.min(inFirstFrame, ids.size()));
         List<Long> more = ids.subList(first.size(), ids.size());

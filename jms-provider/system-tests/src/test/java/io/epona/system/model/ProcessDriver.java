@@ -35,6 +35,7 @@ public final class ProcessDriver implements BrokerDriver, FaultDriver {
             ModelTestFeature.CHECKED_TRANSACTIONS,
             ModelTestFeature.DELETION_IN_USE,
             ModelTestFeature.USERS,
+            ModelTestFeature.GATEWAYS,
             ModelTestFeature.FAN_OUT,
             ModelTestFeature.MAXIMUM_BODIES));
 

@@ -1,0 +1,11 @@
+package io.epona.testing.driver;
+
+/** Why a gateway's client returns deliveries. */
+public enum DeliveryFailure {
+    /** The application could not process them, and wants them again. */
+    FAILED,
+    /** They are to be dead-lettered at once. */
+    REJECTED,
+    /** Their consumer has ended, and the application has certainly received only the first. */
+    LOST
+}

@@ -1,0 +1,102 @@
+package io.epona.testing.scenario;
+
+import io.epona.testing.driver.DeliveryFailure;
+import io.epona.testing.driver.ModelConsumerSpec;
+import io.epona.testing.driver.ModelDestinationName;
+import io.epona.testing.driver.ModelSessionId;
+import io.epona.testing.model.ModelConsumer;
+import io.epona.testing.model.ModelMessageCopy;
+import io.epona.testing.model.ModelQueue;
+import io.epona.testing.model.ModelViolation;
+import java.util.List;
+
+/** Scenario steps of the clients that reach the broker through a gateway. */
+final class GatewaySteps {
+    private GatewaySteps() {}
+
+    private static ModelSessionId session(RunContext run) {
+        return run.pick(
+                run.sessions().stream().filter(session -> run.features.setup().isGateway(session.client())));
+    }
+
+    /** Returns some deliveries of an open or closed consumer, which first receives if it has none. */
+    static void fail(RunContext run) {
+        ModelConsumer consumer = run.pick(run.model.consumers().all().stream()
+                .filter(each -> run.features.setup().isGateway(each.session().client()))
+                .filter(each -> each.source().size() > 0));
+        if (consumer != null && consumer.held().isEmpty()) {
+            ConsumerSteps.receive(run, consumer, run.random.nextInt(1, 5));
+        }
+        if (consumer == null || consumer.held().isEmpty()) {
+            return;
+        }
+        List<ModelMessageCopy> held = consumer.held();
+        int from = run.random.nextInt(held.size());
+        List<ModelMessageCopy> failed = held.subList(from, run.random.nextInt(from, held.size()) + 1);
+        DeliveryFailure failure = run.pick(List.of(DeliveryFailure.values()));
+        run.note("return as " + failure + " " + RunContext.shortened(RunContext.deliveries(failed)));
+        run.gateways().fail(RunContext.deliveries(failed), failure);
+        run.model.consumers().fail(failed, failure);
+    }
+
+    /** Joins or creates a subscription of any client id. */
+    static void subscribeInScope(RunContext run) {
+        if (ConsumerSteps.openConsumers(run).size() >= ConsumerSteps.MAX_CONSUMERS) {
+            return;
+        }
+        ModelSessionId session = session(run);
+        ModelSessionId owner = new ModelSessionId(run.random.nextInt(ModelSessionId.CLIENTS), session.mode());
+        ModelQueue durable = ConsumerSteps.durableSubscription(run, source -> true);
+        ModelConsumerSpec spec = durable != null && run.oneIn(2)
+                ? ConsumerSteps.rejoin(run, durable, owner)
+                : ConsumerSteps.spec(
+                        run,
+                        owner,
+                        run.pick(run.features.topics()),
+                        "s" + run.random.nextInt(3),
+                        ModelConsumerSpec.NOW);
+        if (!run.model.consumers().createsTopicInVain(spec)) {
+            run.note("open " + spec + " in " + session);
+            boolean canOpen = run.model.consumers().canOpen(spec);
+            run.expect(canOpen, run.gateways().open(spec, session));
+            if (canOpen) {
+                run.model.open(spec, session);
+            }
+        }
+    }
+
+    static void unsubscribeInScope(RunContext run) {
+        ModelQueue subscription = ConsumerSteps.durableSubscription(run, source -> true);
+        if (subscription != null) {
+            int client = session(run).client();
+            ModelConsumerSpec spec = subscription.spec();
+            run.note("client " + client + " unsubscribes " + subscription);
+            run.expect(
+                    subscription.isIdle(),
+                    run.gateways().unsubscribe(client, spec.session().client(), spec.subscription()));
+            if (subscription.isIdle()) {
+                run.topology.remove(subscription);
+            }
+        }
+    }
+
+    /** The comparison that follows each step shows that nothing was created. */
+    static void checkDestination(RunContext run) {
+        int client = session(run).client();
+        ModelDestinationName temporary = run.pick(run.temporaries);
+        ModelDestinationName destination = temporary != null && run.oneIn(3)
+                ? temporary
+                : run.oneIn(5) ? ModelDestinationName.topic("prices.*") : run.destination();
+        run.note("client " + client + " checks " + destination);
+        ModelDestinationName topic = ModelDestinationName.topic(destination.name());
+        boolean isTopic = run.topology.find(ModelDestinationName.queue(destination.name())) == null
+                && (run.topology.find(topic) != null || topic.isPattern());
+        ModelViolation.unless(
+                isTopic == run.gateways().isTopic(client, destination.name()),
+                "wrong kind",
+                () -> "isTopic=" + !isTopic);
+        run.expect(
+                run.topology.isUsable(destination) && !destination.isPattern(),
+                run.gateways().checkSend(client, destination));
+    }
+}
