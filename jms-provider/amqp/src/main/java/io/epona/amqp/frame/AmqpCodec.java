@@ -1,7 +1,11 @@
 package io.epona.amqp.frame;
 
+import io.epona.amqp.message.AmqpValueCheck;
+import io.epona.gateway.message.InvalidMessageException;
+import java.nio.ByteBuffer;
 import org.apache.qpid.protonj2.buffer.ProtonBuffer;
 import org.apache.qpid.protonj2.buffer.ProtonBufferAllocator;
+import org.apache.qpid.protonj2.buffer.impl.ProtonByteArrayBufferAllocator;
 import org.apache.qpid.protonj2.codec.CodecFactory;
 import org.apache.qpid.protonj2.codec.Decoder;
 import org.apache.qpid.protonj2.codec.DecoderState;
@@ -24,14 +28,20 @@ public final class AmqpCodec {
     private byte[] outputBytes = new byte[1024];
 
     /**
-     * Decodes the next value of a buffer.
+     * Decodes the next value of a buffer that wraps a whole array, and advances its position.
      *
      * @throws AmqpException if it is malformed
      */
-    public Object decode(ProtonBuffer input, boolean isSasl) {
+    public Object decode(ByteBuffer input, boolean isSasl) {
         try {
-            return isSasl ? saslDecoder.readObject(input, saslDecoderState) : decoder.readObject(input, decoderState);
-        } catch (RuntimeException e) {
+            // The depth limit of protonj2 does not cover descriptors.
+            int end = input.position() + AmqpValueCheck.checkFirst(input);
+            ProtonBuffer value = ProtonByteArrayBufferAllocator.wrapped(input.array())
+                    .setWriteOffset(end)
+                    .setReadOffset(input.position());
+            input.position(end);
+            return isSasl ? saslDecoder.readObject(value, saslDecoderState) : decoder.readObject(value, decoderState);
+        } catch (InvalidMessageException | RuntimeException e) {
             decoderState.reset();
             saslDecoderState.reset();
             throw new AmqpException(AmqpError.DECODE_ERROR, "malformed value: cause=" + e.getMessage());

@@ -3,9 +3,8 @@ package io.epona.amqp.frame;
 import io.epona.shaded.io.netty.buffer.ByteBuf;
 import io.epona.shaded.io.netty.buffer.Unpooled;
 import io.epona.shaded.io.netty.handler.codec.ByteToMessageDecoder;
+import java.nio.ByteBuffer;
 import java.util.HexFormat;
-import org.apache.qpid.protonj2.buffer.ProtonBuffer;
-import org.apache.qpid.protonj2.buffer.impl.ProtonByteArrayBufferAllocator;
 import org.apache.qpid.protonj2.types.security.SaslPerformative;
 import org.apache.qpid.protonj2.types.transport.AmqpError;
 import org.apache.qpid.protonj2.types.transport.ConnectionError;
@@ -82,12 +81,12 @@ public final class FrameReader {
         if (bodyOffset == length) {
             return new Frame(channel, null, bytes, bodyOffset);
         }
-        ProtonBuffer body = ProtonByteArrayBufferAllocator.wrapped(bytes).setReadOffset(bodyOffset);
+        ByteBuffer body = ByteBuffer.wrap(bytes).position(bodyOffset);
         Object performative = codec.decode(body, isSasl);
         if (!(isSasl ? performative instanceof SaslPerformative : performative instanceof Performative)) {
             throw new AmqpException(AmqpError.DECODE_ERROR, "frame has no performative");
         }
-        return new Frame(channel, performative, bytes, body.getReadOffset());
+        return new Frame(channel, performative, bytes, body.position());
     }
 
     /** Frees the input that has been read. An idle connection keeps no buffer. */

@@ -5,9 +5,8 @@ import io.epona.amqp.frame.FrameReader;
 import io.epona.gateway.core.CoreError;
 import io.epona.gateway.core.Result;
 import io.epona.protocol.ErrorCode;
+import java.nio.ByteBuffer;
 import java.util.function.Consumer;
-import org.apache.qpid.protonj2.buffer.ProtonBuffer;
-import org.apache.qpid.protonj2.buffer.impl.ProtonByteArrayBufferAllocator;
 import org.apache.qpid.protonj2.types.messaging.Accepted;
 import org.apache.qpid.protonj2.types.messaging.AmqpValue;
 import org.apache.qpid.protonj2.types.messaging.Outcome;
@@ -56,8 +55,8 @@ final class CoordinatorTarget implements LinkTarget {
         if (payload.length > FrameReader.MAX_FRAME_LENGTH) {
             return null;
         }
-        ProtonBuffer sections = ProtonByteArrayBufferAllocator.wrapped(payload);
-        while (sections.isReadable()) {
+        ByteBuffer sections = ByteBuffer.wrap(payload);
+        while (sections.hasRemaining()) {
             if (context.codec().decode(sections, false) instanceof AmqpValue<?> value) {
                 return value.getValue();
             }

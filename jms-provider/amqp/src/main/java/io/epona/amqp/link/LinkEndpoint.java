@@ -77,7 +77,10 @@ final class LinkEndpoint {
             response.setTarget(request.getTarget() instanceof Target target ? target : new Target());
         } else {
             response.setRole(Role.RECEIVER).setMaxMessageSize(context().core().maxMessageLength());
-            response.setSource(request.getSource()).setTarget(terminus);
+            response.setSource(request.getSource());
+            if (terminus != null) {
+                response.setTarget(terminus);
+            }
         }
         session.write(response);
     }
