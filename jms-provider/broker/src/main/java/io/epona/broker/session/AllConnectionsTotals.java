@@ -10,6 +10,7 @@ import io.epona.broker.users.User;
 import io.epona.protocol.ErrorCode;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 
 /** The totals and the heap admission shared by all connections. Event loop only. */
 final class AllConnectionsTotals {
@@ -21,6 +22,7 @@ final class AllConnectionsTotals {
 
     private final Function<MessageQueue, String> finder;
     private final HeapBudget heap;
+    private final LongSupplier monotonicNs;
     private int sessions;
     private int consumers;
     private long failedRequests;
@@ -28,10 +30,19 @@ final class AllConnectionsTotals {
     private String slowest = "";
     private long knownNs;
 
-    /** @param finder describes the slowest consumer of a queue */
-    AllConnectionsTotals(Function<MessageQueue, String> finder, HeapBudget heap) {
+    /**
+     * @param finder describes the slowest consumer of a queue
+     * @param monotonicNs the event loop's clock
+     */
+    AllConnectionsTotals(Function<MessageQueue, String> finder, HeapBudget heap, LongSupplier monotonicNs) {
         this.finder = finder;
         this.heap = heap;
+        this.monotonicNs = monotonicNs;
+    }
+
+    /** The event loop's clock, which also times the reads of sockets. */
+    long nanoTime() {
+        return monotonicNs.getAsLong();
     }
 
     /** Whether the client may use the last reserves of the budgets. The HTTP port connects from within the process. */
@@ -88,7 +99,7 @@ final class AllConnectionsTotals {
         if (queue == null) {
             return "";
         }
-        long nowNs = System.nanoTime();
+        long nowNs = nanoTime();
         if (known != queue || nowNs - knownNs > KNOWN_NS) {
             slowest = " slowestConsumer=" + finder.apply(queue);
             known = queue;

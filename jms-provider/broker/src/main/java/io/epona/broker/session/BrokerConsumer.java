@@ -63,7 +63,7 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
 
     private int traceSlot = DeliveryTrace.NOWHERE;
 
-    /** When the last acknowledgement was read from the socket, by {@link System#nanoTime}. */
+    /** When the last acknowledgement was read from the socket, by the event loop's clock. */
     private long acknowledgedNs;
 
     private boolean hasAcknowledged;
@@ -166,7 +166,9 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
 
     /** Returns the time of the last acknowledgement; 0 if there was none. */
     long acknowledgedMs(long nowMs) {
-        return hasAcknowledged ? nowMs - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - acknowledgedNs) : 0;
+        return hasAcknowledged
+                ? nowMs - TimeUnit.NANOSECONDS.toMillis(connection.totals().nanoTime() - acknowledgedNs)
+                : 0;
     }
 
     /** Whether the consumer holds others up, by not acknowledging its messages or by not accepting more. */
@@ -449,7 +451,7 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
     public void deliver(long deliveryId, QueueEntryChunk chunk, int index) {
         if (sampledId == 0) {
             sampledId = deliveryId;
-            sampledNs = System.nanoTime();
+            sampledNs = connection.totals().nanoTime();
         }
         if (traceEvent == null) {
             traceEvent = new DeliveryTrace.DeliveryTraceDetail(

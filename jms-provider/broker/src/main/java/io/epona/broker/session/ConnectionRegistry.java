@@ -78,7 +78,7 @@ public final class ConnectionRegistry implements JournaledState {
         this.destinations = destinations;
         this.temporaryRequests = temporaryRequests;
         this.sessionFactory = sessionFactory;
-        this.totals = new AllConnectionsTotals(this::slowestAt, heap);
+        this.totals = new AllConnectionsTotals(this::slowestAt, heap, loop::nanoTime);
     }
 
     private String slowestAt(MessageQueue queue) {
