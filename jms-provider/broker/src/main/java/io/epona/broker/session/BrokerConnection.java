@@ -269,6 +269,11 @@ public final class BrokerConnection {
         return socket.generation();
     }
 
+    /** Whether the session is still open, on the socket of this {@link #generation}. */
+    boolean isServing(BrokerSession session, int generation) {
+        return clientSocket() != null && generation() == generation && sessions.get(session.number()) == session;
+    }
+
     void attach(ClientSocket newPeer, String newName, boolean isResume) {
         isResuming = isResume;
         socket.attach(newPeer, newName);

@@ -109,6 +109,10 @@ public final class XaRequestExecutor {
         }
         XaBranchResult answer = complete(connection, verb, xid, requested.parts(), requested.shards());
         if (requested.shards() != 0) {
+            if (verb == BranchVerb.PREPARE) {
+                int generation = connection.generation();
+                resolver.onPrepare(xid, () -> connection.isServing(session, generation));
+            }
             resolver.watch();
         }
         if (isHeuristic(verb)) {

@@ -44,8 +44,8 @@ final class WireSession {
     /** Loop time for which the broker may block a send. */
     private static final int SEND_TIMEOUT_MS = 300;
 
-    private static final int FORMAT_ID = 7;
-    private static final String QUALIFIER = "model";
+    static final int FORMAT_ID = 7;
+    static final String QUALIFIER = "model";
     private static final String CHECKED_PREFIX = "checked-";
 
     private final WireConnection wire;

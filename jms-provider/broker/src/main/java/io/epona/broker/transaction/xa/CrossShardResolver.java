@@ -13,6 +13,7 @@ import io.epona.protocol.wire.ResolutionStep;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -22,10 +23,14 @@ import java.util.function.Consumer;
  * {@value #IN_DOUBT_MS} ms the coordinator rolls back a branch that is still prepared, and tells the other shards of a pinned commit
  * until all have confirmed it. Any other shard queries the coordinator. Since that one was prepared first, it has rolled back a
  * transaction that it does not know.
+ *
+ * <p>While the session that has prepared the branch is still connected, the coordinator waits up to {@value #CONNECTED_IN_DOUBT_MS} ms
+ * instead. That client will decide by itself, but its requests to any shard may wait behind large messages on a slow link.
  */
 public final class CrossShardResolver {
     private static final AsyncLogger LOGGER = AsyncLogger.of(CrossShardResolver.class);
     private static final long IN_DOUBT_MS = 10_000;
+    private static final long CONNECTED_IN_DOUBT_MS = 300_000;
     private static final long SWEEP_MS = 1_000;
 
     private final XaBranchStore store;
@@ -39,6 +44,7 @@ public final class CrossShardResolver {
 
     private static final class Progress {
         private long waitedMs;
+        private BooleanSupplier isClientConnected = () -> false;
         /** The set of shards that have confirmed the commit. */
         private int done;
     }
@@ -67,6 +73,18 @@ public final class CrossShardResolver {
         }
     }
 
+    /**
+     * Called after a request to prepare a cross-shard transaction.
+     *
+     * @param isClientConnected whether the requesting session is still open on the same socket, so that none of its frames is lost
+     */
+    public void onPrepare(BranchXid xid, BooleanSupplier isClientConnected) {
+        XaBranch branch = store.find(xid);
+        if (branch != null && completer.isCoordinator(branch)) {
+            unresolved.computeIfAbsent(xid, key -> new Progress()).isClientConnected = isClientConnected;
+        }
+    }
+
     private void sweep() {
         isScheduled = false;
         Map<BranchXid, Progress> earlier = unresolved;
@@ -80,7 +98,7 @@ public final class CrossShardResolver {
             }
         }
         for (XaBranch branch : List.copyOf(store.all())) {
-            if (branch.shards() != 0 && isOverdue(branch.xid(), earlier)) {
+            if (branch.shards() != 0 && isOverdue(branch.xid(), earlier) && !awaitsClient(branch)) {
                 resolve(branch);
             }
         }
@@ -95,6 +113,11 @@ public final class CrossShardResolver {
         unresolved.put(xid, progress);
         progress.waitedMs += SWEEP_MS;
         return progress.waitedMs > IN_DOUBT_MS;
+    }
+
+    private boolean awaitsClient(XaBranch branch) {
+        Progress progress = unresolved.get(branch.xid());
+        return progress.waitedMs <= CONNECTED_IN_DOUBT_MS && progress.isClientConnected.getAsBoolean();
     }
 
     private void resolve(XaBranch branch) {
