@@ -162,7 +162,7 @@ final class HandshakeAuthenticator {
     }
 
     private void accept(String signature) {
-        access.loginBackoff().onSuccess(address());
+        access.loginBackoff().onSuccess(socket.remoteAddress());
         isAuthenticated = true;
         frames.authenticated(socket, signature);
     }
@@ -171,7 +171,7 @@ final class HandshakeAuthenticator {
         // In-process clients do not guess passwords, and the HTTP port has its own backoff.
         long delayMs = socket.remoteAddress().startsWith(IN_VM)
                 ? 0
-                : access.loginBackoff().onFailure(address());
+                : access.loginBackoff().onFailure(socket.remoteAddress());
         onRejected.accept(new Rejection(ErrorCode.AUTHENTICATION_FAILED, delayMs, reason, detail));
     }
 
@@ -214,13 +214,6 @@ final class HandshakeAuthenticator {
                             ErrorCode.AUTHENTICATION_FAILED, "certificate matches no user: names=" + names);
         }
         return named;
-    }
-
-    /** Returns the remote address without the port, which differs between sockets. */
-    private String address() {
-        String address = socket.remoteAddress();
-        int colon = address.lastIndexOf(':');
-        return colon < 0 ? address : address.substring(0, colon);
     }
 
     private static ProtocolViolationException malformed(ScramException e) {

@@ -26,9 +26,11 @@ public final class LoginFailureBackoff {
     /**
      * Records a failed login.
      *
+     * @param remoteAddress that of a socket, or of a gateway's client
      * @return the delay before the rejection, in milliseconds
      */
-    public long onFailure(String address) {
+    public long onFailure(String remoteAddress) {
+        String address = host(remoteAddress);
         long nowMs = clock.time();
         Failures former = byAddress.remove(address);
         int count = former == null || Math.abs(nowMs - former.lastMs()) > MEMORY_MS ? 1 : former.count() + 1;
@@ -39,7 +41,12 @@ public final class LoginFailureBackoff {
         return count == 1 ? 0 : FIRST_DELAY_MS << Math.min(MAX_DOUBLINGS, count - 2);
     }
 
-    public void onSuccess(String address) {
-        byAddress.remove(address);
+    public void onSuccess(String remoteAddress) {
+        byAddress.remove(host(remoteAddress));
+    }
+
+    /** Removes the port, and the leading slash and IPv6 brackets that only a socket's address has. */
+    private static String host(String remoteAddress) {
+        return remoteAddress.replaceAll("^/|[\\[\\]]|:[^:]*$", "");
     }
 }
