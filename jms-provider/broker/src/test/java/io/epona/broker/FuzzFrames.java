@@ -8,6 +8,7 @@ import io.epona.protocol.wire.BranchEnd;
 import io.epona.protocol.wire.BranchStart;
 import io.epona.protocol.wire.BranchVerb;
 import io.epona.protocol.wire.BrowseEncoder;
+import io.epona.protocol.wire.CheckDestinationEncoder;
 import io.epona.protocol.wire.CloseConsumerEncoder;
 import io.epona.protocol.wire.CloseSessionEncoder;
 import io.epona.protocol.wire.CommitEncoder;
@@ -18,6 +19,7 @@ import io.epona.protocol.wire.DeleteTemporaryEncoder;
 import io.epona.protocol.wire.DestinationKind;
 import io.epona.protocol.wire.EndBranchEncoder;
 import io.epona.protocol.wire.ExpiredEncoder;
+import io.epona.protocol.wire.FailDeliveriesEncoder;
 import io.epona.protocol.wire.GiveBackEncoder;
 import io.epona.protocol.wire.HeldMoreEncoder;
 import io.epona.protocol.wire.ListBranchesEncoder;
@@ -30,6 +32,7 @@ import io.epona.protocol.wire.RecoverEncoder;
 import io.epona.protocol.wire.ResumeCompleteEncoder;
 import io.epona.protocol.wire.SendEncoder;
 import io.epona.protocol.wire.StartBranchEncoder;
+import io.epona.protocol.wire.SubscriptionScopeEncoder;
 import io.epona.protocol.wire.UnsubscribeEncoder;
 
 /** Encodes random frames of a client after the handshake: each well formed, but in an arbitrary order. */
@@ -39,7 +42,7 @@ final class FuzzFrames {
 
     private static final int CONSUMERS = 6;
     private static final int BRANCHES = 4;
-    private static final int ROUNDS = 33;
+    private static final int ROUNDS = 35;
 
     private final FuzzValues values;
     private final FuzzMessages messages;
@@ -141,6 +144,8 @@ final class FuzzFrames {
             case 28 -> completeBranch();
             case 29, 30 -> administration.next(lastMessage);
             case 31 -> shards.next(globalId());
+            case 32 -> failDeliveries();
+            case 33 -> values.oneIn(10) ? subscriptionScope() : checkDestination();
             default -> rest();
         };
     }
@@ -278,6 +283,37 @@ final class FuzzFrames {
                 new GiveBackEncoder().wrapAndApplyHeader(buffer, 0, header).consumer(consumer());
         frame.rangesCount(1).next().from(values.near(lastDelivery)).to(values.near(lastDelivery));
         return end(frame.encodedLength());
+    }
+
+    private byte[] failDeliveries() {
+        FailDeliveriesEncoder frame = new FailDeliveriesEncoder()
+                .wrapAndApplyHeader(buffer, 0, header)
+                .consumer(consumer())
+                .deadLetter((short) values.near(values.random().nextInt(2)))
+                .lost((short) values.near(values.random().nextInt(2)));
+        frame.rangesCount(1).next().from(values.number(5)).to(values.near(lastDelivery));
+        return end(frame.encodedLength());
+    }
+
+    /** Only a gateway may send it. */
+    private byte[] subscriptionScope() {
+        return end(new SubscriptionScopeEncoder()
+                .wrapAndApplyHeader(buffer, 0, header)
+                .clientId(values.name("unruly-1000-", 1))
+                .encodedLength());
+    }
+
+    private byte[] checkDestination() {
+        return end(new CheckDestinationEncoder()
+                .wrapAndApplyHeader(buffer, 0, header)
+                .request(values.number(9))
+                .destinationKind(values.oneIn(3) ? DestinationKind.NONE : kind())
+                .sends((short) values.random().nextInt(2))
+                .destination(
+                        values.oneIn(2)
+                                ? messages.queue()
+                                : values.name(values.oneIn(4) ? Protocol.TEMPORARY_PREFIX : "topic.", 3))
+                .encodedLength());
     }
 
     private byte[] browse() {
