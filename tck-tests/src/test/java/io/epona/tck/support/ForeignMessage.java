@@ -20,6 +20,7 @@ public final class ForeignMessage implements InvocationHandler {
 
     private final Map<String, Object> state;
     private Iterator<?> values;
+    private int bytesRead;
 
     private ForeignMessage(Map<String, Object> state) {
         this.state = state;
@@ -39,6 +40,7 @@ public final class ForeignMessage implements InvocationHandler {
         }
         return switch (name) {
             case "reset" -> {
+                bytesRead = 0;
                 values = null;
                 yield null;
             }
@@ -48,6 +50,7 @@ public final class ForeignMessage implements InvocationHandler {
             case "getMapNames" -> Collections.enumeration(map().keySet());
             case "itemExists" -> map().containsKey(arguments[0]);
             case "getObject" -> arguments == null ? state.get(name) : map().get(arguments[0]);
+            case "readByte" -> bytes() == null ? next() : readByte();
             case "readBytes" -> readBytes((byte[]) arguments[0]);
             default -> access(method, arguments);
         };
@@ -113,14 +116,21 @@ public final class ForeignMessage implements InvocationHandler {
         return values.next();
     }
 
+    private Object readByte() throws MessageEOFException {
+        if (bytesRead == bytes().length) {
+            throw new MessageEOFException("end of the foreign bytes");
+        }
+        return bytes()[bytesRead++];
+    }
+
     private int readBytes(byte[] buffer) {
         byte[] bytes = bytes();
-        if (values != null || bytes == null) {
+        if (bytes == null || bytesRead == bytes.length) {
             return -1;
         }
-        values = Collections.emptyIterator();
-        int count = Math.min(buffer.length, bytes.length);
-        System.arraycopy(bytes, 0, buffer, 0, count);
+        int count = Math.min(buffer.length, bytes.length - bytesRead);
+        System.arraycopy(bytes, bytesRead, buffer, 0, count);
+        bytesRead += count;
         return count;
     }
 }
