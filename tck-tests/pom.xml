@@ -16,6 +16,7 @@
     <properties>
         <epona.testClasses>test-classes</epona.testClasses>
         <shard.tests>**/TransactionTest.java, **/*SubscriptionTest.java</shard.tests>
+        <amqp.tests>**/AcknowledgementTest.java, **/HeaderFieldsTest.java, **/QueueBrowserTest.java, **/*SubscriptionTest.java, **/TemporaryDestinationTest.java, **/TransactionTest.java</amqp.tests>
         <!-- There is no jar that could be installed or deployed. -->
         <maven.install.skip>true</maven.install.skip>
         <maven.deploy.skip>true</maven.deploy.skip>
@@ -41,12 +42,62 @@
             <groupId>io.epona</groupId>
             <artifactId>epona-test-support</artifactId>
         </dependency>
+        <dependency>
+            <groupId>io.epona</groupId>
+            <artifactId>epona-amqp</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>org.apache.qpid</groupId>
+            <artifactId>qpid-jms-client</artifactId>
+            <version>${qpid-jms.version}</version>
+            <scope>test</scope>
+            <exclusions>
+                <exclusion>
+                    <groupId>org.slf4j</groupId>
+                    <artifactId>slf4j-api</artifactId>
+                </exclusion>
+            </exclusions>
+        </dependency>
     </dependencies>
 
     <build>
         <!-- Each profile has its own output directory, so that a later build without it does not find its classes. -->
         <testOutputDirectory>${project.build.directory}/${epona.testClasses}</testOutputDirectory>
         <plugins>
+            <!-- Qpid JMS stays out of src/test, which is also compiled against the JMS 2.0 client. -->
+            <plugin>
+                <groupId>org.codehaus.mojo</groupId>
+                <artifactId>build-helper-maven-plugin</artifactId>
+                <executions>
+                    <execution>
+                        <id>add-amqp-sources</id>
+                        <phase>generate-test-sources</phase>
+                        <goals>
+                            <goal>add-test-source</goal>
+                        </goals>
+                        <configuration>
+                            <sources>
+                                <source>${project.basedir}/src/amqp/java</source>
+                            </sources>
+                        </configuration>
+                    </execution>
+                    <execution>
+                        <id>add-amqp-resources</id>
+                        <phase>generate-test-resources</phase>
+                        <goals>
+                            <goal>add-test-resource</goal>
+                        </goals>
+                        <configuration>
+                            <resources>
+                                <resource>
+                                    <directory>src/amqp/resources</directory>
+                                </resource>
+                            </resources>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-surefire-plugin</artifactId>
@@ -65,6 +116,22 @@
                                 <include>${shard.tests}</include>
                             </includes>
                             <reportNameSuffix>shards</reportNameSuffix>
+                        </configuration>
+                    </execution>
+                    <!-- Reruns some tests through Qpid JMS and the AMQP gateway. -->
+                    <execution>
+                        <id>amqp</id>
+                        <goals>
+                            <goal>test</goal>
+                        </goals>
+                        <configuration>
+                            <systemPropertyVariables>
+                                <io.epona.tck.provider>io.epona.tck.amqp.QpidJmsProvider</io.epona.tck.provider>
+                            </systemPropertyVariables>
+                            <includes>
+                                <include>${amqp.tests}</include>
+                            </includes>
+                            <reportNameSuffix>amqp</reportNameSuffix>
                         </configuration>
                     </execution>
                 </executions>
@@ -94,6 +161,7 @@
                 <configuration>
                     <testSourceDirectories>
                         <testSourceDirectory>${project.basedir}/src/test/java</testSourceDirectory>
+                        <testSourceDirectory>${project.basedir}/src/amqp/java</testSourceDirectory>
                         <testSourceDirectory>${project.basedir}/src/artemis/java</testSourceDirectory>
                         <testSourceDirectory>${project.basedir}/src/tck/java</testSourceDirectory>
                     </testSourceDirectories>
@@ -107,6 +175,14 @@
             <id>soak</id>
             <properties>
                 <shard.tests>**/*Test.java</shard.tests>
+                <amqp.tests>**/*Test.java</amqp.tests>
+            </properties>
+        </profile>
+        <!-- Runs all tests through Qpid JMS and the AMQP gateway. -->
+        <profile>
+            <id>amqp</id>
+            <properties>
+                <amqp.tests>**/*Test.java</amqp.tests>
             </properties>
         </profile>
         <!-- Runs the same tests against an embedded Apache ActiveMQ Artemis, to check that they require only what the

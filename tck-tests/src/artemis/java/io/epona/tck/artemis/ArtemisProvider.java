@@ -1,20 +1,16 @@
 package io.epona.tck.artemis;
 
+import io.epona.tck.provider.Differences;
 import io.epona.tck.provider.Provider;
 import jakarta.jms.ConnectionFactory;
 import jakarta.jms.Queue;
 import jakarta.jms.QueueConnectionFactory;
 import jakarta.jms.Topic;
 import jakarta.jms.TopicConnectionFactory;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.io.UncheckedIOException;
 import java.net.ServerSocket;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.apache.activemq.artemis.core.config.Configuration;
 import org.apache.activemq.artemis.core.config.impl.ConfigurationImpl;
 import org.apache.activemq.artemis.core.server.JournalType;
@@ -91,14 +87,7 @@ final class ArtemisProvider implements Provider {
 
     @Override
     public Set<String> differences() {
-        try (BufferedReader reader = new BufferedReader(new InputStreamReader(
-                ArtemisProvider.class.getResourceAsStream("differences.txt"), StandardCharsets.UTF_8))) {
-            return reader.lines()
-                    .filter(line -> !line.isBlank() && !line.startsWith("#"))
-                    .collect(Collectors.toSet());
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return Differences.of(ArtemisProvider.class);
     }
 
     @Override
