@@ -120,6 +120,35 @@
             <scope>test</scope>
         </dependency>
         <dependency>
+            <groupId>org.apache.qpid</groupId>
+            <artifactId>qpid-jms-client</artifactId>
+            <version>${qpid-jms.version}</version>
+            <scope>test</scope>
+            <exclusions>
+                <exclusion>
+                    <groupId>org.slf4j</groupId>
+                    <artifactId>slf4j-api</artifactId>
+                </exclusion>
+                <exclusion>
+                    <groupId>io.netty</groupId>
+                    <artifactId>*</artifactId>
+                </exclusion>
+            </exclusions>
+        </dependency>
+        <!-- The rest of Netty that Qpid JMS needs, in the version above. -->
+        <dependency>
+            <groupId>io.netty</groupId>
+            <artifactId>netty-codec-http</artifactId>
+            <version>${netty.version}</version>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>io.netty</groupId>
+            <artifactId>netty-transport-classes-kqueue</artifactId>
+            <version>${netty.version}</version>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
             <groupId>com.h2database</groupId>
             <artifactId>h2</artifactId>
             <version>2.3.232</version>
@@ -309,6 +338,7 @@
                                 <epona.faultMinutes>60</epona.faultMinutes>
                                 <epona.closeMinutes>10</epona.closeMinutes>
                                 <epona.killRounds>1000</epona.killRounds>
+                                <epona.amqpKills>500</epona.amqpKills>
                                 <epona.largeKillRounds>500</epona.largeKillRounds>
                                 <epona.largeSteps>50000</epona.largeSteps>
                                 <epona.hugeMessages>1000000</epona.hugeMessages>

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.cluster.MonitoredNodes;
+import io.epona.server.config.ConfigKey;
+import io.epona.server.config.ServerConfiguration;
 import io.epona.server.http.HttpBrokerFixture;
 import io.epona.server.http.HttpRoute;
 import io.epona.server.monitor.BrokerStatusSnapshot;
@@ -19,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import org.apache.qpid.jms.JmsConnectionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -111,6 +114,26 @@ class ConsoleBrowserTest {
             }
             look("trouble");
             assertEquals(true, browser.value("document.getElementById('cluster').hidden"), "no cluster");
+        }
+    }
+
+    @Test
+    void shouldShowTheProtocolOfAnAmqpClient() throws Exception {
+        try (HttpBrokerFixture rig = HttpBrokerFixture.of(ServerConfiguration.defaults()
+                                .override(ConfigKey.HTTP_PORT, 0)
+                                .override(ConfigKey.AMQP_PORT, 0))
+                        .start();
+                JMSContext amqp = new JmsConnectionFactory(
+                                "amqp://127.0.0.1:" + rig.broker().amqpPort())
+                        .createContext()) {
+            amqp.createConsumer(amqp.createQueue("orders"));
+
+            browser.look(WIDE, false);
+            browser.open(rig.url() + "#/clients");
+
+            // Once for the connection, and once for its consumer.
+            browser.await(
+                    "[...document.querySelectorAll('td')].filter((cell) => cell.innerText === 'amqp').length === 2");
         }
     }
 

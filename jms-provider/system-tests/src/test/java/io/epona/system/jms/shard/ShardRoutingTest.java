@@ -14,11 +14,13 @@ import io.epona.jms.destination.EponaQueue;
 import io.epona.jms.destination.EponaTopic;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.ErrorCode;
+import jakarta.jms.Connection;
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.InvalidClientIDException;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
+import jakarta.jms.MessageProducer;
 import jakarta.jms.Queue;
 import jakarta.jms.Session;
 import jakarta.jms.TemporaryQueue;
@@ -31,14 +33,21 @@ import java.util.List;
 import java.util.Map;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
+import org.apache.qpid.jms.JmsConnectionFactory;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 
 /** Sends, consumers and transactions on shards that are all up. */
 class ShardRoutingTest extends ShardedJmsTest {
     private static final Queue ORDERS = new EponaQueue("orders");
     private static final Queue REMOTE = new EponaQueue("remote");
     private static final Queue LOCAL = new EponaQueue("local");
+
+    @Override
+    boolean hasAmqp(int shard) {
+        return shard == 1;
+    }
 
     @BeforeEach
     void placeQueues() throws JMSException {
@@ -191,6 +200,36 @@ class ShardRoutingTest extends ShardedJmsTest {
         assertFails(ErrorCode.NOT_SUPPORTED, "several shards", () -> session.createBrowser(ORDERS));
         assertFails(
                 ErrorCode.NOT_SUPPORTED, "several shards", () -> session.createConsumer(new EponaQueue("DLQ.remote")));
+    }
+
+    @Test
+    void shouldLetAnAmqpClientUseOnlyWhatIsWholeOnItsShard() throws Exception {
+        try (Connection connection = new JmsConnectionFactory("amqp://127.0.0.1:" + amqpPort(1)).createConnection()) {
+            connection.start();
+            Session session = connection.createSession();
+            MessageProducer anonymous = session.createProducer(null);
+
+            String first = "shard=0 address=" + uri(0);
+            assertRefused(first, () -> session.createProducer(LOCAL));
+            assertRefused(first, () -> anonymous.send(LOCAL, session.createMessage()));
+            assertRefused(first, () -> session.createConsumer(LOCAL));
+            assertRefused(first, session::createTemporaryQueue);
+            assertRefused("several shards", () -> session.createProducer(ORDERS));
+            assertRefused("several shards", () -> anonymous.send(ORDERS, session.createMessage()));
+            assertRefused("several shards", () -> session.createConsumer(ORDERS));
+            assertRefused(
+                    "several shards",
+                    () -> session.createBrowser(ORDERS).getEnumeration().hasMoreElements());
+            assertEquals(List.of(0L, 0L), backlogs());
+
+            send(session, REMOTE, null, "m");
+            assertEquals(List.of("m"), receive(session.createConsumer(REMOTE), 1));
+        }
+    }
+
+    private static void assertRefused(String text, Executable call) {
+        String message = assertThrows(JMSException.class, call).getMessage();
+        assertTrue(message.contains(ErrorCode.NOT_SUPPORTED.label()) && message.contains(text), message);
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.epona.broker.BrokerBuilder;
 import io.epona.broker.EponaBroker;
 import io.epona.broker.settings.Limits;
 import io.epona.demo.ConditionPoller;
@@ -79,12 +80,20 @@ abstract class ShardedJmsTest {
     }
 
     void start(int shard, String data) throws Exception {
-        brokers[shard] = EponaBroker.builder()
+        BrokerBuilder builder = EponaBroker.builder()
                 .dataDirectory(directory.resolve(data))
                 .journal(journal -> journal.segmentLength(SEGMENT_LENGTH))
                 .port(ports[shard])
-                .limits(limits(shard))
-                .start();
+                .limits(limits(shard));
+        brokers[shard] = (hasAmqp(shard) ? builder.amqpPort(0) : builder).start();
+    }
+
+    boolean hasAmqp(int shard) {
+        return false;
+    }
+
+    int amqpPort(int shard) {
+        return brokers[shard].amqpPort();
     }
 
     Limits limits(int shard) {
