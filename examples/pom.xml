@@ -17,7 +17,7 @@
         <maven.deploy.skip>true</maven.deploy.skip>
         <skipTests>false</skipTests>
         <!-- The directories whose first command every build runs. The profile "examples" runs all commands of all. -->
-        <epona.examples>plain-jms,javax,spring-boot,amqp-java,amqp-node,amqp-python</epona.examples>
+        <epona.examples>plain-jms,javax,spring-boot,amqp-java,amqp-node,amqp-python,stomp-python</epona.examples>
         <epona.examples.allCommands>false</epona.examples.allCommands>
         <!-- The first run downloads a framework. -->
         <epona.test.timeout>20m</epona.test.timeout>
@@ -45,6 +45,11 @@
         <dependency>
             <groupId>io.epona</groupId>
             <artifactId>epona-amqp</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>io.epona</groupId>
+            <artifactId>epona-stomp</artifactId>
             <scope>test</scope>
         </dependency>
         <dependency>

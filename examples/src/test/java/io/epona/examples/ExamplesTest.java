@@ -26,6 +26,7 @@ class ExamplesTest {
     /** For the examples that are not in Java: a command that succeeds if their client can be used. */
     private static final Map<String, String> PREREQUISITES = Map.of(
             "amqp-python", "python3 -c 'import proton'",
+            "stomp-python", "python3 -c 'import stomp'",
             "amqp-node", "command -v node; command -v npm");
 
     static List<Path> examples() throws IOException {
@@ -69,9 +70,17 @@ class ExamplesTest {
                         scratch.resolve("repository"),
                         ROOT.resolve("target/staged"),
                         Path.of(System.getProperty("epona.maven.repository")));
-                EponaBroker broker =
-                        EponaBroker.builder().inMemory().port(0).amqpPort(0).start()) {
-            Map<String, String> variables = Map.of("AMQP_URL", "amqp://127.0.0.1:" + broker.amqpPort());
+                EponaBroker broker = EponaBroker.builder()
+                        .inMemory()
+                        .port(0)
+                        .amqpPort(0)
+                        .stompPort(0)
+                        .start()) {
+            Map<String, String> variables = Map.of(
+                    "AMQP_URL",
+                    "amqp://127.0.0.1:" + broker.amqpPort(),
+                    "STOMP_URL",
+                    "tcp://127.0.0.1:" + broker.stompPort());
             exitCode = ExampleShell.run(command, repository.directory(), variables, log);
         }
 
