@@ -137,6 +137,21 @@ class ConnectionTest {
     }
 
     @Test
+    void shouldRejectAReplyToARequesterThatHasGoneUnlessItIsTransacted() throws Exception {
+        BROKER.connect().send(BROKER.queue(), "ping", "reply-to:/temp-queue/r").call("DISCONNECT");
+        RawClient responder = BROKER.connect().subscribe(BROKER.queue());
+        String replyTo = responder.message("ping").header("reply-to");
+
+        responder
+                .post("BEGIN", "transaction:t")
+                .send(replyTo, "dropped", "transaction:t")
+                .call("COMMIT", "transaction:t");
+        responder.post("SEND", "destination:" + replyTo);
+
+        responder.expectError(ErrorCode.INVALID_DESTINATION);
+    }
+
+    @Test
     void shouldFailTheCommitOfARejectedSend() throws Exception {
         RawClient client = BROKER.connect().post("BEGIN", "transaction:t").send(BROKER.queue(), "a", "transaction:t");
 
@@ -154,7 +169,6 @@ class ConnectionTest {
         "SEND|content-length:-1,PROTOCOL_VIOLATION",
         "SEND|content-length:9999999999,MESSAGE_TOO_LONG",
         "SEND|destination:/exchange/e,INVALID_DESTINATION",
-        "SEND|destination:/queue/$temp.gone|persistent:true,INVALID_DESTINATION",
         "SEND|destination:/queue/,INVALID_DESTINATION",
         "SEND|destination:/topic/a.*,INVALID_DESTINATION",
         "SEND|destination:q|persistent:yes,PROTOCOL_VIOLATION",
