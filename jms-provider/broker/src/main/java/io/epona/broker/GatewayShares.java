@@ -17,8 +17,8 @@ record GatewayShares(Budgets core, int socketLimit, long bufferBytes) {
     private static final int TLS_SOCKET_BYTES = SOCKET_BYTES + 16 * 1024;
     private static final int MIN_SOCKETS = 16;
 
-    /** For the framing of a message of the maximum size, and for other clients meanwhile. */
-    private static final int SPARE_BUFFER_BYTES = 1024 * 1024;
+    /** Beside a message of the maximum size: a MiB that its socket has read ahead or not sent yet, and other clients. */
+    private static final int SPARE_BUFFER_BYTES = 2 * 1024 * 1024;
 
     static GatewayShares of(Budgets all, int messageSize, int gatewayCount, boolean hasTls) {
         if (gatewayCount == 0) {

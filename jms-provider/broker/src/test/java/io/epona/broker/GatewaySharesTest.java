@@ -43,7 +43,7 @@ class GatewaySharesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"512, 1, 64", "512, 2, 32", "128, 2, 17"})
+    @CsvSource({"512, 1, 64", "512, 2, 32", "128, 2, 18"})
     void shouldShareTheBuffersButFitTheLongestMessage(long heapMib, int gateways, long expectedMib) {
         GatewayShares shares = GatewayShares.of(budgets(heapMib, 1024), MESSAGE_SIZE, gateways, false);
 

@@ -1,5 +1,6 @@
 package io.epona.gateway.core;
 
+import io.epona.protocol.Protocol;
 import java.util.ArrayDeque;
 
 /**
@@ -27,6 +28,11 @@ public final class CoreConsumer implements MessageSource {
     private long grantedBytes;
 
     private boolean isLooking;
+    /**
+     * Whether the latest poll has returned a long message. The next is not fetched until that is written, since the
+     * gateway's buffers may hold only one.
+     */
+    private boolean isWritingLong;
     /** Whether the latest {@code Look} began after the credit was set, and has found nothing. */
     private boolean isLookEmpty;
     /** Null unless the client drains. */
@@ -99,11 +105,14 @@ public final class CoreConsumer implements MessageSource {
     @Override
     public CoreDelivery poll() {
         CoreDelivery delivery = credit > 0 ? arrived.poll() : null;
+        if (delivery != null || isWritingLong) {
+            isWritingLong = delivery != null && delivery.message().length > Protocol.LARGE_FRAME_LENGTH;
+            connection.consumers().onChanged(this);
+        }
         if (delivery != null) {
             credit--;
             lastPolledId = delivery.id();
             count(-delivery.message().length);
-            connection.consumers().onChanged(this);
         }
         return delivery;
     }
@@ -122,7 +131,9 @@ public final class CoreConsumer implements MessageSource {
             count(-surplus.message().length);
             settle(surplus.id(), Settlement.RELEASE);
         }
-        if (onDrained == null) {
+        if (isWritingLong && credit > 0) {
+            return;
+        } else if (onDrained == null) {
             grant();
         } else if (credit == 0 || arrived.isEmpty() && isLookEmpty) {
             Runnable task = onDrained;

@@ -5,7 +5,10 @@ public interface MessageSource {
     /** Sets how many more messages the client wants. Each {@link #poll} uses one. Cancels a drain. */
     void setCredit(long messages);
 
-    /** Returns the next message; null if none has arrived, or there is no credit. */
+    /**
+     * Returns the next message; null if none has arrived, or there is no credit. Once a message is written and the client
+     * takes more, the caller polls again.
+     */
     CoreDelivery poll();
 
     /** Runs the task once the credit is used, or all messages that are available have been polled. The credit is then 0. */
