@@ -149,6 +149,7 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter implements Proto
             onOpen(open);
         } else if (frame.body() instanceof Close) {
             gate.suspend();
+            sessions.values().forEach(AmqpSession::onClose);
             socket.close();
         } else if (frame.body() instanceof Begin begin) {
             onBegin(frame.channel(), begin);

@@ -127,6 +127,11 @@ public final class AmqpSession {
         });
     }
 
+    /** The client has closed the connection. */
+    public void onClose() {
+        outgoing.releaseByDefault();
+    }
+
     LinkContext context() {
         return context;
     }

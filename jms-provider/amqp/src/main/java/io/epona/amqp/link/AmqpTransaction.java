@@ -3,7 +3,6 @@ package io.epona.amqp.link;
 import io.epona.gateway.core.Completion;
 import io.epona.gateway.core.CoreError;
 import io.epona.gateway.core.CoreTransaction;
-import io.epona.gateway.core.Settlement;
 import io.epona.protocol.ErrorCode;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -69,17 +68,10 @@ final class AmqpTransaction {
         deliveries.add(delivery);
     }
 
-    /** Passes a closing link's acceptances to the core. Its other deliveries are requeued with the link. */
-    void takeOverFrom(ConsumerLink link) {
-        deliveries.removeIf(delivery -> {
-            if (delivery.link() == link && delivery.settlement() == Settlement.ACKNOWLEDGE) {
-                delivery.acknowledgeIn(core);
-            }
-            if (delivery.link() == link) {
-                delivery.forget();
-            }
-            return delivery.link() == link;
-        });
+    /** Passes a delivery whose link is about to close to the core, if it is accepted. */
+    void takeOver(SentDelivery delivery) {
+        deliveries.remove(delivery);
+        delivery.acknowledgeIn(core);
     }
 
     void commit(Completion completion) {
@@ -87,11 +79,7 @@ final class AmqpTransaction {
         if (incompleteMessages > 0) {
             core.fail(new CoreError(ErrorCode.TRANSACTION_ROLLED_BACK, "a message of the transaction is incomplete"));
         }
-        for (SentDelivery delivery : deliveries) {
-            if (delivery.settlement() == Settlement.ACKNOWLEDGE) {
-                delivery.acknowledgeIn(core);
-            }
-        }
+        deliveries.forEach(delivery -> delivery.acknowledgeIn(core));
         core.commit(error -> {
             deliveries.forEach(delivery -> delivery.onDischarged(error == null));
             completion.done(error);

@@ -10,6 +10,9 @@ import io.epona.gateway.core.Settlement;
 import io.epona.gateway.message.InvalidMessageException;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.ErrorCode;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
 import org.apache.qpid.protonj2.types.UnsignedLong;
 import org.apache.qpid.protonj2.types.transport.Flow;
 import org.apache.qpid.protonj2.types.transport.SenderSettleMode;
@@ -22,6 +25,7 @@ final class ConsumerLink implements Link {
     private final LinkContext context;
     private final OutgoingTransfers outgoing;
     private final SourceRequest request;
+    private final Set<SentDelivery> unsettled = new LinkedHashSet<>();
     private ConsumerSpec spec;
     private MessageSource source;
     private int deliveryCount;
@@ -52,6 +56,11 @@ final class ConsumerLink implements Link {
 
     MessageSource source() {
         return source;
+    }
+
+    /** The link's deliveries whose outcome has yet to take effect. */
+    Set<SentDelivery> unsettled() {
+        return unsettled;
     }
 
     boolean isPresettled() {
@@ -171,8 +180,8 @@ final class ConsumerLink implements Link {
 
     @Override
     public void release(boolean isClosing, Completion onReleased) {
-        context.transactions().takeOverFrom(this);
-        outgoing.removeAll(this);
+        List.copyOf(unsettled).forEach(SentDelivery::onLinkEnded);
+        outgoing.remove(this);
         if (source == null) {
             onReleased.done(null);
             return;

@@ -88,6 +88,9 @@ final class IncomingLink implements Link {
             return;
         } else if (first == null) {
             begin(transfer);
+        } else if (transfer.hasDeliveryId() && transfer.getDeliveryId() != first.getDeliveryId()) {
+            throw new AmqpException(
+                    AmqpError.INVALID_FIELD, "previous message is incomplete: deliveryId=" + first.getDeliveryId());
         }
         isSettled |= transfer.getSettled();
         int length = frame.bytes().length - frame.payloadOffset();

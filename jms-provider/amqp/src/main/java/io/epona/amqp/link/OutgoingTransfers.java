@@ -1,12 +1,14 @@
 package io.epona.amqp.link;
 
 import io.epona.amqp.frame.AmqpException;
+import io.epona.gateway.core.CoreError;
+import io.epona.protocol.ErrorCode;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import org.apache.qpid.protonj2.types.transport.AmqpError;
 import org.apache.qpid.protonj2.types.transport.Disposition;
 import org.apache.qpid.protonj2.types.transport.Transfer;
@@ -18,7 +20,7 @@ import org.apache.qpid.protonj2.types.transport.Transfer;
 final class OutgoingTransfers {
     private final LinkContext context;
     private final int channel;
-    private final Map<Integer, SentDelivery> unsettled = new LinkedHashMap<>();
+    private final NavigableMap<Integer, SentDelivery> unsettled = new TreeMap<>();
     private final ArrayDeque<ConsumerLink> ready = new ArrayDeque<>();
     private int nextDeliveryId;
     private int nextTransferId;
@@ -101,47 +103,47 @@ final class OutgoingTransfers {
         payload = null;
     }
 
-    /** The cost is bounded by the number of unsettled deliveries, however wide the range. */
+    /** The cost depends on the unsettled deliveries in the range, however wide it is. */
     void onDisposition(Disposition disposition) {
         int first = (int) disposition.getFirst();
-        int span = disposition.hasLast() ? (int) disposition.getLast() - first : 0;
-        long count = Integer.toUnsignedLong(span) + 1;
-        if (span < 0 && disposition.getLast() < disposition.getFirst()) {
+        int last = disposition.hasLast() ? (int) disposition.getLast() : first;
+        if (last - first < 0 && disposition.getLast() < disposition.getFirst()) {
             throw new AmqpException(
                     AmqpError.INVALID_FIELD,
                     "disposition range is reversed: first=" + disposition.getFirst() + " last="
                             + disposition.getLast());
         }
         List<SentDelivery> affected = new ArrayList<>();
-        if (count <= unsettled.size()) {
-            for (int i = 0; i < count; i++) {
-                affected.add(unsettled.get(first + i));
-            }
+        if (first <= last) {
+            affected.addAll(unsettled.subMap(first, true, last, true).values());
         } else {
-            unsettled.values().stream()
-                    .filter(delivery -> Integer.toUnsignedLong(delivery.id() - first) < count)
-                    .forEach(affected::add);
+            affected.addAll(unsettled.tailMap(first, true).values());
+            affected.addAll(unsettled.headMap(last, true).values());
         }
-        for (SentDelivery delivery : affected) {
-            if (delivery != null) {
-                delivery.onDisposition(disposition.getState(), disposition.getSettled());
-            }
+        affected.forEach(delivery -> delivery.onDisposition(disposition.getState(), disposition.getSettled()));
+        AmqpTransaction transaction =
+                affected.isEmpty() ? context.transactions().find(disposition.getState()) : null;
+        if (transaction != null) {
+            // The end of their link has requeued them, so a commit would not consume them.
+            transaction.fail(
+                    new CoreError(ErrorCode.TAKEN_BY_OTHERS, "no such delivery: first=" + disposition.getFirst()));
         }
+    }
+
+    /** The client closes its connection, after which the core would count all these deliveries as failed. */
+    void releaseByDefault() {
+        List.copyOf(unsettled.values()).forEach(SentDelivery::releaseByDefault);
     }
 
     void remove(SentDelivery delivery) {
         unsettled.remove(delivery.id(), delivery);
     }
 
-    /** Forgets the deliveries of a link that has ended. */
-    void removeAll(ConsumerLink ended) {
+    /** Sends nothing more for a link that has ended. */
+    void remove(ConsumerLink ended) {
         ready.remove(ended);
         if (link == ended) {
             endMessage();
         }
-        unsettled.values().stream()
-                .filter(delivery -> delivery.link() == ended)
-                .toList()
-                .forEach(SentDelivery::forget);
     }
 }

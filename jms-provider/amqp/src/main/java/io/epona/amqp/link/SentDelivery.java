@@ -14,7 +14,7 @@ import org.apache.qpid.protonj2.types.transport.Role;
 
 /** A message that the client has been sent, until its outcome has taken effect. */
 final class SentDelivery {
-    private static final int ESTIMATED_BYTES = 128;
+    private static final int ESTIMATED_BYTES = 192;
     private static final Modified FAILED = new Modified(true, false);
 
     private final ConsumerLink link;
@@ -22,7 +22,6 @@ final class SentDelivery {
     private final long coreId;
     private final long expirationMs;
     private boolean isSettledByClient;
-    private boolean isForgotten;
 
     // Set while the outcome waits for a transaction.
     private AmqpTransaction transaction;
@@ -34,11 +33,8 @@ final class SentDelivery {
         this.id = id;
         this.coreId = delivery.id();
         this.expirationMs = delivery.expirationMs();
+        link.unsettled().add(this);
         link.context().hold(ESTIMATED_BYTES);
-    }
-
-    ConsumerLink link() {
-        return link;
     }
 
     int id() {
@@ -75,7 +71,7 @@ final class SentDelivery {
     }
 
     /** What the client's outcome means to the core. */
-    Settlement settlement() {
+    private Settlement settlement() {
         if (outcome instanceof Accepted) {
             return Settlement.ACKNOWLEDGE;
         } else if (outcome instanceof Modified modified && modified.isUndeliverableHere()) {
@@ -87,8 +83,9 @@ final class SentDelivery {
         return outcome instanceof Rejected ? Settlement.DEAD_LETTER : Settlement.RELEASE;
     }
 
+    /** Does nothing unless the outcome is {@code accepted}. */
     void acknowledgeIn(CoreTransaction core) {
-        if (link.source() instanceof CoreConsumer consumer) {
+        if (outcome instanceof Accepted && link.source() instanceof CoreConsumer consumer) {
             core.acknowledge(consumer, coreId);
         }
     }
@@ -110,6 +107,21 @@ final class SentDelivery {
         }
     }
 
+    /** An open transaction keeps an acceptance. Any other delivery is requeued with its link. */
+    void onLinkEnded() {
+        if (transaction != null && !transaction.isDischarged()) {
+            transaction.takeOver(this);
+        }
+        forget();
+    }
+
+    void releaseByDefault() {
+        if (transaction == null && link.releasesByDefault()) {
+            link.source().settle(coreId, Settlement.RELEASE);
+            forget();
+        }
+    }
+
     /** A client that has not settled waits for the broker to do so, once the outcome is durable. */
     private void conclude(DeliveryState state) {
         forget();
@@ -124,9 +136,8 @@ final class SentDelivery {
         }
     }
 
-    void forget() {
-        if (!isForgotten) {
-            isForgotten = true;
+    private void forget() {
+        if (link.unsettled().remove(this)) {
             link.endpoint().session().outgoing().remove(this);
             link.context().hold(-ESTIMATED_BYTES);
         }

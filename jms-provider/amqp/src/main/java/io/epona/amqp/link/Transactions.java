@@ -52,11 +52,6 @@ final class Transactions {
         return byId.remove(id);
     }
 
-    /** Lets the transactions keep the deliveries of a link that is about to close. */
-    void takeOverFrom(ConsumerLink link) {
-        byId.values().forEach(transaction -> transaction.takeOverFrom(link));
-    }
-
     void rollbackAll(CoordinatorTarget coordinator) {
         for (AmqpTransaction transaction : List.copyOf(byId.values())) {
             if (transaction.coordinator() == coordinator) {
