@@ -40,7 +40,7 @@ public final class GatewaySocket {
     private static final AsyncLogger LOGGER = AsyncLogger.of(GatewaySocket.class);
     /** Longer than the core blocks a send. */
     private static final long CLOSE_TIMEOUT_MS = 30_000;
-    /** How long a client has to read the last frame and close its end. Closing with unread input would reset it. */
+    /** How long a client has to read an error and close its end. Closing with unread input would reset it. */
     private static final long LINGER_MS = 2_000;
 
     private final String protocol;
@@ -212,7 +212,8 @@ public final class GatewaySocket {
         } finally {
             channel.config().setAutoRead(true);
             channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(written -> shutDownOutput());
-            setDeadline(LINGER_MS, this::drop);
+            // After an orderly close, a slow client may have yet to read messages that are already acknowledged.
+            setDeadline(error == null ? CLOSE_TIMEOUT_MS : LINGER_MS, this::drop);
             channel.closeFuture().addListener(closed -> {
                 setDeadline(0, null);
                 budget.remove(this);
