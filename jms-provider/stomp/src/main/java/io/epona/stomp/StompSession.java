@@ -153,7 +153,7 @@ final class StompSession {
         StompTransaction transaction = transactionOf(frame);
         boolean hasReceipt = frame.header("receipt") != null;
         String ackId = subscriptions.ackIdOf(frame);
-        Subscription subscription = subscriptions.holderOf(ackId);
+        Subscription subscription = subscriptions.holderOf(ackId, frame.header("subscription"));
         if (subscription == null) {
             // A late ACK is common after UNSUBSCRIBE, and harmless unless the client relies on its effect.
             if (hasReceipt || transaction != null) {

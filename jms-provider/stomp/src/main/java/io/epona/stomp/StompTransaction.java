@@ -2,11 +2,12 @@ package io.epona.stomp;
 
 import io.epona.gateway.core.Completion;
 import io.epona.gateway.core.CoreConnection;
+import io.epona.gateway.core.CoreConsumer;
 import io.epona.gateway.core.CoreTransaction;
 import io.epona.gateway.core.Settlement;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Function;
+import java.util.function.BiConsumer;
 
 /** A transaction of the core, and the {@code NACK}s that wait for its end. */
 final class StompTransaction {
@@ -44,22 +45,23 @@ final class StompTransaction {
             if (error != null || nacks.isEmpty()) {
                 outcome.done(error);
             } else {
-                settleNacks(Nack::settlement);
+                forEachNack((consumer, nack) -> consumer.settle(nack.deliveryId(), nack.settlement()));
                 core.consumers().whenSettled(() -> outcome.done(null));
             }
         });
     }
 
+    /** One rollback redelivers all its messages, so that they keep their order. */
     void abort(Completion outcome) {
-        settleNacks(nack -> Settlement.REDELIVER);
+        forEachNack((consumer, nack) -> transaction.acknowledge(consumer, nack.deliveryId()));
         transaction.rollback(() -> outcome.done(null));
     }
 
-    private void settleNacks(Function<Nack, Settlement> settlement) {
+    private void forEachNack(BiConsumer<CoreConsumer, Nack> action) {
         for (Nack nack : nacks) {
             // Closing a subscription has requeued its deliveries.
             if (!nack.subscription().isClosed()) {
-                nack.subscription().consumer().settle(nack.deliveryId(), settlement.apply(nack));
+                action.accept(nack.subscription().consumer(), nack);
             }
         }
     }

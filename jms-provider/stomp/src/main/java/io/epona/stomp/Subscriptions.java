@@ -115,10 +115,15 @@ final class Subscriptions {
         return Long.toString(number);
     }
 
-    /** Returns null unless the message awaits the client's acknowledgement. */
-    Subscription holderOf(String ackId) {
+    /**
+     * Returns null unless the message awaits the client's acknowledgement.
+     *
+     * @param id of the subscription, or null. Before STOMP 1.2, another one may have the same ack id by now
+     */
+    Subscription holderOf(String ackId, String id) {
         Subscription subscription = byAckId.get(ackId);
-        return subscription == null || subscription.isAutomatic() ? null : subscription;
+        boolean isOther = version != StompVersion.V1_2 && id != null && byId.get(id) != subscription;
+        return subscription == null || subscription.isAutomatic() || isOther ? null : subscription;
     }
 
     /** See {@link Subscription#acknowledgeWritten}. */

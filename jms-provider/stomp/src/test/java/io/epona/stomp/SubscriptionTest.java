@@ -267,4 +267,46 @@ class SubscriptionTest {
         assertEquals("", client.readToEnd());
         assertEquals(List.of("a"), BROKER.drain());
     }
+
+    @Test
+    void shouldRedeliverInOrderWhatAnAbortedTransactionHasSettledEitherWay() throws Exception {
+        BROKER.fill("a", "b", "c");
+        RawClient client = BROKER.connect().post("BEGIN", "transaction:t").subscribe(BROKER.queue(), INDIVIDUAL);
+        client.post("ACK", id(client.message("a")), "transaction:t");
+        client.post("NACK", id(client.message("b")), "transaction:t");
+        client.post("ACK", id(client.message("c")), "transaction:t");
+
+        client.post("ABORT", "transaction:t");
+
+        client.message("a");
+        client.message("b");
+        client.message("c");
+    }
+
+    @Test
+    void shouldNotLetASubscriptionOvertakeTheFirstSend() throws Exception {
+        String destination = "destination:" + BROKER.topic();
+
+        RawClient client = BROKER.connect()
+                .write(RawClient.frame("SEND", "before", destination)
+                        + RawClient.frame("SUBSCRIBE", "", destination, "id:0")
+                        + RawClient.frame("SEND", "after", destination));
+
+        client.message("after");
+    }
+
+    @Test
+    void shouldNotApplyALateAcknowledgementToAnotherSubscriptionWithThatMessageId() throws Exception {
+        BROKER.fill("a", "b");
+        RawClient client = BROKER.connect("accept-version:1.1").subscribe(BROKER.queue(), INDIVIDUAL);
+        client.message("a");
+        String second = client.message("b").header("message-id");
+        client.call("UNSUBSCRIBE", "id:0").subscribe(BROKER.queue(), "ack:client", "id:1");
+        client.message("a");
+        client.message("b");
+
+        client.post("ACK", "subscription:0", "message-id:" + second).call("DISCONNECT");
+
+        assertEquals(List.of("a", "b"), BROKER.drain());
+    }
 }

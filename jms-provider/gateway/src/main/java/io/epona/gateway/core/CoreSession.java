@@ -112,15 +112,19 @@ public final class CoreSession {
             return;
         }
         isProcessing = true;
-        while (isOpen && !isResolving && !connection.hasEnded()) {
-            Operation next = waiting.peek();
-            if (next == null && unconfirmed.isEmpty() && !onIdle.isEmpty()) {
-                onIdle.remove(0).run();
-            } else if (next == null || !tryProcess(next)) {
-                break;
-            }
+        boolean hasProceeded = true;
+        while (hasProceeded && isReady() && !waiting.isEmpty()) {
+            hasProceeded = tryProcess(waiting.peek());
         }
         isProcessing = false;
+        // A task may continue with the client's frames, whose sends must not fall behind its other requests.
+        while (isReady() && waiting.isEmpty() && unconfirmed.isEmpty() && !onIdle.isEmpty()) {
+            onIdle.remove(0).run();
+        }
+    }
+
+    private boolean isReady() {
+        return isOpen && !isResolving && !connection.hasEnded();
     }
 
     private boolean tryProcess(Operation next) {
