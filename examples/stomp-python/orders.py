@@ -3,7 +3,7 @@
 import os
 import queue
 import sys
-from urllib.parse import urlparse
+from urllib.parse import unquote, urlparse
 
 import stomp
 
@@ -27,7 +27,7 @@ def next_frame():
 url = urlparse(os.environ.get("STOMP_URL", "tcp://127.0.0.1:61613"))
 connection = stomp.Connection12([(url.hostname, url.port)])
 connection.set_listener("", Listener())
-connection.connect(url.username, url.password, wait=True)
+connection.connect(url.username and unquote(url.username), url.password and unquote(url.password), wait=True)
 
 # Messages are not persistent by default. The receipt says that this one is durable.
 connection.send("/queue/orders", "two horses", content_type="text/plain", persistent="true", region="north", receipt="sent")

@@ -58,7 +58,7 @@ class MessageMappingTest {
         assertEquals(BROKER.jms().createTopic("replies"), message.getJMSReplyTo());
         assertEquals("g", message.getStringProperty("JMSXGroupID"));
         assertEquals("a\nb\\", message.getStringProperty("note"));
-        assertEquals("text/plain", message.getStringProperty("content-type"));
+        assertEquals("text/plain", message.getStringProperty("JMS_AMQP_CONTENT_TYPE"));
         assertTrue(message.getJMSMessageID().startsWith("ID:"));
         assertFalse(message.propertyExists("receipt"));
     }

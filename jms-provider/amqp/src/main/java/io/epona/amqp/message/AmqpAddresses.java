@@ -7,16 +7,12 @@ import java.nio.charset.StandardCharsets;
 
 /** Translates between AMQP addresses and destinations. */
 public final class AmqpAddresses {
-    private static final String QUEUE_SCHEME = "queue://";
-    private static final String TOPIC_SCHEME = "topic://";
-    private static final String QUEUE_PATH = "/queues/";
-    private static final String TOPIC_PATH = "/topics/";
 
     private AmqpAddresses() {}
 
     /**
      * The destination that an address names. A capability decides the kind, and otherwise a prefix: {@code queue://},
-     * {@code topic://}, or {@code /queues/} and {@code /topics/} before a percent-encoded name. A prefix that
+     * STOMP's {@code /queue/}, or {@code /queues/} before a percent-encoded name, and the same for topics. A prefix that
      * contradicts the capability is part of the name. The name is not validated.
      *
      * @param kindFromCapability {@code NONE} if there is none
@@ -27,12 +23,12 @@ public final class AmqpAddresses {
             return null;
         }
         if (kindFromCapability != DestinationKind.TOPIC) {
-            String name = nameAfter(address, QUEUE_SCHEME, QUEUE_PATH);
+            String name = nameAfter(address, "queue");
             if (name != null) {
                 return new Address(DestinationKind.QUEUE, name);
             }
         }
-        String name = kindFromCapability == DestinationKind.QUEUE ? null : nameAfter(address, TOPIC_SCHEME, TOPIC_PATH);
+        String name = kindFromCapability == DestinationKind.QUEUE ? null : nameAfter(address, "topic");
         return name == null ? new Address(kindFromCapability, address) : new Address(DestinationKind.TOPIC, name);
     }
 
@@ -45,14 +41,20 @@ public final class AmqpAddresses {
         if (parse(name, DestinationKind.NONE).kind() == DestinationKind.NONE) {
             return name;
         }
-        return (address.kind() == DestinationKind.TOPIC ? TOPIC_SCHEME : QUEUE_SCHEME) + name;
+        return (address.kind() == DestinationKind.TOPIC ? "topic://" : "queue://") + name;
     }
 
-    private static String nameAfter(String address, String scheme, String path) {
-        if (address.startsWith(scheme)) {
-            return address.substring(scheme.length());
+    private static String nameAfter(String address, String kind) {
+        if (address.startsWith(kind) && address.startsWith("://", kind.length())) {
+            return address.substring(kind.length() + "://".length());
+        } else if (!address.startsWith("/") || !address.startsWith(kind, 1)) {
+            return null;
         }
-        return address.startsWith(path) ? percentDecoded(address.substring(path.length())) : null;
+        String rest = address.substring(1 + kind.length());
+        if (rest.startsWith("s/")) {
+            return percentDecoded(rest.substring(2));
+        }
+        return rest.startsWith("/") ? rest.substring(1) : null;
     }
 
     private static String percentDecoded(String text) {

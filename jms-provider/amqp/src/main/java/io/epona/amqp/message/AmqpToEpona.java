@@ -31,11 +31,17 @@ public final class AmqpToEpona {
         ListFields properties = sections.properties();
         readAddressing(properties, annotations, message);
         String contentType = properties.next("content-type", String.class);
-        properties.next("content-encoding", String.class);
+        String encoding = properties.next("content-encoding", String.class);
         readTimes(properties, annotations.deliveryTimeMs(nowMs), message, nowMs);
         readGroup(properties, message.properties());
 
-        AmqpBody body = AmqpBody.of(sections.body(), annotations.bodyKind(), contentType);
+        // Compressed text is not text.
+        boolean isEncoded = encoding != null && ContentTypes.isCompression(encoding);
+        AmqpBody body =
+                AmqpBody.of(sections.body(), annotations.bodyKind(), isEncoded ? ContentTypes.BYTES : contentType);
+        if (!body.shared().isEmpty()) {
+            describeContent(contentType, encoding, message.properties());
+        }
         Envelope envelope = new Envelope(
                 priority,
                 annotations.keptCount(),
@@ -45,6 +51,15 @@ public final class AmqpToEpona {
         return message.body(body.kind(), body.content())
                 .envelope(envelope.encode())
                 .encode();
+    }
+
+    private static void describeContent(String type, String encoding, Map<String, Object> properties) {
+        if (type != null && !type.equals(ContentTypes.BYTES) && !type.equals(ContentTypes.SERIALIZED_OBJECT)) {
+            properties.put(GatewayMessage.CONTENT_TYPE, type);
+        }
+        if (encoding != null) {
+            properties.put(GatewayMessage.CONTENT_ENCODING, encoding);
+        }
     }
 
     /** Returns the priority as it was sent. */

@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /** Writes the properties, application properties and body of a message that did not come from AMQP, as Qpid JMS would. */
 final class BareMessageWriter {
@@ -59,9 +60,7 @@ final class BareMessageWriter {
         out.value(message.replyTo() == null ? null : AmqpAddresses.format(message.replyTo()));
         byte[] binaryId = message.correlationIdBytes();
         out.value(binaryId != null ? binaryId : MessageIds.toAmqp(message.correlationId()));
-        out.symbol(contentTypeOf(message.bodyKind()));
-        // No content-encoding.
-        out.value(null);
+        writeContentFields(message.bodyKind(), properties);
         out.timestamp(message.expirationMs());
         out.timestamp(message.timestampMs());
         out.value(take(properties, GatewayMessage.GROUP_ID, String.class));
@@ -75,12 +74,22 @@ final class BareMessageWriter {
         out.end(list, PROPERTIES_FIELDS);
     }
 
-    private static String contentTypeOf(BodyKind kind) {
-        return switch (kind) {
-            case BYTES -> ContentTypes.BYTES;
-            case OBJECT -> ContentTypes.SERIALIZED_OBJECT;
-            default -> null;
-        };
+    /** Only a data section has a content type and an encoding. */
+    private void writeContentFields(BodyKind kind, Map<String, Object> properties) {
+        if (kind == BodyKind.BYTES) {
+            out.symbol(Objects.requireNonNullElse(
+                    takeSymbol(properties, GatewayMessage.CONTENT_TYPE), ContentTypes.BYTES));
+            out.symbol(takeSymbol(properties, GatewayMessage.CONTENT_ENCODING));
+        } else {
+            out.symbol(kind == BodyKind.OBJECT ? ContentTypes.SERIALIZED_OBJECT : null);
+            out.value(null);
+        }
+    }
+
+    private static String takeSymbol(Map<String, Object> properties, String name) {
+        boolean isAscii =
+                properties.get(name) instanceof String text && text.chars().allMatch(c -> c < 0x80);
+        return isAscii ? (String) properties.remove(name) : null;
     }
 
     /** Removes and returns a property; one of another type stays an application property. */

@@ -24,6 +24,9 @@ final class ContentTypes {
             "application/javascript",
             "application/ecmascript");
 
+    private static final Set<String> COMPRESSIONS =
+            Set.of("gzip", "x-gzip", "deflate", "compress", "br", "zstd", "lz4", "snappy");
+
     /** Looked up here, because the JDK searches the class path whenever it is asked for an unknown name. */
     private static final Map<String, Charset> CHARSETS = charsetsByName();
 
@@ -45,6 +48,11 @@ final class ContentTypes {
             }
         }
         return StandardCharsets.UTF_8;
+    }
+
+    /** Whether a content encoding compresses. Some clients put a charset there. */
+    static boolean isCompression(String encoding) {
+        return COMPRESSIONS.contains(encoding.toLowerCase(Locale.ROOT));
     }
 
     private static boolean isTextual(String type) {

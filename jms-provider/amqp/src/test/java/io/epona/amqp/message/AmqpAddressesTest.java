@@ -19,6 +19,9 @@ class AmqpAddressesTest {
         "/queues/orders, QUEUE, QUEUE, orders",
         "topic://prices, QUEUE, QUEUE, topic://prices",
         "queue://orders, TOPIC, TOPIC, queue://orders",
+        "/topic/100%25, NONE, TOPIC, 100%25",
+        "/queue/orders, NONE, QUEUE, orders",
+        "/queued/orders, NONE, NONE, /queued/orders",
         "$temp.1, NONE, NONE, $temp.1",
     })
     void shouldParse(String address, DestinationKind capability, DestinationKind kind, String name) {

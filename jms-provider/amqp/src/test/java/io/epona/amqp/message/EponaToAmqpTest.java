@@ -31,6 +31,7 @@ import org.apache.qpid.protonj2.types.Symbol;
 import org.apache.qpid.protonj2.types.UnsignedLong;
 import org.apache.qpid.protonj2.types.messaging.AmqpValue;
 import org.apache.qpid.protonj2.types.messaging.ApplicationProperties;
+import org.apache.qpid.protonj2.types.messaging.Data;
 import org.apache.qpid.protonj2.types.messaging.DeliveryAnnotations;
 import org.apache.qpid.protonj2.types.messaging.Header;
 import org.apache.qpid.protonj2.types.messaging.MessageAnnotations;
@@ -65,6 +66,20 @@ class EponaToAmqpTest {
 
         int headerLength = AmqpValueCheck.checkFirst(ByteBuffer.wrap(delivered));
         assertArrayEquals(hex(sections), tail(delivered, delivered.length - headerLength));
+    }
+
+    @Test
+    void shouldCarryTheContentTypeAndEncodingThroughOtherProtocols() throws Exception {
+        GatewayMessage seen = AmqpBytes.stored(
+                new Properties().setContentType("application/json").setContentEncoding("gzip"), new Data(hex("1f8b")));
+        assertEquals(BodyKind.BYTES, seen.bodyKind());
+
+        GatewayMessage forwarded = jmsMessage().body(seen.bodyKind(), seen.body());
+        forwarded.properties().putAll(seen.properties());
+        Properties delivered = AmqpBytes.section(deliver(forwarded.encode()), Properties.class);
+
+        assertEquals("application/json", delivered.getContentType());
+        assertEquals("gzip", delivered.getContentEncoding());
     }
 
     @Test

@@ -17,6 +17,12 @@ public final class GatewayMessage {
     /** The property with the position in the message group. */
     public static final String GROUP_SEQUENCE = "JMSXGroupSeq";
 
+    /** The property for the body's media type, named as in the AMQP JMS mapping. */
+    public static final String CONTENT_TYPE = "JMS_AMQP_CONTENT_TYPE";
+
+    /** The property for the body's encoding, such as {@code gzip}. */
+    public static final String CONTENT_ENCODING = "JMS_AMQP_CONTENT_ENCODING";
+
     /** The properties that belong to one delivery. As in the JMS client, no sender can set them. */
     public static final Set<String> DELIVERY_PROPERTIES =
             Set.of("JMSXDeliveryCount", "JMS_Epona_FirstInGroup", "JMS_Epona_Replayed", "JMS_Epona_RoutedFrom");

@@ -40,7 +40,8 @@ public final class EponaToStomp {
         message.properties().forEach((name, value) -> {
             // Clients differ in which of two equal headers they use, so a property must not repeat one.
             if (!StompToEpona.RESERVED_HEADERS.contains(name)
-                    && !name.equals(StompToEpona.CONTENT_TYPE)
+                    && !name.equals(GatewayMessage.CONTENT_TYPE)
+                    && !name.equals(GatewayMessage.CONTENT_ENCODING)
                     && !name.equals(DELIVERY_COUNT)
                     && !name.isBlank()) {
                 frame.header(name, value);
@@ -62,13 +63,18 @@ public final class EponaToStomp {
                 switch (kind) {
                     case MAP, STREAM -> "application/json";
                     case OBJECT -> "application/x-java-serialized-object";
-                    default -> message.properties().get(StompToEpona.CONTENT_TYPE);
+                    default ->
+                        message.properties()
+                                .getOrDefault(
+                                        GatewayMessage.CONTENT_TYPE,
+                                        message.properties().get(StompToEpona.CONTENT_TYPE));
                 };
         // Without a content type, clients of ActiveMQ recognize text by the absence of a length.
         boolean isPlain = kind == BodyKind.TEXT
                 && contentType == null
                 && Unpooled.wrappedBuffer(body).bytesBefore((byte) 0) < 0;
         frame.header(StompToEpona.CONTENT_TYPE, contentType)
+                .header(StompToEpona.CONTENT_ENCODING, message.properties().get(GatewayMessage.CONTENT_ENCODING))
                 .header("content-length", isPlain ? null : body.remaining())
                 .body(body);
     }

@@ -25,6 +25,8 @@ public final class StompToEpona {
             "receipt",
             "transaction",
             "content-length",
+            "content-type",
+            "content-encoding",
             "amq-msg-type",
             "message-id",
             "subscription",
@@ -39,6 +41,7 @@ public final class StompToEpona {
             "type");
 
     static final String CONTENT_TYPE = "content-type";
+    static final String CONTENT_ENCODING = "content-encoding";
 
     private static final String TIME_TO_LIVE = "expiration";
     private static final String[] DELAY = {"delay", "AMQ_SCHEDULED_DELAY", "x-delay"};
@@ -94,13 +97,18 @@ public final class StompToEpona {
                 properties.put(name, value);
             }
         });
+        putIfGiven(properties, GatewayMessage.CONTENT_TYPE, frame.header(CONTENT_TYPE));
+        putIfGiven(properties, GatewayMessage.CONTENT_ENCODING, frame.header(CONTENT_ENCODING));
         // A consumer that forwards all headers must not delay the message again.
         properties.remove(TIME_TO_LIVE);
         Arrays.asList(DELAY).forEach(properties::remove);
         Arrays.asList(DELIVERY_TIME).forEach(properties::remove);
-        String duplicateId = frame.header(DUPLICATE_ID, "_AMQ_DUPL_ID");
-        if (duplicateId != null) {
-            properties.put(DUPLICATE_ID, duplicateId);
+        putIfGiven(properties, DUPLICATE_ID, frame.header(DUPLICATE_ID, "_AMQ_DUPL_ID"));
+    }
+
+    private static void putIfGiven(Map<String, Object> properties, String name, String value) {
+        if (value != null) {
+            properties.put(name, value);
         }
     }
 
