@@ -1,0 +1,100 @@
+package io.epona.system.fault;
+
+import io.epona.demo.AmqpLedgerLoad;
+import io.epona.demo.ConditionPoller;
+import io.epona.demo.DemoBrokerProcess;
+import io.epona.server.cli.EponaCli;
+import io.epona.system.jvm.QuickJvm;
+import io.epona.testing.Ports;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestReporter;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Kills a broker, and a cluster's leader, at random moments under the load of AMQP clients, and checks their ledger. */
+class AmqpKillSystemTest {
+    private static final int KILLS = Integer.getInteger("epona.amqpKills", 2);
+    private static final int LEADER_KILLS = Math.max(1, KILLS / 2);
+    private static final int MAX_LOAD_MS = 200;
+    private static final int HEARTBEAT_TIMEOUT_MS = 1_000;
+
+    private final long seed = Long.getLong("epona.seed", System.nanoTime());
+    private final Random random = new Random(seed);
+
+    @TempDir
+    private Path directory;
+
+    private DemoBrokerProcess broker;
+
+    @BeforeEach
+    void printSeed(TestReporter reporter) {
+        reporter.publishEntry("seed", Long.toString(seed));
+    }
+
+    @AfterEach
+    void endBroker() {
+        if (broker != null) {
+            broker.close();
+        }
+    }
+
+    @Test
+    void shouldKeepEveryGuaranteeWhenTheBrokerIsKilled(TestReporter reporter) throws Exception {
+        int port = Ports.next();
+        DemoBrokerProcess.Launch launch = new DemoBrokerProcess.Launch(
+                EponaCli.class.getName(),
+                directory,
+                Ports.next(),
+                List.of("--segment-length", "262144", "--amqp-port", Integer.toString(port)),
+                QuickJvm.options());
+        broker = DemoBrokerProcess.start(launch);
+        try (AmqpLedgerLoad load = new AmqpLedgerLoad(broker.awaitReady().uri(), List.of(port))) {
+            for (int kill = 0; kill < KILLS; kill++) {
+                work(load);
+                load.beginOutage();
+                broker.kill();
+                broker = DemoBrokerProcess.start(launch);
+                broker.awaitReady();
+            }
+            work(load);
+            reporter.publishEntry("totals", load.finish());
+        }
+    }
+
+    @Test
+    void shouldKeepEveryGuaranteeWhenTheLeaderIsKilled(TestReporter reporter) throws Exception {
+        try (ProcessCluster cluster = new ProcessCluster(directory, false)) {
+            List<Integer> ports = new ArrayList<>();
+            for (ClusterNodeProcess node : cluster.nodes) {
+                ports.add(Ports.next());
+                List<String> command = new ArrayList<>(List.of("env", "EPONA_AMQP_PORT=" + ports.get(node.number)));
+                command.addAll(cluster.java(node, QuickJvm.options()));
+                node.install(command);
+            }
+            cluster.start(HEARTBEAT_TIMEOUT_MS, false);
+            cluster.awaitRejoin();
+            try (AmqpLedgerLoad load = new AmqpLedgerLoad(cluster.uri(), ports)) {
+                for (int kill = 0; kill < LEADER_KILLS; kill++) {
+                    work(load);
+                    load.beginOutage();
+                    cluster.leader().kill();
+                    cluster.leader().start();
+                    cluster.awaitRejoin();
+                }
+                work(load);
+                reporter.publishEntry("totals", load.finish());
+            }
+            cluster.checkLogs();
+        }
+    }
+
+    private void work(AmqpLedgerLoad load) throws InterruptedException {
+        load.awaitProgress();
+        ConditionPoller.await(() -> false, random.nextInt(MAX_LOAD_MS));
+    }
+}
