@@ -9,6 +9,7 @@ import io.epona.protocol.ErrorCode;
 import io.epona.protocol.wire.AcknowledgeDecoder;
 import io.epona.protocol.wire.CommitDecoder;
 import io.epona.protocol.wire.OpenConsumerDecoder;
+import io.epona.protocol.wire.OpenSessionDecoder;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
@@ -278,6 +279,20 @@ class ResumeConsumerTest {
         assertEquals(
                 List.of("Commit session=1 sequence=1 sendCount=0 ranges=", "Recover session=1 delivered=1:1"),
                 broker.starting("Send", "Commit", "Recover"));
+    }
+
+    @Test
+    void shouldVoidACommitWhoseMessageWasReassignedInAnInterruptedResume() throws Exception {
+        CompletableFuture<Object> commit = commitUnanswered();
+        broker.answer(CommitDecoder.TEMPLATE_ID).refusedDeliveries = List.of(1L);
+        broker.ignore(OpenSessionDecoder.TEMPLATE_ID);
+        broker.cut();
+        broker.awaitCount("OpenConsumer", 1);
+        broker.answer(OpenSessionDecoder.TEMPLATE_ID);
+
+        broker.cut();
+
+        assertThrows(TransactionRolledBackException.class, () -> Await.result(commit));
     }
 
     private CompletableFuture<Object> commitUnanswered() throws JMSException {

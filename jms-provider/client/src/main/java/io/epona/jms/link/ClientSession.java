@@ -75,10 +75,10 @@ public final class ClientSession implements SessionXaBranches.Owner {
         requests = new RequestsAwaitingResponse(writer, lock, () -> transport.addRequest(sessionNumber));
         consumers = new SessionConsumerSet(writer);
         acknowledgements = new AcknowledgementBatcher(sessionNumber, writer, lock, consumers);
-        transaction = new LocalTransactionState(sends, consumers);
         flow = new ConsumerFlowControl(writer, consumers.orderGuard());
         ConsumerOpener consumerOpening =
                 new ConsumerOpener(sessionNumber, uri, writer, lock, consumers, flow, requests, transport::report);
+        transaction = new LocalTransactionState(sends, consumers, consumerOpening);
         branches = new SessionXaBranches(
                 sessionNumber,
                 uri,

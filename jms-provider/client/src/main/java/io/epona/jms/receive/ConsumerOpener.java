@@ -53,8 +53,8 @@ public final class ConsumerOpener {
     }
 
     public void onLost() {
+        // The lost deliveries stay: the next resume does not declare them, so the broker cannot reject them again.
         unanswered.clear();
-        lostDeliveries.clear();
         for (ClientConsumer consumer : consumers.all()) {
             consumer.setOpenOnLink(false);
             consumer.prefetch().revoke();
@@ -115,8 +115,15 @@ public final class ConsumerOpener {
         return unanswered.contains(consumer);
     }
 
+    /** Whether a resume that is under way has taken a delivery from the current transaction, which is not yet rollback-only. */
+    public boolean hasLostUnacknowledged() {
+        return !lostDeliveries.isEmpty() && lostDeliveries.stream().anyMatch(delivery -> !delivery.wasAcknowledged());
+    }
+
     /** Returns and clears the deliveries that the application has received and that went to other consumers. */
     public List<DeliveryLostInOutage> takeLostDeliveries() {
+        // The session is requeueing its unacknowledged deliveries anyway.
+        lostDeliveries.removeIf(delivery -> !delivery.wasAcknowledged() && flow.isRecovering());
         List<DeliveryLostInOutage> refused = List.copyOf(lostDeliveries);
         lostDeliveries.clear();
         return refused;
@@ -143,10 +150,7 @@ public final class ConsumerOpener {
     }
 
     private void noteRefused(ClientConsumer consumer, long deliveryId, boolean wasAcknowledged) {
-        // The session is requeueing its unacknowledged deliveries anyway.
-        if (wasAcknowledged || !flow.isRecovering()) {
-            lostDeliveries.add(new DeliveryLostInOutage(consumer, deliveryId, wasAcknowledged));
-        }
+        lostDeliveries.add(new DeliveryLostInOutage(consumer, deliveryId, wasAcknowledged));
     }
 
     private void onAnswered(ClientConsumer consumer) {

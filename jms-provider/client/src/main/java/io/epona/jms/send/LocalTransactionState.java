@@ -1,6 +1,7 @@
 package io.epona.jms.send;
 
 import io.epona.jms.errors.JmsExceptionFactory;
+import io.epona.jms.receive.ConsumerOpener;
 import io.epona.jms.receive.DeliveryLostInOutage;
 import io.epona.jms.receive.SessionConsumerSet;
 import io.epona.jms.session.EncodedMessageSlice;
@@ -16,6 +17,7 @@ import java.util.List;
 public final class LocalTransactionState {
     private final SendFlowControlWindow sends;
     private final SessionConsumerSet consumers;
+    private final ConsumerOpener opener;
     private ErrorCodeAndText rollbackCause;
 
     /** The sequence of the commit whose outcome the application has not learned yet; 0 for none. */
@@ -23,13 +25,17 @@ public final class LocalTransactionState {
 
     private boolean hasRejectedCommit;
 
-    public LocalTransactionState(SendFlowControlWindow sends, SessionConsumerSet consumers) {
+    public LocalTransactionState(SendFlowControlWindow sends, SessionConsumerSet consumers, ConsumerOpener opener) {
         this.sends = sends;
         this.consumers = consumers;
+        this.opener = opener;
     }
 
     public boolean isEmpty() {
-        return rollbackCause == null && sends.log().transactionCount() == 0 && !consumers.hasUnacknowledged();
+        return rollbackCause == null
+                && sends.log().transactionCount() == 0
+                && !consumers.hasUnacknowledged()
+                && !opener.hasLostUnacknowledged();
     }
 
     /**
