@@ -194,10 +194,13 @@ public final class BrokerConnection {
     /**
      * Closes the consumers of the matching queues, which the client may no longer read.
      *
-     * @return see {@link ConsumerRegistry#dropAll}
+     * @return whether there were any. A closed one counts too: the client would commit its transaction, although the
+     *     messages that it has received are requeued
      */
     boolean revokeConsumers(Predicate<MessageQueue> matches) {
-        return consumers.dropAll(matches, isGateway() ? RequeueReason.LOST : RequeueReason.UNSEEN);
+        boolean hasAny = consumers.all().stream().anyMatch(consumer -> matches.test(consumer.queue()));
+        consumers.dropAll(matches, isGateway() ? RequeueReason.LOST : RequeueReason.UNSEEN);
+        return hasAny;
     }
 
     /** Returns the identity of the sender of this connection's messages. */

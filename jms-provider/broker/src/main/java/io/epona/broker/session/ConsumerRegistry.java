@@ -125,14 +125,13 @@ public final class ConsumerRegistry {
      * Closes all consumers of the matching queues, which were deleted or are no longer permitted, and requeues their
      * unacknowledged messages.
      *
-     * @return whether the client believes any of these consumers to be open, or a gateway's transaction depends on one
+     * @return whether the client believes any of these consumers to be open
      */
     boolean dropAll(Predicate<MessageQueue> matches, RequeueReason reason) {
         boolean wasOpen = false;
         for (BrokerConsumer consumer : consumers.values().toArray(new BrokerConsumer[0])) {
             if (matches.test(consumer.queue())) {
-                // A gateway has loaded them for a commit, which would succeed without acknowledging them.
-                wasOpen |= !consumer.isClosed() || consumer.isLoaded() && connection.isGateway();
+                wasOpen |= !consumer.isClosed();
                 close(consumer, Long.MAX_VALUE);
                 consumer.requeueAll(reason);
                 removeIfSettled(consumer);

@@ -147,6 +147,22 @@ class ReloadTest extends JmsTest {
     }
 
     @Test
+    void shouldRollBackATransactionWhoseClosedConsumerLosesThePermission() throws Exception {
+        try (JMSContext alice = as("alice");
+                JMSContext transacted = alice.createContext(JMSContext.SESSION_TRANSACTED)) {
+            Queue queue = alice.createQueue("q");
+            alice.createProducer().send(queue, "text");
+            try (JMSConsumer consumer = transacted.createConsumer(queue)) {
+                assertNotNull(consumer.receive(TIMEOUT_MS));
+            }
+
+            reload("deny alice receive queue://q\n" + EVERYTHING);
+
+            assertThrows(TransactionRolledBackRuntimeException.class, transacted::commit);
+        }
+    }
+
+    @Test
     void shouldDisconnectADeletedUser() throws Exception {
         try (Connection connection = new EponaConnectionFactory(uri()).createConnection("alice", "secret")) {
             connection.setExceptionListener(failures::add);
