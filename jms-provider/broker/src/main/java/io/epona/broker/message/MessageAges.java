@@ -42,7 +42,7 @@ public final class MessageAges {
      */
     public void sample(long lastNumber, LongSupplier monotonicNs) {
         nanoTime = monotonicNs;
-        if (TimeUnit.MICROSECONDS.toMillis(lastNumber) <= clock.time() + BURST_MS) {
+        if (!isAhead(lastNumber)) {
             samples.clear();
         } else if (samples.isEmpty() || samples.lastEntry().getValue() != lastNumber) {
             samples.put(monotonicMs(), lastNumber);
@@ -50,6 +50,15 @@ public final class MessageAges {
                 thinOut();
             }
         }
+    }
+
+    private boolean isAhead(long number) {
+        return TimeUnit.MICROSECONDS.toMillis(number) > clock.time() + BURST_MS;
+    }
+
+    /** Whether the samples apply. The clock may have caught up since the last duty cycle. */
+    private boolean isSampled() {
+        return !samples.isEmpty() && isAhead(samples.lastEntry().getValue());
     }
 
     /** Keeps the first and last sample, and those without which a gap would be too long. */
@@ -76,8 +85,7 @@ public final class MessageAges {
     /** The number up to which messages arrived before a time. */
     public long lastNumberBefore(long timeMs) {
         long number = TimeUnit.MILLISECONDS.toMicros(timeMs);
-        Map.Entry<Long, Long> sample =
-                samples.isEmpty() ? null : samples.lowerEntry(monotonicMs() - (clock.time() - timeMs));
+        Map.Entry<Long, Long> sample = isSampled() ? samples.lowerEntry(monotonicMs() - (clock.time() - timeMs)) : null;
         return sample == null ? number : Math.max(number, sample.getValue());
     }
 
@@ -89,7 +97,7 @@ public final class MessageAges {
     /** The arrival time of the message with this number. */
     public long arrivalMs(long number) {
         long timeMs = TimeUnit.MICROSECONDS.toMillis(number);
-        if (!samples.isEmpty()) {
+        if (isSampled()) {
             for (Map.Entry<Long, Long> sample : samples.entrySet()) {
                 if (sample.getValue() >= number) {
                     return Math.min(timeMs, clock.time() - (monotonicMs() - sample.getKey()));

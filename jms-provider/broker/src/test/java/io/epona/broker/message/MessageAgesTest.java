@@ -31,6 +31,15 @@ class MessageAgesTest {
     }
 
     @Test
+    void shouldNotNeedADutyCycleToNoticeThatTheClockHasCaughtUp() {
+        sample(AHEAD);
+        passedMs = TimeUnit.HOURS.toMillis(2);
+
+        assertEquals(START_MS + passedMs, ages.arrivalMs(AHEAD));
+        assertTrue(ages.lastNumberBefore(START_MS + passedMs - 1) < AHEAD);
+    }
+
+    @Test
     void shouldTakeNumbersAsTimesOnceTheClockHasCaughtUp() {
         sample(AHEAD);
         passedMs = TimeUnit.HOURS.toMillis(2);
