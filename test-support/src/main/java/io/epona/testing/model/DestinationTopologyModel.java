@@ -85,8 +85,12 @@ public final class DestinationTopologyModel {
     /** A null value unsets a property. */
     public void setProperties(ModelDestinationName modelDestinationName, Map<String, String> changes) {
         ModelDestination destination = create(modelDestinationName);
+        boolean wasPaused = policy(modelDestinationName).pauses("receivers");
         destination.properties.putAll(changes);
         destination.properties.values().removeIf(Objects::isNull);
+        if (wasPaused && !policy(modelDestinationName).pauses("receivers")) {
+            sourcesOf(modelDestinationName).forEach(source -> source.resumedStep = step);
+        }
         if (!isRetainedAtAnyAge(modelDestinationName)) {
             destination.retainedFromOrder = Long.MAX_VALUE;
         } else if (destination.retainedFromOrder == Long.MAX_VALUE) {

@@ -182,7 +182,8 @@ final class MessageLifecycleModel {
                 copy.isSuperseded = true;
             } else {
                 // A waiting consumer may have taken it in the moment before its successor came.
-                if (copy.readyStep == topology.step && source.consumers.stream().anyMatch(each -> each.credit > 0)) {
+                boolean isNewlyAvailable = copy.readyStep == topology.step || source.resumedStep == topology.step;
+                if (isNewlyAvailable && source.consumers.stream().anyMatch(each -> each.credit > 0)) {
                     keyedDepartures.add(source);
                 }
                 copy.remove();

@@ -24,6 +24,9 @@ public final class ModelQueue {
     /** The copies that held their group back until their redelivery delay ended in this step. They may have expired, too. */
     final Set<ModelMessageCopy> released = new LinkedHashSet<>();
 
+    /** The step in which a pause of its receivers last ended. */
+    long resumedStep = -1;
+
     Exclusivity exclusivity = Exclusivity.OFF;
     /** The consumer that an exclusive source has chosen; null if that is open. */
     ModelConsumer owner;

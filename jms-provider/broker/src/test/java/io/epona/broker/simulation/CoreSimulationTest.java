@@ -123,6 +123,11 @@ class CoreSimulationTest {
     }
 
     @Test
+    void shouldAllowADeliveryBeforeAPostponedScheduleReplacesItsValue() {
+        check.run(7_000_006_207L);
+    }
+
+    @Test
     void shouldRepeatARunExactlyFromItsSeed() {
         for (long seed = 1; seed <= 5; seed++) {
             assertEquals(check.trace(seed), check.trace(seed), "seed=" + seed);
