@@ -247,6 +247,16 @@ public final class GatewaySocket {
         }
 
         @Override
+        public boolean tryAdmit(int length) {
+            return budget.tryAdmit(GatewaySocket.this, length);
+        }
+
+        @Override
+        public void awaitRoom(int length, Runnable task) {
+            budget.awaitRoom(GatewaySocket.this, length, task);
+        }
+
+        @Override
         public void onCoreEnded(CoreError error) {
             onEnded(error);
         }

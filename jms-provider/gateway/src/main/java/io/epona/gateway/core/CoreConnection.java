@@ -71,6 +71,12 @@ public final class CoreConnection {
         /** How many bytes a consumer may fetch ahead of its client. */
         long prefetchBytes();
 
+        /** Whether the gateway has room for a delivery now. If so, the delivery is counted. */
+        boolean tryAdmit(int length);
+
+        /** Runs a task later, when it is this delivery's turn to take room. */
+        void awaitRoom(int length, Runnable task);
+
         /**
          * The connection has ended, and the core requeues its unsettled deliveries. Called once.
          *
@@ -298,6 +304,14 @@ public final class CoreConnection {
 
     long prefetchBytes() {
         return owner.prefetchBytes();
+    }
+
+    boolean tryAdmit(int length) {
+        return owner.tryAdmit(length);
+    }
+
+    void awaitRoom(int length, Runnable task) {
+        owner.awaitRoom(length, task);
     }
 
     void requestFlush() {

@@ -21,6 +21,7 @@ public final class CoreConsumer implements MessageSource {
     private boolean isClosed;
     private long credit;
     private long arrivedBytes;
+    private long lastArrivedId;
     private long lastPolledId;
 
     // The core's credit, not counting deliveries that are on their way.
@@ -35,6 +36,12 @@ public final class CoreConsumer implements MessageSource {
     private boolean isWritingLong;
     /** Whether the latest {@code Look} began after the credit was set, and has found nothing. */
     private boolean isLookEmpty;
+    // Deliveries that the gateway had no room for. They are released, and fetched again once it has.
+    private long firstDeferredId;
+    private int deferredLength;
+    private boolean isAwaitingRoom;
+    private int reservedBytes;
+
     /** Null unless the client drains. */
     private Runnable onDrained;
 
@@ -86,9 +93,30 @@ public final class CoreConsumer implements MessageSource {
         grantedMessages--;
         grantedBytes -= storedLength;
         isLookEmpty = false;
-        arrived.add(delivery);
-        count(delivery.message().length);
+        int length = delivery.message().length;
+        if (firstDeferredId == 0 && (length <= reservedBytes || connection.tryAdmit(length))) {
+            arrived.add(delivery);
+            count(length);
+        } else if (firstDeferredId == 0) {
+            firstDeferredId = delivery.id();
+            deferredLength = length;
+        }
+        lastArrivedId = delivery.id();
+        reserve(0);
         connection.consumers().onChanged(this);
+    }
+
+    private void onRoom() {
+        isAwaitingRoom = false;
+        if (!isClosed) {
+            reserve(deferredLength);
+        }
+        connection.consumers().onChanged(this);
+    }
+
+    private void reserve(int bytes) {
+        connection.addPrefetched(bytes - reservedBytes);
+        reservedBytes = bytes;
     }
 
     private void count(long bytes) {
@@ -120,19 +148,20 @@ public final class CoreConsumer implements MessageSource {
     void reconcileCredit() {
         if (!isOpen || isClosed || isLooking) {
             return;
-        } else if (grantedMessages > 0 && arrived.size() + grantedMessages > credit) {
+        } else if (grantedMessages > 0 && (firstDeferredId != 0 || arrived.size() + grantedMessages > credit)) {
             look();
             isLookEmpty = false;
             return;
         }
         // No delivery is on its way now, so none can overtake those that are released.
-        while (arrived.size() > credit) {
-            CoreDelivery surplus = arrived.removeLast();
-            count(-surplus.message().length);
-            settle(surplus.id(), Settlement.RELEASE);
-        }
-        if (isWritingLong && credit > 0) {
+        releaseSurplus();
+        if ((isWritingLong || isAwaitingRoom) && credit > 0) {
             return;
+        } else if (reservedBytes > 0) {
+            // The response ends the reservation, since another consumer may have taken the message.
+            grant();
+            look();
+            isLookEmpty = false;
         } else if (onDrained == null) {
             grant();
         } else if (credit == 0 || arrived.isEmpty() && isLookEmpty) {
@@ -144,6 +173,20 @@ public final class CoreConsumer implements MessageSource {
             // One Look may end early, at the byte credit.
             grant();
             look();
+        }
+    }
+
+    private void releaseSurplus() {
+        if (firstDeferredId != 0) {
+            frames.settle(number, firstDeferredId, lastArrivedId, Settlement.RELEASE);
+            firstDeferredId = 0;
+            isAwaitingRoom = true;
+            connection.awaitRoom(deferredLength, this::onRoom);
+        }
+        while (arrived.size() > credit) {
+            CoreDelivery surplus = arrived.removeLast();
+            count(-surplus.message().length);
+            settle(surplus.id(), Settlement.RELEASE);
         }
     }
 
@@ -165,6 +208,7 @@ public final class CoreConsumer implements MessageSource {
             isLooking = false;
             grantedMessages = 0;
             grantedBytes = 0;
+            reserve(0);
             connection.consumers().onChanged(this);
         });
         frames.look(request, number);
@@ -193,6 +237,7 @@ public final class CoreConsumer implements MessageSource {
         isClosed = true;
         arrived.clear();
         count(-arrivedBytes);
+        reserve(0);
         connection.consumers().remove(this);
         frames.closeConsumer(requests.add(onStopped), number, lastPolledId);
     }
