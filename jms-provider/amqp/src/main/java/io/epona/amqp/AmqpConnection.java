@@ -147,9 +147,9 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter implements Proto
             throw new AmqpException(AmqpError.ILLEGAL_STATE, "open must be the first frame, and come only once");
         } else if (frame.body() instanceof Open open) {
             onOpen(open);
-        } else if (frame.body() instanceof Close) {
+        } else if (frame.body() instanceof Close close) {
             gate.suspend();
-            sessions.values().forEach(AmqpSession::onClose);
+            sessions.values().forEach(session -> session.onClose(close));
             socket.close();
         } else if (frame.body() instanceof Begin begin) {
             onBegin(frame.channel(), begin);

@@ -86,6 +86,26 @@ class QpidJmsTest {
         assertNull(epona.createConsumer(queue).receiveNoWait());
     }
 
+    /** As Spring's JmsTemplate receives. Each consumer prefetches the whole queue. */
+    @Test
+    void shouldNotCountPrefetchedMessagesAsFailedWhenAConsumerIsClosed() throws Exception {
+        int count = 24;
+        for (int i = 0; i < count; i++) {
+            epona.createProducer().send(queue, "m" + i);
+        }
+        for (int i = 0; i < count; i++) {
+            try (JMSContext amqp = amqp()) {
+                JMSConsumer consumer = amqp.createConsumer(queue);
+                Message message = consumer.receive(WAIT_MS);
+                assertEquals("m" + i, message.getBody(String.class));
+                assertEquals(1, message.getIntProperty("JMSXDeliveryCount"));
+                if (i % 2 == 0) {
+                    consumer.close();
+                }
+            }
+        }
+    }
+
     @Test
     void shouldCarryAMessageOfManyFrames() {
         byte[] body = new byte[5_000_000];

@@ -217,7 +217,7 @@ final class StompSession {
     }
 
     void onDisconnect() {
-        subscriptions.acknowledgeWritten();
+        subscriptions.onEndedByClient();
     }
 
     void onWritable() {

@@ -157,18 +157,22 @@ final class Subscription {
     }
 
     /**
-     * In the mode {@code auto}, acknowledges the messages that still wait for the socket. A client that unsubscribes or
-     * disconnects reads them before its receipt, so requeuing them would duplicate them.
+     * The client unsubscribes or disconnects. In the mode {@code auto} it reads the messages that still wait for the
+     * socket before its receipt, so requeuing them would duplicate them. In the other modes, they have probably only been
+     * prefetched, so they must not move towards the dead-letter queue.
      */
-    void acknowledgeWritten() {
-        if (isAutomatic() && socket.channel().isActive()) {
+    void onEndedByClient() {
+        if (!isAutomatic()) {
+            List.copyOf(unacknowledged.keySet())
+                    .forEach(ackId -> take(ackId, id -> consumer.settle(id, Settlement.RELEASE)));
+        } else if (socket.channel().isActive()) {
             List.copyOf(unacknowledged.keySet()).forEach(ackId -> take(ackId, this::acknowledge));
         }
     }
 
     /** Requeues the unacknowledged messages. */
     void close(Completion onClosed) {
-        acknowledgeWritten();
+        onEndedByClient();
         isClosed = true;
         unacknowledged.keySet().forEach(owner::unregister);
         unacknowledged.clear();

@@ -126,9 +126,9 @@ final class Subscriptions {
         return subscription == null || subscription.isAutomatic() || isOther ? null : subscription;
     }
 
-    /** See {@link Subscription#acknowledgeWritten}. */
-    void acknowledgeWritten() {
-        byId.values().forEach(Subscription::acknowledgeWritten);
+    /** See {@link Subscription#onEndedByClient}. */
+    void onEndedByClient() {
+        byId.values().forEach(Subscription::onEndedByClient);
     }
 
     void awaitSocket(Subscription subscription) {

@@ -4,11 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.jms.EponaConnectionFactory;
-import io.epona.jms.admin.EponaAdmin;
 import jakarta.jms.ConnectionFactory;
-import jakarta.jms.JMSException;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.apache.qpid.jms.JmsConnectionFactory;
@@ -40,11 +37,7 @@ public final class AmqpLedgerLoad implements AutoCloseable {
     private final AmqpConsumers consumers;
 
     /** Returns when all workers are connected. */
-    public AmqpLedgerLoad(String eponaUri, List<Integer> amqpPorts) throws InterruptedException, JMSException {
-        try (EponaAdmin admin = EponaAdmin.connect(eponaUri)) {
-            // Each session that the mover closes raises the delivery count of its whole prefetch.
-            admin.setQueueProperties(AmqpConsumers.TO_MOVE, true, Map.of("maxDeliveries", "0"));
-        }
+    public AmqpLedgerLoad(String eponaUri, List<Integer> amqpPorts) throws InterruptedException {
         String uri = amqpPorts.stream()
                 .map(port -> "amqp://127.0.0.1:" + port)
                 .collect(Collectors.joining(

@@ -8,6 +8,7 @@ import java.util.Map;
 import org.apache.qpid.protonj2.types.transport.AmqpError;
 import org.apache.qpid.protonj2.types.transport.Attach;
 import org.apache.qpid.protonj2.types.transport.Begin;
+import org.apache.qpid.protonj2.types.transport.Close;
 import org.apache.qpid.protonj2.types.transport.ConnectionError;
 import org.apache.qpid.protonj2.types.transport.Detach;
 import org.apache.qpid.protonj2.types.transport.Disposition;
@@ -69,6 +70,7 @@ public final class AmqpSession {
             links.remove(detach.getHandle());
             endpoint.onDetach(detach);
         } else {
+            outgoing.onEndedByClient(((End) body).getError() != null);
             onEnd();
         }
     }
@@ -128,8 +130,8 @@ public final class AmqpSession {
     }
 
     /** The client has closed the connection. */
-    public void onClose() {
-        outgoing.releaseByDefault();
+    public void onClose(Close close) {
+        outgoing.onEndedByClient(close.getError() != null);
     }
 
     LinkContext context() {

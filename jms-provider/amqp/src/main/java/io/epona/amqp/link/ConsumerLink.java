@@ -178,6 +178,10 @@ final class ConsumerLink implements Link {
         }
     }
 
+    void onEndedByClient(boolean hasError) {
+        List.copyOf(unsettled).forEach(delivery -> delivery.onEndedByClient(hasError));
+    }
+
     @Override
     public void release(boolean isClosing, Completion onReleased) {
         List.copyOf(unsettled).forEach(SentDelivery::onLinkEnded);

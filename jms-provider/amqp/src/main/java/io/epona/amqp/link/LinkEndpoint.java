@@ -106,6 +106,9 @@ final class LinkEndpoint {
             free(false, Completion.IGNORED);
             return;
         }
+        if (link instanceof ConsumerLink consumer) {
+            consumer.onEndedByClient(detach.getError() != null);
+        }
         Runnable resume = context().gate().suspend();
         free(detach.getClosed(), error -> {
             session.write(new Detach()

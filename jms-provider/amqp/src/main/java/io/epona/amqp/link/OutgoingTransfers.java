@@ -130,9 +130,9 @@ final class OutgoingTransfers {
         }
     }
 
-    /** The client closes its connection, after which the core would count all these deliveries as failed. */
-    void releaseByDefault() {
-        List.copyOf(unsettled.values()).forEach(SentDelivery::releaseByDefault);
+    /** The client ends the session or its connection. */
+    void onEndedByClient(boolean hasError) {
+        List.copyOf(unsettled.values()).forEach(delivery -> delivery.onEndedByClient(hasError));
     }
 
     void remove(SentDelivery delivery) {

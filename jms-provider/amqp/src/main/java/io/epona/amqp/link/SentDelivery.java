@@ -115,8 +115,12 @@ final class SentDelivery {
         forget();
     }
 
-    void releaseByDefault() {
-        if (transaction == null && link.releasesByDefault()) {
+    /**
+     * The client ends the link, its session or its connection. Without an error, the message has probably only been
+     * prefetched, so it must not move towards the dead-letter queue. Qpid JMS releases it only after its detach.
+     */
+    void onEndedByClient(boolean hasError) {
+        if (transaction == null && (!hasError || link.releasesByDefault())) {
             link.source().settle(coreId, Settlement.RELEASE);
             forget();
         }
