@@ -8,9 +8,9 @@ import io.epona.amqp.frame.FrameReader;
 import io.epona.amqp.frame.FrameWriter;
 import io.epona.amqp.frame.ProtocolHeader;
 import io.epona.amqp.link.AmqpSession;
-import io.epona.amqp.link.FrameGate;
 import io.epona.amqp.link.LinkContext;
 import io.epona.amqp.link.MessageConverter;
+import io.epona.gateway.FrameGate;
 import io.epona.gateway.GatewaySocket;
 import io.epona.gateway.ProtocolHandler;
 import io.epona.gateway.core.CoreError;
@@ -148,7 +148,7 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter implements Proto
         } else if (frame.body() instanceof Open open) {
             onOpen(open);
         } else if (frame.body() instanceof Close close) {
-            gate.suspend();
+            gate.shut();
             sessions.values().forEach(session -> session.onClose(close));
             socket.close();
         } else if (frame.body() instanceof Begin begin) {
@@ -164,14 +164,14 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter implements Proto
         Symbol[] desired = open.getDesiredCapabilities();
         boolean isSole = desired != null && Arrays.asList(desired).contains(SOLE_CONNECTION);
         writer.limitFrames(open.getMaxFrameSize());
-        Runnable resume = gate.suspend();
+        gate.suspend();
         socket.core().open(isSole ? containerId : "", containerId, () -> {
             phase = Phase.SESSIONS;
             links = new LinkContext(socket, writer, gate, codec, converter, containerId);
             writer.write(0, open(Map.of(Symbol.valueOf("product"), "Epona")));
             long heartbeatMs = open.getIdleTimeout() == 0 ? 0 : Math.max(MIN_HEARTBEAT_MS, open.getIdleTimeout() / 2);
             socket.startHeartbeats(heartbeatMs, writer::heartbeat, 2L * IDLE_TIMEOUT_MS);
-            resume.run();
+            gate.resume();
         });
     }
 

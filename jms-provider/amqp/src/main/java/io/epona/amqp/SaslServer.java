@@ -2,7 +2,7 @@ package io.epona.amqp;
 
 import io.epona.amqp.frame.AmqpException;
 import io.epona.amqp.frame.FrameWriter;
-import io.epona.amqp.link.FrameGate;
+import io.epona.gateway.FrameGate;
 import io.epona.gateway.GatewaySocket;
 import io.epona.gateway.core.CoreError;
 import io.epona.protocol.ErrorCode;
@@ -89,27 +89,27 @@ final class SaslServer {
             socket.fail(ErrorCode.AUTHENTICATION_FAILED, "SASL PLAIN is malformed, or names another identity");
             return;
         }
-        Runnable resume = gate.suspend();
+        gate.suspend();
         socket.core().login().withPassword(parts[1], parts[2], () -> {
             succeed(null);
-            resume.run();
+            gate.resume();
         });
     }
 
     private void onScramFirst(String clientFirst) {
-        Runnable resume = gate.suspend();
+        gate.suspend();
         socket.core().login().scramFirst(clientFirst, serverFirst -> {
             onResponse = this::onScramFinal;
             challenge(serverFirst);
-            resume.run();
+            gate.resume();
         });
     }
 
     private void onScramFinal(String clientFinal) {
-        Runnable resume = gate.suspend();
+        gate.suspend();
         socket.core().login().scramFinal(clientFinal, serverFinal -> {
             succeed(serverFinal);
-            resume.run();
+            gate.resume();
         });
     }
 

@@ -1,5 +1,6 @@
 package io.epona.stomp;
 
+import io.epona.gateway.FrameGate;
 import io.epona.gateway.GatewaySocket;
 import io.epona.gateway.ProtocolHandler;
 import io.epona.gateway.core.Completion;

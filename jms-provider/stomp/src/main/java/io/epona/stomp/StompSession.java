@@ -1,5 +1,6 @@
 package io.epona.stomp;
 
+import io.epona.gateway.FrameGate;
 import io.epona.gateway.core.Completion;
 import io.epona.gateway.core.CoreConnection;
 import io.epona.gateway.core.CoreSession;

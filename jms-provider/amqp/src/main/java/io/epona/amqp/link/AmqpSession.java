@@ -120,12 +120,12 @@ public final class AmqpSession {
     }
 
     private void onEnd() {
-        Runnable resume = context.gate().suspend();
+        context.gate().suspend();
         context.hold(-ESTIMATED_BYTES);
         links.values().forEach(endpoint -> endpoint.free(false, Completion.IGNORED));
         context.core().consumers().whenSettled(() -> {
             write(new End());
-            resume.run();
+            context.gate().resume();
         });
     }
 

@@ -6,7 +6,6 @@ import io.epona.amqp.frame.Frame;
 import io.epona.gateway.core.Completion;
 import io.epona.gateway.core.CoreError;
 import io.epona.protocol.ErrorCode;
-import java.io.ByteArrayOutputStream;
 import java.util.Arrays;
 import java.util.function.Consumer;
 import org.apache.qpid.protonj2.types.messaging.Outcome;
@@ -42,7 +41,7 @@ final class IncomingLink implements Link {
 
     private boolean isSettled;
     private AmqpTransaction transaction;
-    private ByteArrayOutputStream parts;
+    private PartialMessage parts;
 
     IncomingLink(LinkEndpoint endpoint, LinkTarget target) {
         this.endpoint = endpoint;
@@ -94,7 +93,7 @@ final class IncomingLink implements Link {
         }
         isSettled |= transfer.getSettled();
         int length = frame.bytes().length - frame.payloadOffset();
-        long total = (long) length + (parts == null ? 0 : parts.size());
+        long total = (long) length + (parts == null ? 0 : parts.length());
         if (transfer.getAborted()) {
             end();
             grantCredit();
@@ -103,11 +102,12 @@ final class IncomingLink implements Link {
         } else if (parts == null && !transfer.getMore()) {
             complete(Arrays.copyOfRange(frame.bytes(), frame.payloadOffset(), frame.bytes().length));
         } else {
-            parts = parts == null ? new ByteArrayOutputStream(length) : parts;
-            parts.write(frame.bytes(), frame.payloadOffset(), length);
-            context.hold(length);
+            parts = parts == null ? new PartialMessage() : parts;
+            long heldBefore = parts.heldBytes();
+            parts.append(frame.bytes(), frame.payloadOffset());
+            context.hold(parts.heldBytes() - heldBefore);
             if (!transfer.getMore()) {
-                complete(parts.toByteArray());
+                complete(parts.join());
             }
         }
     }
@@ -132,7 +132,7 @@ final class IncomingLink implements Link {
         if (transaction != null) {
             transaction.addIncomplete(-1);
         }
-        context.hold(parts == null ? 0 : -parts.size());
+        context.hold(parts == null ? 0 : -parts.heldBytes());
         first = null;
         transaction = null;
         parts = null;

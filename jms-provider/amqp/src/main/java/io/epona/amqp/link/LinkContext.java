@@ -2,6 +2,7 @@ package io.epona.amqp.link;
 
 import io.epona.amqp.frame.AmqpCodec;
 import io.epona.amqp.frame.FrameWriter;
+import io.epona.gateway.FrameGate;
 import io.epona.gateway.GatewaySocket;
 import io.epona.gateway.core.CoreConnection;
 import java.util.LinkedHashSet;
@@ -89,8 +90,8 @@ public final class LinkContext {
         heldBytes += bytes;
     }
 
-    /** The estimated size of the sessions, links, unsettled deliveries and partial messages. */
+    /** The estimated size of the sessions, links, transactions, unsettled deliveries and partial messages. */
     public long heldBytes() {
-        return heldBytes;
+        return heldBytes + transactions.heldBytes();
     }
 }

@@ -40,7 +40,8 @@ final class LinkEndpoint {
                             ? new CoordinatorTarget(this)
                             : new DestinationTarget(this));
         }
-        link.attach(session.context().gate().suspend());
+        context().gate().suspend();
+        link.attach(context().gate()::resume);
     }
 
     AmqpSession session() {
@@ -109,13 +110,13 @@ final class LinkEndpoint {
         if (link instanceof ConsumerLink consumer) {
             consumer.onEndedByClient(detach.getError() != null);
         }
-        Runnable resume = context().gate().suspend();
+        context().gate().suspend();
         free(detach.getClosed(), error -> {
             session.write(new Detach()
                     .setHandle(request.getHandle())
                     .setClosed(detach.getClosed())
                     .setError(AmqpErrors.of(error)));
-            resume.run();
+            context().gate().resume();
         });
     }
 

@@ -19,6 +19,7 @@ import org.apache.qpid.protonj2.types.transport.DeliveryState;
 /** The open transactions of a connection, by id. */
 final class Transactions {
     private static final int MAX_OPEN = 8_192;
+    private static final int ESTIMATED_BYTES = 1024;
 
     private final CoreConnection core;
     private final Map<Binary, AmqpTransaction> byId = new LinkedHashMap<>();
@@ -50,6 +51,10 @@ final class Transactions {
 
     AmqpTransaction remove(Binary id) {
         return byId.remove(id);
+    }
+
+    long heldBytes() {
+        return (long) byId.size() * ESTIMATED_BYTES;
     }
 
     void rollbackAll(CoordinatorTarget coordinator) {
