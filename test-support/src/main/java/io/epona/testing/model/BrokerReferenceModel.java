@@ -185,6 +185,7 @@ public final class BrokerReferenceModel {
         }
         topology.sources().forEach(consumers::updateExclusivity);
         transactions.onRestart();
+        schedules.onRestart();
         // It may be sent before or after the clients have opened their subscriptions again.
         hasRaced |= schedules.isAnyPostponed();
         IntStream.range(0, ModelSessionId.CLIENTS).forEach(this::resume);

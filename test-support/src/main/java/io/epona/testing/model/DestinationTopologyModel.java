@@ -86,6 +86,7 @@ public final class DestinationTopologyModel {
     public void setProperties(ModelDestinationName modelDestinationName, Map<String, String> changes) {
         ModelDestination destination = create(modelDestinationName);
         boolean wasPaused = policy(modelDestinationName).pauses("receivers");
+        destination.propertyChanges++;
         destination.properties.putAll(changes);
         destination.properties.values().removeIf(Objects::isNull);
         if (wasPaused && !policy(modelDestinationName).pauses("receivers")) {

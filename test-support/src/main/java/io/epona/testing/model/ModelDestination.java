@@ -14,6 +14,10 @@ public final class ModelDestination {
 
     final ModelDestinationName modelDestinationName;
     final Map<String, String> properties = new TreeMap<>();
+
+    /** How often its properties were set. */
+    int propertyChanges;
+
     /** By property key. */
     final SortedMap<String, ModelRoute> routes = new TreeMap<>();
     /** Null for a topic. */

@@ -3,6 +3,7 @@ package io.epona.testing.model;
 import io.epona.testing.driver.ModelDestinationName;
 import io.epona.testing.driver.ModelMessage;
 import io.epona.testing.driver.ModelScheduleSpec;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -11,6 +12,11 @@ import java.util.Map;
 public final class SchedulesModel {
     private final DestinationTopologyModel topology;
     private final Map<ModelScheduleSpec, Long> nextDueMs = new LinkedHashMap<>();
+
+    /** The closed destination for which a postponed schedule waits. Like a blocked send, it is not routed again meanwhile. */
+    private final Map<ModelScheduleSpec, Wait> waits = new HashMap<>();
+
+    private record Wait(ModelDestination target, int propertyChanges) {}
 
     SchedulesModel(DestinationTopologyModel topology) {
         this.topology = topology;
@@ -26,6 +32,11 @@ public final class SchedulesModel {
 
     public void remove(ModelScheduleSpec schedule) {
         nextDueMs.remove(schedule);
+        waits.remove(schedule);
+    }
+
+    void onRestart() {
+        waits.clear();
     }
 
     /** Whether one waits for its destination. */
@@ -52,7 +63,7 @@ public final class SchedulesModel {
                     0,
                     schedule.properties(),
                     schedule.body());
-            if (dueMs <= topology.nowMs && topology.routes().accepts(message)) {
+            if (dueMs <= topology.nowMs && !isWaiting(schedule) && isAdmitted(schedule, message)) {
                 for (ModelMessage copy : topology.routes().copiesOf(message)) {
                     topology.unordered.addAll(topology.publish(ModelMessageArrival.of(copy), null));
                 }
@@ -61,5 +72,27 @@ public final class SchedulesModel {
             }
         }
         return hasFired;
+    }
+
+    private boolean isWaiting(ModelScheduleSpec schedule) {
+        Wait wait = waits.get(schedule);
+        return wait != null
+                && topology.find(wait.target().modelDestinationName) == wait.target()
+                && wait.target().propertyChanges == wait.propertyChanges()
+                && topology.isClosed(wait.target().modelDestinationName);
+    }
+
+    private boolean isAdmitted(ModelScheduleSpec schedule, ModelMessage message) {
+        waits.remove(schedule);
+        if (topology.use(message.destination()) == null) {
+            return false;
+        }
+        topology.routes().copiesOf(message).stream()
+                .map(ModelMessage::destination)
+                .filter(topology::isClosed)
+                .findFirst()
+                .map(topology::find)
+                .ifPresent(target -> waits.put(schedule, new Wait(target, target.propertyChanges)));
+        return !waits.containsKey(schedule);
     }
 }

@@ -128,6 +128,12 @@ class CoreSimulationTest {
     }
 
     @Test
+    void shouldNotRouteAPostponedScheduleAgainWhileItWaits() {
+        check.run(9_100_005_633L);
+        check.run(9_100_009_308L);
+    }
+
+    @Test
     void shouldRepeatARunExactlyFromItsSeed() {
         for (long seed = 1; seed <= 5; seed++) {
             assertEquals(check.trace(seed), check.trace(seed), "seed=" + seed);
