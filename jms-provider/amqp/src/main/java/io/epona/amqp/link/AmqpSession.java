@@ -5,6 +5,7 @@ import io.epona.amqp.frame.Frame;
 import io.epona.gateway.core.Completion;
 import java.util.HashMap;
 import java.util.Map;
+import org.apache.qpid.protonj2.types.transactions.Coordinator;
 import org.apache.qpid.protonj2.types.transport.AmqpError;
 import org.apache.qpid.protonj2.types.transport.Attach;
 import org.apache.qpid.protonj2.types.transport.Begin;
@@ -66,9 +67,7 @@ public final class AmqpSession {
         } else if (body instanceof Attach attach) {
             onAttach(attach, frame.bytes().length);
         } else if (body instanceof Detach detach) {
-            LinkEndpoint endpoint = endpoint(detach.getHandle());
-            links.remove(detach.getHandle());
-            endpoint.onDetach(detach);
+            onDetach(detach);
         } else {
             outgoing.onEndedByClient(((End) body).getError() != null);
             onEnd();
@@ -114,9 +113,24 @@ public final class AmqpSession {
         } else if (links.containsKey(handle)) {
             throw new AmqpException(SessionError.HANDLE_IN_USE, "link is attached: handle=" + handle);
         }
-        LinkEndpoint endpoint = new LinkEndpoint(this, attach, frameLength);
+        LinkEndpoint endpoint = new LinkEndpoint(context, channel, this::flow, attach, frameLength);
         links.put(handle, endpoint);
-        endpoint.attach();
+        if (attach.getRole() == Role.RECEIVER) {
+            endpoint.attach(new ConsumerLink(endpoint, outgoing));
+        } else if (attach.getTarget() instanceof Coordinator) {
+            endpoint.attach(new IncomingLink(endpoint, new CoordinatorTarget(endpoint)));
+        } else {
+            endpoint.attach(new IncomingLink(endpoint, new DestinationTarget(endpoint)));
+        }
+    }
+
+    private void onDetach(Detach detach) {
+        LinkEndpoint endpoint = endpoint(detach.getHandle());
+        links.remove(detach.getHandle());
+        if (endpoint.link() instanceof ConsumerLink consumer) {
+            consumer.onEndedByClient(detach.getError() != null);
+        }
+        endpoint.onDetach(detach);
     }
 
     private void onEnd() {
@@ -134,24 +148,12 @@ public final class AmqpSession {
         outgoing.onEndedByClient(close.getError() != null);
     }
 
-    LinkContext context() {
-        return context;
-    }
-
-    int channel() {
-        return channel;
-    }
-
-    OutgoingTransfers outgoing() {
-        return outgoing;
-    }
-
-    void write(Object performative) {
+    private void write(Object performative) {
         context.writer().write(channel, performative);
     }
 
     /** The session's part of a {@code flow}. */
-    Flow flow() {
+    private Flow flow() {
         return new Flow()
                 .setNextIncomingId(nextIncomingId)
                 .setIncomingWindow(WINDOW)

@@ -18,14 +18,25 @@ import org.apache.qpid.protonj2.types.transport.DeliveryState;
  */
 final class AmqpTransaction {
     private final Binary id;
-    private final CoordinatorTarget coordinator;
+    private final LinkTarget coordinator;
     private final CoreTransaction core;
     private final TransactionalState accepted;
-    private final Set<SentDelivery> deliveries = new LinkedHashSet<>();
+    private final Set<Delivery> deliveries = new LinkedHashSet<>();
     private int incompleteMessages;
     private boolean isDischarged;
 
-    AmqpTransaction(Binary id, CoordinatorTarget coordinator, CoreTransaction core) {
+    /** A delivery to which the client has given an outcome in a transaction. */
+    interface Delivery {
+        /** Adds its acceptance to the core's transaction. Does nothing for another outcome. */
+        void acknowledgeIn(CoreTransaction core);
+
+        /** A commit has succeeded or failed. In both cases the core has dealt with the acceptances. */
+        void onDischarged(boolean isCommitted);
+
+        void onRolledBack();
+    }
+
+    AmqpTransaction(Binary id, LinkTarget coordinator, CoreTransaction core) {
         this.id = id;
         this.coordinator = coordinator;
         this.core = core;
@@ -36,7 +47,7 @@ final class AmqpTransaction {
         return id;
     }
 
-    CoordinatorTarget coordinator() {
+    LinkTarget coordinator() {
         return coordinator;
     }
 
@@ -64,12 +75,12 @@ final class AmqpTransaction {
         incompleteMessages += count;
     }
 
-    void add(SentDelivery delivery) {
+    void add(Delivery delivery) {
         deliveries.add(delivery);
     }
 
     /** Passes a delivery whose link is about to close to the core, if it is accepted. */
-    void takeOver(SentDelivery delivery) {
+    void takeOver(Delivery delivery) {
         deliveries.remove(delivery);
         delivery.acknowledgeIn(core);
     }
@@ -88,7 +99,7 @@ final class AmqpTransaction {
 
     void rollback(Runnable onDone) {
         isDischarged = true;
-        deliveries.forEach(SentDelivery::onRolledBack);
+        deliveries.forEach(Delivery::onRolledBack);
         core.rollback(onDone);
     }
 }

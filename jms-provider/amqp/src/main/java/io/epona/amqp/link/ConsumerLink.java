@@ -39,10 +39,10 @@ final class ConsumerLink implements Link {
     /** A delivery, converted. */
     record Message(CoreDelivery delivery, byte[] payload) {}
 
-    ConsumerLink(LinkEndpoint endpoint) {
+    ConsumerLink(LinkEndpoint endpoint, OutgoingTransfers outgoing) {
         this.endpoint = endpoint;
         this.context = endpoint.context();
-        this.outgoing = endpoint.session().outgoing();
+        this.outgoing = outgoing;
         this.request = new SourceRequest(endpoint.request(), context);
     }
 
@@ -52,6 +52,10 @@ final class ConsumerLink implements Link {
 
     LinkContext context() {
         return context;
+    }
+
+    OutgoingTransfers outgoing() {
+        return outgoing;
     }
 
     MessageSource source() {

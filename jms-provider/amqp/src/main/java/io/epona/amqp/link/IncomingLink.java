@@ -165,7 +165,7 @@ final class IncomingLink implements Link {
             if (!isPresettled && !endpoint.isDetached()) {
                 context.writer()
                         .disposition(
-                                endpoint.session().channel(),
+                                endpoint.channel(),
                                 Role.RECEIVER,
                                 deliveryId,
                                 enclosing == null ? (DeliveryState) outcome : enclosing.state(outcome),

@@ -18,7 +18,7 @@ public final class LinkContext {
     private final String containerId;
     private final Transactions transactions;
     /** The sessions that have messages to send once the socket takes them, in the order of their turns. */
-    private final Set<OutgoingTransfers> stalled = new LinkedHashSet<>();
+    private final Set<Runnable> stalled = new LinkedHashSet<>();
 
     private long heldBytes;
 
@@ -67,11 +67,11 @@ public final class LinkContext {
         return transactions;
     }
 
-    /** Whether the socket takes another transfer. If not, the session continues when it does. */
-    boolean admits(OutgoingTransfers transfers) {
+    /** Whether the socket takes another transfer. If not, the task runs once when it does. */
+    boolean admits(Runnable continuation) {
         boolean isWritable = socket.isWritable();
         if (!isWritable) {
-            stalled.add(transfers);
+            stalled.add(continuation);
         }
         return isWritable;
     }
@@ -79,9 +79,9 @@ public final class LinkContext {
     /** Continues the deliveries that the socket has held up. */
     public void onWritable() {
         while (!stalled.isEmpty() && socket.isWritable()) {
-            OutgoingTransfers next = stalled.iterator().next();
+            Runnable next = stalled.iterator().next();
             stalled.remove(next);
-            next.send();
+            next.run();
         }
     }
 

@@ -3,53 +3,53 @@ package io.epona.amqp.link;
 import io.epona.amqp.frame.AmqpErrors;
 import io.epona.gateway.core.Completion;
 import io.epona.gateway.core.CoreError;
+import java.util.function.Supplier;
 import org.apache.qpid.protonj2.types.messaging.Source;
 import org.apache.qpid.protonj2.types.messaging.Target;
 import org.apache.qpid.protonj2.types.messaging.Terminus;
-import org.apache.qpid.protonj2.types.transactions.Coordinator;
 import org.apache.qpid.protonj2.types.transport.Attach;
 import org.apache.qpid.protonj2.types.transport.Detach;
 import org.apache.qpid.protonj2.types.transport.ErrorCondition;
+import org.apache.qpid.protonj2.types.transport.Flow;
 import org.apache.qpid.protonj2.types.transport.Role;
 
 /** The broker's end of a link, whatever its role. It has the same handle as the client's end. */
 final class LinkEndpoint {
     private static final int ESTIMATED_BYTES = 1024;
 
-    private final AmqpSession session;
+    private final LinkContext context;
+    private final int channel;
+    private final Supplier<Flow> sessionFlow;
     private final Attach request;
     private final long heldBytes;
     private Link link;
     private boolean isDetached;
 
-    /** @param frameLength of the {@code attach}, which is kept */
-    LinkEndpoint(AmqpSession session, Attach request, int frameLength) {
-        this.session = session;
+    /**
+     * @param sessionFlow makes the session's part of a {@code flow}
+     * @param frameLength of the {@code attach}, which is kept
+     */
+    LinkEndpoint(LinkContext context, int channel, Supplier<Flow> sessionFlow, Attach request, int frameLength) {
+        this.context = context;
+        this.channel = channel;
+        this.sessionFlow = sessionFlow;
         this.request = request;
         this.heldBytes = ESTIMATED_BYTES + 8L * frameLength;
     }
 
-    void attach() {
-        session.context().hold(heldBytes);
-        if (request.getRole() == Role.RECEIVER) {
-            link = new ConsumerLink(this);
-        } else {
-            link = new IncomingLink(
-                    this,
-                    request.getTarget() instanceof Coordinator
-                            ? new CoordinatorTarget(this)
-                            : new DestinationTarget(this));
-        }
-        context().gate().suspend();
-        link.attach(context().gate()::resume);
+    void attach(Link newLink) {
+        link = newLink;
+        context.hold(heldBytes);
+        context.gate().suspend();
+        link.attach(context.gate()::resume);
     }
 
-    AmqpSession session() {
-        return session;
+    int channel() {
+        return channel;
     }
 
     LinkContext context() {
-        return session.context();
+        return context;
     }
 
     /** The client's {@code attach}. */
@@ -77,13 +77,13 @@ final class LinkEndpoint {
             response.setRole(Role.SENDER).setInitialDeliveryCount(0).setSource((Source) terminus);
             response.setTarget(request.getTarget() instanceof Target target ? target : new Target());
         } else {
-            response.setRole(Role.RECEIVER).setMaxMessageSize(context().core().maxMessageLength());
+            response.setRole(Role.RECEIVER).setMaxMessageSize(context.core().maxMessageLength());
             response.setSource(request.getSource());
             if (terminus != null) {
                 response.setTarget(terminus);
             }
         }
-        session.write(response);
+        context.writer().write(channel, response);
     }
 
     /** Responds without a terminus, and detaches. */
@@ -97,8 +97,13 @@ final class LinkEndpoint {
         if (!isDetached) {
             isDetached = true;
             link.release(false, Completion.IGNORED);
-            session.write(
-                    new Detach().setHandle(request.getHandle()).setClosed(true).setError(error));
+            context.writer()
+                    .write(
+                            channel,
+                            new Detach()
+                                    .setHandle(request.getHandle())
+                                    .setClosed(true)
+                                    .setError(error));
         }
     }
 
@@ -107,22 +112,22 @@ final class LinkEndpoint {
             free(false, Completion.IGNORED);
             return;
         }
-        if (link instanceof ConsumerLink consumer) {
-            consumer.onEndedByClient(detach.getError() != null);
-        }
-        context().gate().suspend();
+        context.gate().suspend();
         free(detach.getClosed(), error -> {
-            session.write(new Detach()
-                    .setHandle(request.getHandle())
-                    .setClosed(detach.getClosed())
-                    .setError(AmqpErrors.of(error)));
-            context().gate().resume();
+            context.writer()
+                    .write(
+                            channel,
+                            new Detach()
+                                    .setHandle(request.getHandle())
+                                    .setClosed(detach.getClosed())
+                                    .setError(AmqpErrors.of(error)));
+            context.gate().resume();
         });
     }
 
     /** The client has detached the link, or ended its session. */
     void free(boolean isClosing, Completion onFreed) {
-        context().hold(-heldBytes);
+        context.hold(-heldBytes);
         if (isDetached) {
             onFreed.done(null);
         } else {
@@ -133,10 +138,14 @@ final class LinkEndpoint {
 
     /** Writes the link's flow state. */
     void flow(int deliveryCount, long credit, boolean isDraining) {
-        session.write(session.flow()
-                .setHandle(request.getHandle())
-                .setDeliveryCount(deliveryCount)
-                .setLinkCredit(credit)
-                .setDrain(isDraining));
+        context.writer()
+                .write(
+                        channel,
+                        sessionFlow
+                                .get()
+                                .setHandle(request.getHandle())
+                                .setDeliveryCount(deliveryCount)
+                                .setLinkCredit(credit)
+                                .setDrain(isDraining));
     }
 }

@@ -22,6 +22,7 @@ final class OutgoingTransfers {
     private final int channel;
     private final NavigableMap<Integer, SentDelivery> unsettled = new TreeMap<>();
     private final ArrayDeque<ConsumerLink> ready = new ArrayDeque<>();
+    private final Runnable send = this::send;
     private int nextDeliveryId;
     private int nextTransferId;
     /** How many more frames the client takes. */
@@ -58,7 +59,7 @@ final class OutgoingTransfers {
 
     /** Sends as much as the client's window and the socket allow. */
     void send() {
-        while ((link != null || !ready.isEmpty()) && window > 0 && context.admits(this)) {
+        while ((link != null || !ready.isEmpty()) && window > 0 && context.admits(send)) {
             if (link == null && !takeNext()) {
                 continue;
             }

@@ -13,7 +13,7 @@ import org.apache.qpid.protonj2.types.transport.DeliveryState;
 import org.apache.qpid.protonj2.types.transport.Role;
 
 /** A message that the client has been sent, until its outcome has taken effect. */
-final class SentDelivery {
+final class SentDelivery implements AmqpTransaction.Delivery {
     private static final int ESTIMATED_BYTES = 192;
     private static final Modified FAILED = new Modified(true, false);
 
@@ -84,14 +84,15 @@ final class SentDelivery {
     }
 
     /** Does nothing unless the outcome is {@code accepted}. */
-    void acknowledgeIn(CoreTransaction core) {
+    @Override
+    public void acknowledgeIn(CoreTransaction core) {
         if (outcome instanceof Accepted && link.source() instanceof CoreConsumer consumer) {
             core.acknowledge(consumer, coreId);
         }
     }
 
-    /** A commit has succeeded or failed. In both cases the core has dealt with the acceptances. */
-    void onDischarged(boolean isCommitted) {
+    @Override
+    public void onDischarged(boolean isCommitted) {
         if (settlement() != Settlement.ACKNOWLEDGE) {
             link.source().settle(coreId, isCommitted ? settlement() : Settlement.REDELIVER);
         }
@@ -99,7 +100,8 @@ final class SentDelivery {
         report(isCommitted ? (DeliveryState) outcome : FAILED);
     }
 
-    void onRolledBack() {
+    @Override
+    public void onRolledBack() {
         transaction = null;
         if (isSettledByClient) {
             link.source().settle(coreId, Settlement.REDELIVER);
@@ -136,13 +138,13 @@ final class SentDelivery {
 
     private void report(DeliveryState state) {
         if (!isSettledByClient && !link.endpoint().isDetached()) {
-            link.context().writer().disposition(link.endpoint().session().channel(), Role.SENDER, id, state, true);
+            link.context().writer().disposition(link.endpoint().channel(), Role.SENDER, id, state, true);
         }
     }
 
     private void forget() {
         if (link.unsettled().remove(this)) {
-            link.endpoint().session().outgoing().remove(this);
+            link.outgoing().remove(this);
             link.context().hold(-ESTIMATED_BYTES);
         }
     }

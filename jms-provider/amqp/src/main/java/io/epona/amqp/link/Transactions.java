@@ -34,7 +34,7 @@ final class Transactions {
                 TransactionErrors.UNKNOWN_ID, new CoreError(ErrorCode.ILLEGAL_STATE, "no such transaction")));
     }
 
-    Outcome declare(CoordinatorTarget coordinator) {
+    Outcome declare(LinkTarget coordinator) {
         if (byId.size() == MAX_OPEN) {
             return new Rejected(AmqpErrors.of(
                     new CoreError(ErrorCode.RESOURCES_EXHAUSTED, "too many open transactions: limit=" + MAX_OPEN)));
@@ -57,7 +57,7 @@ final class Transactions {
         return (long) byId.size() * ESTIMATED_BYTES;
     }
 
-    void rollbackAll(CoordinatorTarget coordinator) {
+    void rollbackAll(LinkTarget coordinator) {
         for (AmqpTransaction transaction : List.copyOf(byId.values())) {
             if (transaction.coordinator() == coordinator) {
                 byId.remove(transaction.id());
