@@ -5,15 +5,15 @@ import java.util.ArrayDeque;
 /** Reads a snapshot of a queue page by page, as the client has credit. */
 final class CoreBrowser implements MessageSource {
     private static final int PAGE_MESSAGES = 256;
-    private static final Position START = new Position(0, (short) 9, 0, false);
+    private static final BrowsePosition START = new BrowsePosition(0, (short) 9, 0, false);
 
-    private final CoreConnection connection;
+    private final ConsumerContext connection;
     private final CoreFrameWriter frames;
     private final PendingRequests requests;
     private final ConsumerSpec spec;
     private final Runnable onAvailable;
     private final ArrayDeque<CoreDelivery> page = new ArrayDeque<>();
-    private Position position = START;
+    private BrowsePosition position = START;
     /** The request that has no response yet; 0 for none. */
     private int request;
 
@@ -21,11 +21,8 @@ final class CoreBrowser implements MessageSource {
     private Runnable onDrained;
     private boolean isClosed;
 
-    /** Where the next page starts. */
-    record Position(long lastMessage, short priority, long afterMessage, boolean isComplete) {}
-
     CoreBrowser(
-            CoreConnection connection,
+            ConsumerContext connection,
             CoreFrameWriter frames,
             PendingRequests requests,
             ConsumerSpec spec,
@@ -87,7 +84,7 @@ final class CoreBrowser implements MessageSource {
         } else if (credit > 0 && !page.isEmpty()) {
             onAvailable.run();
         } else if (credit > 0 && !position.isComplete()) {
-            request = requests.add(Position.class, this::onPage);
+            request = requests.add(BrowsePosition.class, this::onPage);
             connection.consumers().setBrowser(request, this);
             frames.browse(request, spec, (int) Math.min(credit, PAGE_MESSAGES), connection.prefetchBytes(), position);
         } else if (onDrained != null) {
@@ -98,7 +95,7 @@ final class CoreBrowser implements MessageSource {
         }
     }
 
-    private void onPage(Position next, CoreError error) {
+    private void onPage(BrowsePosition next, CoreError error) {
         connection.consumers().setBrowser(request, null);
         request = 0;
         if (error == null) {

@@ -55,7 +55,7 @@ public final class CoreConnection {
     private FrameLink link;
     private Runnable onOpened;
     private int maxMessageLength;
-    private int lastSession = CoreConsumers.SESSION;
+    private int lastSession = CoreFrameWriter.CONSUMER_SESSION;
     private long bufferedBytes;
     private long prefetchedBytes;
     private volatile boolean hasEnded;
@@ -92,7 +92,7 @@ public final class CoreConnection {
         this.owner = owner;
         this.frames = new CoreFrameWriter(owner::requestFlush);
         this.login = new CoreLogin(this, frames, host, passwordKeys);
-        this.consumers = new CoreConsumers(this, frames, requests);
+        this.consumers = new CoreConsumers(new Context(), frames, requests);
         this.destinations = new CoreDestinations(frames, requests);
     }
 
@@ -164,7 +164,7 @@ public final class CoreConnection {
         return session;
     }
 
-    void openSession(int number, Result<Long> credit) {
+    private void openSession(int number, Result<Long> credit) {
         frames.openSession(requests.add(Long.class, credit), number, PRODUCER_IDS.nextLong() | 1);
     }
 
@@ -193,10 +193,6 @@ public final class CoreConnection {
     void onTransactionEnded(CoreTransaction transaction, CoreSession session) {
         transactions.remove(transaction);
         closeSession(session);
-    }
-
-    void loadIntoTransactions(CoreConsumer consumer) {
-        transactions.forEach(transaction -> transaction.load(consumer));
     }
 
     /**
@@ -298,28 +294,65 @@ public final class CoreConnection {
         bufferedBytes += bytes;
     }
 
-    void addPrefetched(long bytes) {
-        prefetchedBytes += bytes;
-    }
-
-    long prefetchBytes() {
-        return owner.prefetchBytes();
-    }
-
-    boolean tryAdmit(int length) {
-        return owner.tryAdmit(length);
-    }
-
-    void awaitRoom(int length, Runnable task) {
-        owner.awaitRoom(length, task);
-    }
-
-    void requestFlush() {
-        owner.requestFlush();
-    }
-
     UUID id() {
         return id;
+    }
+
+    private final class Context implements ConsumerContext {
+        @Override
+        public CoreConsumers consumers() {
+            return consumers;
+        }
+
+        @Override
+        public void openSession(int number, Result<Long> credit) {
+            CoreConnection.this.openSession(number, credit);
+        }
+
+        @Override
+        public void loadIntoTransactions(CoreConsumer consumer) {
+            transactions.forEach(transaction -> transaction.load(consumer));
+        }
+
+        @Override
+        public void addPrefetched(long bytes) {
+            prefetchedBytes += bytes;
+        }
+
+        @Override
+        public long prefetchBytes() {
+            return owner.prefetchBytes();
+        }
+
+        @Override
+        public boolean tryAdmit(int length) {
+            return owner.tryAdmit(length);
+        }
+
+        @Override
+        public void awaitRoom(int length, Runnable task) {
+            owner.awaitRoom(length, task);
+        }
+
+        @Override
+        public void requestFlush() {
+            owner.requestFlush();
+        }
+
+        @Override
+        public void execute(Runnable task) {
+            CoreConnection.this.execute(task);
+        }
+
+        @Override
+        public boolean hasEnded() {
+            return hasEnded;
+        }
+
+        @Override
+        public void end(CoreError error) {
+            CoreConnection.this.end(error);
+        }
     }
 
     private final class LinkListener implements FrameListener {
@@ -330,7 +363,7 @@ public final class CoreConnection {
             if (hasEnded) {
                 link.close();
             }
-            requestFlush();
+            owner.requestFlush();
         }
 
         @Override
@@ -340,7 +373,7 @@ public final class CoreConnection {
 
         @Override
         public void onFramesEnd() {
-            requestFlush();
+            owner.requestFlush();
         }
 
         @Override
@@ -350,7 +383,7 @@ public final class CoreConnection {
 
         @Override
         public void onWritabilityChanged() {
-            requestFlush();
+            owner.requestFlush();
         }
 
         @Override

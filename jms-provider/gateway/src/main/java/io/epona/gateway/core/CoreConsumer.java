@@ -10,7 +10,7 @@ import java.util.ArrayDeque;
 public final class CoreConsumer implements MessageSource {
     private static final int MAX_GRANTED_MESSAGES = 16_384;
 
-    private final CoreConnection connection;
+    private final ConsumerContext connection;
     private final CoreFrameWriter frames;
     private final PendingRequests requests;
     private final int number;
@@ -46,7 +46,7 @@ public final class CoreConsumer implements MessageSource {
     private Runnable onDrained;
 
     CoreConsumer(
-            CoreConnection connection,
+            ConsumerContext connection,
             CoreFrameWriter frames,
             PendingRequests requests,
             int number,

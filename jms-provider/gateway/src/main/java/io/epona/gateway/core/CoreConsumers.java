@@ -11,10 +11,7 @@ import java.util.Set;
 
 /** A connection's consumers and browsers, which share one session. */
 public final class CoreConsumers {
-    /** The number of that session. */
-    static final int SESSION = 1;
-
-    private final CoreConnection connection;
+    private final ConsumerContext connection;
     private final CoreFrameWriter frames;
     private final PendingRequests requests;
     private final Int2ObjectHashMap<CoreConsumer> byNumber = new Int2ObjectHashMap<>();
@@ -29,7 +26,7 @@ public final class CoreConsumers {
 
     private record Confirmation(long sequence, List<Runnable> tasks) {}
 
-    CoreConsumers(CoreConnection connection, CoreFrameWriter frames, PendingRequests requests) {
+    CoreConsumers(ConsumerContext connection, CoreFrameWriter frames, PendingRequests requests) {
         this.connection = connection;
         this.frames = frames;
         this.requests = requests;
@@ -63,7 +60,7 @@ public final class CoreConsumers {
     private void openSession() {
         if (!hasSession) {
             hasSession = true;
-            connection.openSession(SESSION, (credit, error) -> {
+            connection.openSession(CoreFrameWriter.CONSUMER_SESSION, (credit, error) -> {
                 if (error != null) {
                     connection.end(error);
                 }

@@ -173,8 +173,7 @@ final class CoreFrameReader {
     private void on(BrowseAnsweredDecoder frame) {
         requests.complete(
                 frame.request(),
-                new CoreBrowser.Position(
-                        frame.lastMessage(), frame.priority(), frame.afterMessage(), frame.complete() == 1),
+                new BrowsePosition(frame.lastMessage(), frame.priority(), frame.afterMessage(), frame.complete() == 1),
                 null);
     }
 

@@ -42,6 +42,9 @@ import org.agrona.MutableDirectBuffer;
  * do consecutive sends.
  */
 final class CoreFrameWriter {
+    /** The session of all consumers and browsers. */
+    static final int CONSUMER_SESSION = 1;
+
     /** Covers the header, block and length fields of every frame. */
     private static final int FIXED_LENGTH = 128;
 
@@ -183,7 +186,7 @@ final class CoreFrameWriter {
     }
 
     /** Commits the session's sends, and acknowledges all deliveries of the given consumers. */
-    void commit(int session, long sequence, long sendCount, List<CoreTransaction.LoadedConsumer> consumers) {
+    void commit(int session, long sequence, long sendCount, List<LoadedConsumer> consumers) {
         CommitEncoder frame = new CommitEncoder()
                 .wrapAndApplyHeader(begin(RANGE_LENGTH * consumers.size()), frames.offset(), header)
                 .session(session)
@@ -194,7 +197,7 @@ final class CoreFrameWriter {
         end(frame.encodedLength());
     }
 
-    void recover(int request, int session, List<CoreTransaction.LoadedConsumer> consumers) {
+    void recover(int request, int session, List<LoadedConsumer> consumers) {
         RecoverEncoder frame = new RecoverEncoder()
                 .wrapAndApplyHeader(begin(RANGE_LENGTH * consumers.size()), frames.offset(), header)
                 .request(request)
@@ -225,7 +228,7 @@ final class CoreFrameWriter {
         OpenConsumerEncoder frame = new OpenConsumerEncoder()
                 .wrapAndApplyHeader(begin(0, spec.address().name(), name, spec.selector()), frames.offset(), header)
                 .request(request)
-                .session(CoreConsumers.SESSION)
+                .session(CONSUMER_SESSION)
                 .consumer(consumer)
                 .destinationKind(spec.address().kind())
                 .nextDeliveryId(1)
@@ -325,7 +328,7 @@ final class CoreFrameWriter {
     private int acknowledge(MutableDirectBuffer buffer, long sequence) {
         AcknowledgeEncoder frame = new AcknowledgeEncoder()
                 .wrapAndApplyHeader(buffer, frames.offset(), header)
-                .session(CoreConsumers.SESSION)
+                .session(CONSUMER_SESSION)
                 .sequence(sequence);
         AcknowledgeEncoder.RangesEncoder group = frame.rangesCount(ranges.count());
         for (int i = 0; i < ranges.count(); i++) {
@@ -364,11 +367,11 @@ final class CoreFrameWriter {
         return acknowledgementSequence;
     }
 
-    void browse(int request, ConsumerSpec spec, int messages, long bytes, CoreBrowser.Position position) {
+    void browse(int request, ConsumerSpec spec, int messages, long bytes, BrowsePosition position) {
         end(new BrowseEncoder()
                 .wrapAndApplyHeader(begin(0, spec.address().name(), spec.selector()), frames.offset(), header)
                 .request(request)
-                .session(CoreConsumers.SESSION)
+                .session(CONSUMER_SESSION)
                 .messages(messages)
                 .priority(position.priority())
                 .bytes(bytes)

@@ -187,14 +187,14 @@ public final class CoreSession {
     }
 
     /** Commits the transacted sends, none of which may be waiting, together with the deliveries of these consumers. */
-    void commit(List<CoreTransaction.LoadedConsumer> consumers, Completion completion) {
+    void commit(List<LoadedConsumer> consumers, Completion completion) {
         unconfirmed.add(completion);
         frames.commit(number, settledSequence + unconfirmed.size(), transactedSends, consumers);
         transactedSends = 0;
     }
 
     /** Discards the transacted sends, and redelivers the deliveries of these consumers. */
-    void recover(int request, List<CoreTransaction.LoadedConsumer> consumers) {
+    void recover(int request, List<LoadedConsumer> consumers) {
         frames.recover(request, number, consumers);
         transactedSends = 0;
     }

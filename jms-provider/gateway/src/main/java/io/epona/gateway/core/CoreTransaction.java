@@ -27,9 +27,6 @@ public final class CoreTransaction {
     /** Why the transaction can only be rolled back; null if it can be committed. */
     private CoreError failure;
 
-    /** A consumer in the transaction's session, which has the deliveries 1 to {@code count}. */
-    record LoadedConsumer(int number, int count) {}
-
     CoreTransaction(CoreConnection connection, CoreFrameWriter frames, PendingRequests requests, CoreSession session) {
         this.connection = connection;
         this.frames = frames;
