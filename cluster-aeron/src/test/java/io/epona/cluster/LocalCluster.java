@@ -211,10 +211,15 @@ final class LocalCluster implements AutoCloseable {
         }
     }
 
+    /** Leaves out temporary files, which a running node may rename at any moment. */
     static void copy(Path from, Path to) throws IOException {
-        try (Stream<Path> all = Files.walk(from)) {
-            for (Path each : all.toList()) {
-                Files.copy(each, to.resolve(from.relativize(each).toString()));
+        Files.copy(from, to);
+        if (Files.isDirectory(from)) {
+            try (Stream<Path> entries = Files.list(from)) {
+                for (Path each : entries.filter(entry -> !entry.toString().endsWith(".tmp"))
+                        .toList()) {
+                    copy(each, to.resolve(each.getFileName().toString()));
+                }
             }
         }
     }
