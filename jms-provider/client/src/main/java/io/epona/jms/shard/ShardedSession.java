@@ -10,6 +10,7 @@ import io.epona.jms.session.CloseDeadline;
 import io.epona.jms.session.EncodedMessageSlice;
 import io.epona.jms.session.SessionLock;
 import io.epona.protocol.EponaUri;
+import io.epona.protocol.ErrorCode;
 import io.epona.protocol.UriOption;
 import io.epona.protocol.shard.ShardMap;
 import jakarta.jms.JMSException;
@@ -139,7 +140,16 @@ public final class ShardedSession {
                     throw JmsExceptionFactory.messageTooLong(message.plainLength(), limit);
                 }
                 branches.beforeSend(session);
-                session.sender().awaitRoom(message, isAwaited, destination);
+                try {
+                    session.sender().awaitRoom(message, isAwaited, destination);
+                } catch (JMSException e) {
+                    // A shard that was removed meanwhile has closed its link. Nothing was sent, so another takes the
+                    // message.
+                    if (shards.all().contains(session)
+                            || !ErrorCode.CLOSED.label().equals(e.getErrorCode())) {
+                        throw e;
+                    }
+                }
                 branches.checkBranchNotEnded();
                 // The connection may have told the shards meanwhile that it no longer routes by that map.
                 if (shards.map() == routedBy) {

@@ -13,11 +13,14 @@ import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.HeartbeatDecoder;
 import io.epona.protocol.wire.LookDecoder;
+import io.epona.protocol.wire.ProducerCreditDecoder;
 import io.epona.system.proxy.FrameProxy;
 import jakarta.jms.Connection;
+import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
+import jakarta.jms.MessageProducer;
 import jakarta.jms.Queue;
 import jakarta.jms.Session;
 import jakarta.jms.Topic;
@@ -28,6 +31,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -101,6 +105,43 @@ class ShardMoveTest extends ShardedJmsTest {
             admin.shards().drain(2, MoveOptions.DEFAULT);
 
             assertNull(poll.get(TIMEOUT_MS, TimeUnit.MILLISECONDS));
+        }
+    }
+
+    @Test
+    void shouldRerouteASendThatWaitsForTheCreditOfAShardWhileThatIsRemoved() throws Exception {
+        try (FrameProxy proxy = new FrameProxy(port(2))) {
+            admin.shards().add(proxy.uri(), MoveOptions.DEFAULT);
+            place("queue://orders", 0, 2);
+            Session session = connect(uri(0)).createSession();
+            MessageProducer producer = session.createProducer(ORDERS);
+            producer.setDeliveryMode(DeliveryMode.NON_PERSISTENT);
+            CountDownLatch creditWithheld = new CountDownLatch(1);
+            proxy.rule((isToBroker, template, frame) -> {
+                if (template == ProducerCreditDecoder.TEMPLATE_ID) {
+                    frame.putShort(Protocol.LENGTH_PREFIX + Short.BYTES, (short) HeartbeatDecoder.TEMPLATE_ID);
+                    creditWithheld.countDown();
+                }
+                return frame.limit();
+            });
+            int count = 400;
+            CountDownLatch received = new CountDownLatch(count);
+            connect(uri(0)).createSession().createConsumer(ORDERS).setMessageListener(message -> received.countDown());
+            FutureTask<Void> sends = new FutureTask<>(() -> {
+                for (int i = 0; i < count; i++) {
+                    Message message = session.createTextMessage("x".repeat(30_000));
+                    message.setStringProperty("JMSXGroupID", "g" + i);
+                    producer.send(message);
+                }
+                return null;
+            });
+            new Thread(sends).start();
+            assertTrue(creditWithheld.await(TIMEOUT_MS, TimeUnit.MILLISECONDS));
+
+            admin.shards().drain(2, MoveOptions.DEFAULT);
+
+            sends.get(TIMEOUT_MS, TimeUnit.MILLISECONDS);
+            assertTrue(received.await(TIMEOUT_MS, TimeUnit.MILLISECONDS));
         }
     }
 
