@@ -25,6 +25,9 @@ final class ExportFile implements Closeable {
     /** The version that adds the records and fields of a shard, and is written only for one. */
     static final long SHARD_VERSION = 3;
 
+    /** The version that adds the field {@code envelope} to messages, and is written only for a journal that has one. */
+    static final long ENVELOPE_VERSION = 4;
+
     /** The record that ends a complete file. */
     static final String END = "end";
 

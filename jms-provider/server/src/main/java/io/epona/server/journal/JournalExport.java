@@ -43,7 +43,9 @@ final class JournalExport {
     private final PrintWriter err;
     private final MessageProgressMeter progress;
     private final long nowMs = InstantSource.system().millis();
+    private long version;
     private long lastNumber;
+    private long omittedEnvelopeCount;
     private boolean isIntact = true;
     private boolean hasOmissions;
 
@@ -57,7 +59,6 @@ final class JournalExport {
 
     /** @return the exit code */
     int run() throws CommandFailedException, IOException, JournalOpenException {
-
         long before = -1;
         int scans = 0;
         boolean isDone = false;
@@ -82,6 +83,10 @@ final class JournalExport {
             printLine(end);
         }
         progress.finish();
+        if (omittedEnvelopeCount > 0) {
+            err.println("messages sent with AMQP are exported without their envelopes, which format version 1 lacks;"
+                    + " omit --messages-only to keep them: messages=" + omittedEnvelopeCount);
+        }
         return !isIntact ? CliExitCode.FAILED : hasOmissions ? CliExitCode.INCOMPLETE : CliExitCode.OK;
     }
 
@@ -100,6 +105,9 @@ final class JournalExport {
             ExportedBrokerState state = source.exportedState(filter::includes, filter.isEverything());
             if (isFirst) {
                 start(source, state);
+            } else if (requiredVersion(source) > version) {
+                throw new IOException("the journal needs a newer format since the export began, export again: version="
+                        + version + " required=" + requiredVersion(source));
             }
             RetainedMessageIndex history = scan.readHistory(groups, retained(source, state));
             try (OfflineMessageReader reader = new OfflineMessageReader(
@@ -130,8 +138,8 @@ final class JournalExport {
     }
 
     private void start(JournalExportSource source, ExportedBrokerState state) {
-        long version = source.shard().isPresent() ? ExportFile.SHARD_VERSION : ExportFile.VERSION;
-        printLine(ExportFile.header(filter.isMessagesOnly() ? ExportFile.MESSAGES_VERSION : version));
+        version = requiredVersion(source);
+        printLine(ExportFile.header(version));
         boolean isWhole = filter.isEverything() && !filter.isMessagesOnly();
         source.shard()
                 .ifPresent(shard -> err.println("journal is that of a shard, and the export has only its part"
@@ -145,6 +153,16 @@ final class JournalExport {
             }
         }
         progress.start();
+    }
+
+    /** The oldest version that has all the records and fields, so that as many releases as possible import the file. */
+    private long requiredVersion(JournalExportSource source) {
+        if (filter.isMessagesOnly()) {
+            return ExportFile.MESSAGES_VERSION;
+        } else if (source.hasEnvelopes()) {
+            return ExportFile.ENVELOPE_VERSION;
+        }
+        return source.shard().isPresent() ? ExportFile.SHARD_VERSION : ExportFile.VERSION;
     }
 
     private Set<DestinationUri> retained(JournalExportSource source, ExportedBrokerState state) {
@@ -211,6 +229,9 @@ final class JournalExport {
             err.println("message skipped, checksum mismatch: " + description.get());
             isIntact = false;
         } else {
+            if (version == ExportFile.MESSAGES_VERSION && entry.remove("envelope") != null) {
+                omittedEnvelopeCount++;
+            }
             printLine(entry);
             progress.add(1);
         }

@@ -2,6 +2,7 @@ package io.epona.system.transfer;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.EponaBroker;
@@ -134,6 +135,7 @@ class AmqpEnvelopeTest {
         run("journal", "export", directory.resolve("data"), "--file", export);
         run("journal", "import", directory.resolve("imported"), "--file", export);
 
+        assertEquals(header(4), Files.readAllLines(export).get(0));
         assertTrue(Files.readString(export).contains("\"properties\":{\"a-b\":{\"short\":255}},\"envelope\":"));
         for (String name : List.of("data", "restored", "imported")) {
             try (EponaBroker broker = start(name);
@@ -143,6 +145,78 @@ class AmqpEnvelopeTest {
                 assertArrives(client, "orders", BARE);
             }
         }
+    }
+
+    private static String header(int version) {
+        return "{\"epona\":\"messages\",\"version\":" + version + "}";
+    }
+
+    private CliRun export(String name, String... options) {
+        Stream<String> command =
+                Stream.of("journal", "export", directory.resolve(name).toString());
+        CliRun export =
+                CliRun.run("", Stream.concat(command, Stream.of(options)).toArray(String[]::new));
+        assertEquals(0, export.exitCode(), export::toString);
+        return export;
+    }
+
+    private CliRun importInto(String name, int version, List<String> export) {
+        String input = header(version) + "\n" + String.join("\n", export.subList(1, export.size()));
+        return CliRun.run(input, "journal", "import", directory.resolve(name).toString());
+    }
+
+    private void storeMessage(String name) throws Exception {
+        try (EponaBroker broker = start(name);
+                RawAmqpClient client = new RawAmqpClient(broker.amqpPort())) {
+            client.send("orders", join(DURABLE, BARE));
+        }
+    }
+
+    @Test
+    void shouldImportTheEnvelopesOfAllKnownVersionsAndRejectANewerVersion() throws Exception {
+        storeMessage("data");
+        List<String> export = export("data").out();
+
+        for (int version : new int[] {2, 3, 4}) {
+            assertEquals(0, importInto("version" + version, version, export).exitCode());
+            assertEquals(export, export("version" + version).out());
+        }
+        CliRun newer = importInto("newer", 5, export);
+
+        assertEquals(1, newer.exitCode());
+        assertTrue(newer.err().toString().contains("unsupported export version: version=5 known=4"), newer::toString);
+    }
+
+    @Test
+    void shouldOmitEnvelopesFromVersion1AndExportVersion2WithoutThem() throws Exception {
+        storeMessage("data");
+
+        CliRun export = export("data", "--messages-only");
+
+        assertEquals(header(1), export.out().get(0));
+        assertFalse(export.out().get(1).contains("envelope"), export::toString);
+        assertTrue(export.err().toString().contains("to keep them: messages=1"), export::toString);
+        assertEquals(0, importInto("plain", 1, export.out()).exitCode());
+        assertEquals(header(2), export("plain").out().get(0));
+    }
+
+    @Test
+    void shouldExportVersion4ForAnEnvelopeInAPreparedBranch() throws Exception {
+        storeMessage("data");
+        String sent = export("data").out().stream()
+                .filter(line -> line.contains("envelope"))
+                .findFirst()
+                .orElseThrow();
+        List<String> prepared = List.of(
+                header(4),
+                sent.replaceFirst("\"number\":\\d+", "\"branch\":\"1:01:02\""),
+                "{\"record\":\"branch\",\"xid\":\"1:01:02\",\"clientId\":\"\",\"connection\":\"" + "1".repeat(32)
+                        + "\"}",
+                "{\"record\":\"end\"}");
+        CliRun imported = importInto("prepared", 4, prepared);
+        assertEquals(0, imported.exitCode(), imported::toString);
+
+        assertEquals(header(4), export("prepared").out().get(0));
     }
 
     @Test
@@ -158,5 +232,6 @@ class AmqpEnvelopeTest {
 
             assertArrives(client, "DLQ.orders", bare);
         }
+        assertEquals(header(4), export("data").out().get(0));
     }
 }

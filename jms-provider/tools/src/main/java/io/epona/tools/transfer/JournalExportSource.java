@@ -5,13 +5,18 @@ import io.epona.broker.destination.policy.ShardMembership;
 import io.epona.broker.effects.MessageHeaderDecoder;
 import io.epona.broker.effects.MessagesRemovedDecoder;
 import io.epona.broker.effects.SubscriptionCreatedDecoder;
+import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.recovery.BrokerRecovery;
 import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.storage.body.ExternalBodyStore;
 import io.epona.broker.storage.effect.HistoryArchiveRecordEncoder;
+import io.epona.broker.storage.effect.HistoryRunRecord;
+import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
+import io.epona.broker.storage.effect.JournalMessageRecord;
 import io.epona.broker.transaction.xa.XaBranch;
 import io.epona.journal.JournalRecordView;
+import io.epona.protocol.Protocol;
 import io.epona.tools.inspect.OfflineBrokerState;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -30,8 +35,12 @@ public final class JournalExportSource {
     /** The creation records of subscriptions, for those that recovery skips because their topic's record is lost. */
     private final Map<Integer, DurableSubscriptionDefinition> subscriptions = new HashMap<>();
 
+    private final JournalMessageRecord messages = new JournalMessageRecord();
+    private final HistoryRunRecord run = new HistoryRunRecord();
+    private final EncodedMessage message = new EncodedMessage();
     private long unknownCount;
     private boolean hasRemovals;
+    private boolean hasEnvelopes;
 
     /** Applies the next record of the log. */
     public void onRecord(JournalRecordView view) {
@@ -42,10 +51,32 @@ public final class JournalExportSource {
             return;
         }
         hasRemovals |= view.type() == MessagesRemovedDecoder.TEMPLATE_ID;
+        if (!hasEnvelopes) {
+            findEnvelopes(view);
+        }
         if (view.type() == SubscriptionCreatedDecoder.TEMPLATE_ID) {
             note(new SubscriptionCreatedDecoder()
                     .wrapAndApplyHeader(view.buffer(), view.offset(), new MessageHeaderDecoder()));
         }
+    }
+
+    private void findEnvelopes(JournalRecordView view) {
+        if (messages.wrap(view)) {
+            do {
+                noteEnvelope(messages.stored());
+            } while (messages.next());
+        } else if (run.wrap(view)) {
+            while (run.next()) {
+                noteEnvelope(run.message());
+            }
+        }
+    }
+
+    private void noteEnvelope(StoredMessage stored) {
+        hasEnvelopes |= stored.length() >= Protocol.HEADER_LENGTH
+                && message.wrap(stored.buffer(), stored.offset(), stored.length())
+                && message.isWellFormed()
+                && message.propertyValues().length < message.length(EncodedMessage.MessagePart.PROPERTIES);
     }
 
     private void note(SubscriptionCreatedDecoder effect) {
@@ -59,6 +90,12 @@ public final class JournalExportSource {
     /** Called after the last record. */
     public void finish(long nowMs) {
         recovery.finish(nowMs);
+        state.branches().all().forEach(branch -> branch.work().forEachSent((sent, send) -> noteEnvelope(sent)));
+    }
+
+    /** Whether any message in the log, even a consumed one, has an envelope. Valid after {@link #finish}. */
+    public boolean hasEnvelopes() {
+        return hasEnvelopes;
     }
 
     /** The number of records that were skipped, because a newer version wrote them. */
