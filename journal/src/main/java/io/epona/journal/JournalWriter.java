@@ -15,6 +15,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.InstantSource;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -29,7 +30,12 @@ import java.util.concurrent.locks.ReentrantLock;
  */
 final class JournalWriter implements Runnable {
     /** An fsync up to this duration is done inline rather than by waking the writer thread. */
+    private static final int PAGE_LENGTH = 4096;
+
     private static final long QUICK_NS = 300_000;
+
+    /** An fsync of more than a segment divided by this takes long. */
+    private static final int LONG_SYNC_DIVISOR = 16;
 
     private static final long TYPICAL_STEP_NS = 10_000;
 
@@ -39,6 +45,7 @@ final class JournalWriter implements Runnable {
      */
     private static final int BATCH_LENGTH = 1024 * 1024;
 
+    private final ByteBuffer zeroPage = ByteBuffer.allocateDirect(PAGE_LENGTH);
     private final Thread thread = new Thread(this, "epona-journal-writer");
     private final ReentrantLock writing = new ReentrantLock();
     private final SegmentFileMaintenanceThread maintenance;
@@ -51,6 +58,9 @@ final class JournalWriter implements Runnable {
     private final JournalGroupBoundaries published;
     /** The position up to which an fsync is required; may be slightly ahead of the published position. */
     private volatile long syncTarget;
+
+    /** A requested fsync that runs on the pipeline thread; null for none. */
+    private volatile CompletableFuture<Void> delegatedSync;
 
     private volatile long durablePosition;
     private volatile long writtenNs;
@@ -245,10 +255,15 @@ final class JournalWriter implements Runnable {
         try {
             long done = durablePosition;
             target = published.take(done, done + BATCH_LENGTH);
-            if (failure != null || target == done && !isSyncDue(target)) {
+            if (failure != null) {
                 return;
             }
-            doWork(target);
+            boolean hasSynced = takeDelegatedSync();
+            if (target != done || isSyncDue(target)) {
+                doWork(target);
+            } else if (!hasSynced) {
+                return;
+            }
         } finally {
             writing.unlock();
         }
@@ -258,14 +273,42 @@ final class JournalWriter implements Runnable {
 
     private boolean hasWork() {
         long last = published.last();
-        return last != durablePosition || isSyncDue(last);
+        return last != durablePosition || isSyncDue(last) || hasDelegatedSyncEnded();
+    }
+
+    private boolean hasDelegatedSyncEnded() {
+        CompletableFuture<Void> sync = delegatedSync;
+        return sync != null && sync.isDone();
+    }
+
+    /** Returns whether the delegated fsync has succeeded since the last call, and throws if it has failed. */
+    private boolean takeDelegatedSync() throws IOException {
+        if (!hasDelegatedSyncEnded()) {
+            return false;
+        } else if (delegatedSync.isCompletedExceptionally()) {
+            maintenance.awaitBackgroundSyncs();
+        }
+        delegatedSync = null;
+        return true;
     }
 
     /** Whether something before a position waits to be synced. */
     private boolean isSyncDue(long position) {
         long synced = maintenance.syncedGroupsPosition();
         long requested = maintenance.requestedPosition();
-        return Math.min(syncTarget, position) > synced || requested > synced && requested <= position;
+        return isSyncAwaited(position) || requested > synced && requested <= position && delegatedSync == null;
+    }
+
+    /** Whether a record before a position is not durable without an fsync. */
+    private boolean isSyncAwaited(long position) {
+        return Math.min(syncTarget, position) > maintenance.syncedGroupsPosition();
+    }
+
+    /** Whether an fsync that is due is only for maintenance, and would hold up the next records for long. */
+    private boolean shouldDelegateSync(long position) {
+        return !isSyncAwaited(position)
+                && delegatedSync == null
+                && position - maintenance.syncedGroupsPosition() > head.segmentLength() / LONG_SYNC_DIVISOR;
     }
 
     /** @return false if the journal has failed, or is being closed and nothing is left to write */
@@ -289,7 +332,9 @@ final class JournalWriter implements Runnable {
         JournalFsyncEvent event = FlightRecorderDetector.isOn() ? JournalFsyncEvent.begun() : null;
         long startNs = threading.nanoTime();
         long start = durablePosition;
-        boolean isSynced = isSyncDue(target);
+        boolean isDue = isSyncDue(target);
+        boolean isDelegated = isDue && shouldDelegateSync(target);
+        boolean isSynced = isDue && !isDelegated;
         endsWithCloseMarker &= writePosition == target;
         while (writePosition < target) {
             // Read the successor first: a buffer's end is final and visible only once it has one.
@@ -310,6 +355,9 @@ final class JournalWriter implements Runnable {
             // report success for bytes that were lost.
             file.force();
             maintenance.onSynced(target, target);
+        } else if (isDelegated) {
+            delegatedSync = maintenance.syncInBackground(file, target);
+            delegatedSync.whenComplete((result, cause) -> wake());
         }
         long nowNs = threading.nanoTime();
         durableNs = nowNs;
@@ -338,9 +386,21 @@ final class JournalWriter implements Runnable {
         int end = head.offset(limit);
         ByteBuffer bytes = head.bytes();
         checksummer.seal(bytes, offset, end, writePosition, maintenance.syncedPosition());
+        zeroLastPage(writePosition - segmentBase, limit - segmentBase);
         file.write(writePosition - segmentBase, bytes.limit(end).position(offset));
         writePosition = limit;
         endPosition = limit;
+    }
+
+    /**
+     * Overwrites the page in which a write will end, if it holds no records yet. A write to part of a page that is not in the
+     * page cache makes the kernel read it first, which can take 50 ms behind the writeback of a segment.
+     */
+    private void zeroLastPage(long from, long to) throws IOException {
+        long page = to & -PAGE_LENGTH;
+        if (page >= from && page < to && page + PAGE_LENGTH <= head.segmentLength()) {
+            file.write(page, zeroPage.clear());
+        }
     }
 
     /** Rolls to the segment of the head buffer. */

@@ -13,6 +13,7 @@ import io.epona.logging.AsyncLogger;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingDeque;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -351,6 +352,17 @@ final class SegmentFileMaintenanceThread {
      */
     void syncAndCloseInBackground(DiskFile file, long endPosition, long groupsPosition) throws IOException {
         fsyncs.addFinished(file, endPosition, groupsPosition);
+        scheduleSync();
+    }
+
+    /** Syncs the newest segment up to a group boundary in the background. */
+    CompletableFuture<Void> syncInBackground(DiskFile file, long position) {
+        CompletableFuture<Void> done = fsyncs.addUnfinished(file, position);
+        scheduleSync();
+        return done;
+    }
+
+    private void scheduleSync() {
         tasks.addFirst(this::syncOldest);
         if (hasEnded) {
             fsyncs.failAll();
@@ -358,7 +370,7 @@ final class SegmentFileMaintenanceThread {
     }
 
     /**
-     * Pipeline thread: syncs the oldest finished segment, whichever segment this task was added for. Tasks are added at
+     * Pipeline thread: runs the oldest pending fsync, whichever segment this task was added for. Tasks are added at
      * the front of the queue, so a newer segment's task may run first, and the synced position must not pass an
      * unsynced segment.
      */

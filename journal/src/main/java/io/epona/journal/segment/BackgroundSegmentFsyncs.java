@@ -10,8 +10,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 
 /**
- * The fsyncs that the writer has delegated to the {@code SegmentFileMaintenanceThread} thread: finished segments, and the header of
- * the newest segment.
+ * The fsyncs that the writer has delegated to the {@code SegmentFileMaintenanceThread} thread: finished segments, the header of
+ * the newest segment, and its records when no client waits for them.
  *
  * <p>The writer adds and awaits them; the pipeline thread runs {@link #syncHeader} and {@link #syncOldest}.
  */
@@ -22,8 +22,8 @@ public final class BackgroundSegmentFsyncs {
     private final StorageDirectory directory;
     private final JournalThreading threading;
     private final Runnable poll;
-    /** Finished segments that are not synced, oldest first. */
-    private final ConcurrentLinkedDeque<FinishedSegment> finished = new ConcurrentLinkedDeque<>();
+    /** The fsyncs of records, in log order. */
+    private final ConcurrentLinkedDeque<RecordSync> pending = new ConcurrentLinkedDeque<>();
 
     private volatile HeaderSync headerSync = HeaderSync.NONE;
 
@@ -32,8 +32,9 @@ public final class BackgroundSegmentFsyncs {
         private static final HeaderSync NONE = new HeaderSync(null, CompletableFuture.completedFuture(null));
     }
 
-    private record FinishedSegment(
-            DiskFile file, long endPosition, long groupsPosition, CompletableFuture<Void> done) {}
+    /** @param isLast whether the segment is finished, so that its file is closed afterwards */
+    private record RecordSync(
+            DiskFile file, long endPosition, long groupsPosition, boolean isLast, CompletableFuture<Void> done) {}
 
     /** Receives the positions up to which a finished segment was synced. */
     @FunctionalInterface
@@ -55,14 +56,21 @@ public final class BackgroundSegmentFsyncs {
     /** Blocks while too many segments await their fsync. Closes the file if the wait fails. */
     public void addFinished(DiskFile file, long endPosition, long groupsPosition) throws IOException {
         try {
-            while (finished.size() >= FINISHED_LIMIT) {
+            while (pending.size() >= FINISHED_LIMIT) {
                 awaitOldest();
             }
         } catch (IOException e) {
             file.close();
             throw e;
         }
-        finished.add(new FinishedSegment(file, endPosition, groupsPosition, new CompletableFuture<>()));
+        pending.add(new RecordSync(file, endPosition, groupsPosition, true, new CompletableFuture<>()));
+    }
+
+    /** Adds an fsync of the newest segment up to a group boundary. */
+    public CompletableFuture<Void> addUnfinished(DiskFile file, long position) {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        pending.add(new RecordSync(file, position, position, false, done));
+        return done;
     }
 
     public void syncHeader(Runnable onSynced, Consumer<IOException> onFailure) {
@@ -82,43 +90,50 @@ public final class BackgroundSegmentFsyncs {
     }
 
     public void syncOldest(SyncListener onSynced) {
-        FinishedSegment segment = finished.peek();
+        RecordSync segment = pending.peek();
         if (segment == null || segment.done.isDone()) {
             // The fsync has failed, and so has the journal: it is never retried.
+            pending.forEach(each -> each.done.completeExceptionally(new IOException("an earlier fsync has failed")));
             return;
         }
         try {
+            if (headerSync.file == segment.file && headerSync.done.isCompletedExceptionally()) {
+                // Another fsync of that file would be a retry.
+                await(headerSync.done);
+            }
             segment.file.force();
-            segment.file.close();
+            if (segment.isLast) {
+                segment.file.close();
+            }
             onSynced.accept(segment.endPosition, segment.groupsPosition);
-            finished.remove();
+            pending.remove();
             segment.done.complete(null);
         } catch (IOException e) {
             // The segment stays at the head of the queue, so that no later one counts as synced.
-            segment.done.completeExceptionally(e);
+            pending.forEach(each -> each.done.completeExceptionally(e));
         }
     }
 
     /** Fails all pending fsyncs, because the writer may be waiting for them. */
     public void failAll() {
         IOException ended = new IOException("pipeline has ended");
-        finished.forEach(segment -> segment.done.completeExceptionally(ended));
+        pending.forEach(segment -> segment.done.completeExceptionally(ended));
         headerSync.done.completeExceptionally(ended);
     }
 
     public boolean isPending() {
-        return !finished.isEmpty() || !headerSync.done.isDone();
+        return !pending.isEmpty() || !headerSync.done.isDone();
     }
 
     public void awaitAll() throws IOException {
-        while (!finished.isEmpty()) {
+        while (!pending.isEmpty()) {
             awaitOldest();
         }
         await(headerSync.done);
     }
 
     private void awaitOldest() throws IOException {
-        FinishedSegment oldest = finished.peek();
+        RecordSync oldest = pending.peek();
         if (oldest != null) {
             await(oldest.done);
         }
