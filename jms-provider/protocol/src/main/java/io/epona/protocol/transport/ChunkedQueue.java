@@ -53,7 +53,10 @@ public final class ChunkedQueue<E> implements Iterable<E> {
             return null;
         }
         if (head == PART_LENGTH) {
-            first = first.next;
+            Part used = first;
+            first = used.next;
+            // A dead part that was tenured would keep all later ones alive through every young collection.
+            used.next = null;
             head = 0;
         }
         return (E) first.elements[head];
