@@ -9,6 +9,7 @@ import io.epona.jms.listener.CompletionListenerDispatcher;
 import io.epona.jms.message.EponaMessage;
 import io.epona.jms.message.ForeignMessageCopier;
 import io.epona.jms.message.JmsMessageEncoder;
+import io.epona.jms.message.MessageIdGenerator;
 import io.epona.jms.migration.ForeignSyntaxCheck;
 import io.epona.jms.session.EncodedMessageSlice;
 import io.epona.jms.shard.ShardedSession;
@@ -35,10 +36,9 @@ final class JmsMessageSender {
 
     private final CompletionListenerDispatcher completions;
     private final ForeignSyntaxCheck foreignSyntax;
-    private final String idPrefix;
+    private final MessageIdGenerator ids;
     private JmsMessageEncoder encoder = new JmsMessageEncoder();
     private NioBuffer buffer = NioBuffer.growable(INITIAL_LENGTH);
-    private long messageCount;
 
     JmsMessageSender(
             ShardedSession session, CompletionListenerDispatcher completions, ForeignSyntaxCheck foreignSyntax) {
@@ -46,7 +46,7 @@ final class JmsMessageSender {
         this.session = session;
         this.first = session.shards().first().sender();
         this.completions = completions;
-        this.idPrefix = "ID:" + Long.toHexString(session.shards().first().producerId()) + "-";
+        this.ids = new MessageIdGenerator(session.shards().first().producerId());
     }
 
     /**
@@ -82,10 +82,16 @@ final class JmsMessageSender {
                 // copies.
                 ForeignMessageCopier.copySendHeaders(own, message);
             }
-            sent = session.send(written, options.isPersistent(), listener == null, destination, own.groupId());
-            if (listener != null) {
-                completions.add(
-                        new AsyncSend(sent.sequence(), message, encoded.length(), listener, sent.sender(), producer));
+            String group = own.groupId();
+            session.lock().lock();
+            try {
+                sent = session.send(written, options.isPersistent(), listener == null, destination, group);
+                if (listener != null) {
+                    completions.add(new AsyncSend(
+                            sent.sequence(), message, encoded.length(), listener, sent.sender(), producer));
+                }
+            } finally {
+                session.lock().unlock();
             }
         } finally {
             if (buffer.capacity() > KEPT_LENGTH) {
@@ -124,7 +130,11 @@ final class JmsMessageSender {
         message.setJMSDeliveryTime(later(nowMs, options.deliveryDelayMs()));
         message.setDelayed(options.deliveryDelayMs() != 0);
         message.setJMSExpiration(options.timeToLiveMs() == 0 ? 0 : later(nowMs, options.timeToLiveMs()));
-        message.setJMSMessageID(options.isMessageIdDisabled() ? null : idPrefix + ++messageCount);
+        if (options.isMessageIdDisabled()) {
+            message.setJMSMessageID(null);
+        } else {
+            ids.assignTo(message);
+        }
     }
 
     private static long later(long nowMs, long durationMs) {

@@ -29,12 +29,6 @@ import java.util.List;
  */
 final class JmsSessionState {
     private static final AsyncLogger LOG = AsyncLogger.of(JmsSessionState.class);
-    /**
-     * The decoder is replaced after this many messages, before it is tenured: references stored in old objects cause
-     * work for the garbage collector.
-     */
-    private static final int FRESH_COUNT = 4_096;
-
     private final SessionOwnerConnection connection;
     private final ShardedSession protocolSession;
     private final SessionLock lock;
@@ -44,8 +38,7 @@ final class JmsSessionState {
     private final CompletionListenerDispatcher completions;
     private final JmsMessageSender sender;
     private final ServerSessionRunner loaded;
-    private JmsMessageDecoder decoder;
-    private int decodedCount;
+    private final JmsMessageDecoder decoder;
     private final MessageAcknowledgeCallback acknowledger = this::acknowledge;
     private final SessionCloser closer;
     /** Guarded by the monitor. */
@@ -58,7 +51,8 @@ final class JmsSessionState {
         this.connection = connection;
         this.protocolSession = protocolSession;
         this.lock = protocolSession.lock();
-        this.decoder = newDecoder();
+        this.decoder = new JmsMessageDecoder(
+                connection.objectFilter(), connection.temporaries().forReceived());
         this.mode = mode;
         ListenerThreadPool threads = connection.listenerThreads();
         this.dispatcher = new MessageListenerDispatcher(lock, threads);
@@ -168,10 +162,6 @@ final class JmsSessionState {
     }
 
     private EponaMessage decode(ShardConsumer consumer, InboundDelivery delivery, byte[] encoded) throws JMSException {
-        if (++decodedCount == FRESH_COUNT) {
-            decoder = newDecoder();
-            decodedCount = 0;
-        }
         EponaMessage message = decoder.decode(encoded, 0, encoded.length, delivery.deliveryCount());
         if (delivery.isFirstInGroup()) {
             message.markFirstInGroup();
@@ -179,11 +169,6 @@ final class JmsSessionState {
         message.acknowledgeWith(
                 mode == EponaJms.INDIVIDUAL_ACKNOWLEDGE ? () -> acknowledge(consumer, delivery) : acknowledger);
         return message;
-    }
-
-    private JmsMessageDecoder newDecoder() {
-        return new JmsMessageDecoder(
-                connection.objectFilter(), connection.temporaries().forReceived());
     }
 
     /** Decodes a browsed message, which needs no acknowledgement. */

@@ -29,6 +29,9 @@ record SendOptions(
     }
 
     SendOptions with(int newDeliveryMode, int newPriority, long newTimeToLiveMs) throws JMSException {
+        if (newDeliveryMode == deliveryMode && newPriority == priority && newTimeToLiveMs == timeToLiveMs) {
+            return this;
+        }
         return withDeliveryMode(newDeliveryMode).withPriority(newPriority).withTimeToLive(newTimeToLiveMs);
     }
 

@@ -41,18 +41,15 @@ public final class CompletionListenerDispatcher {
         backlog.awaitRoom(timeoutMs, destination);
     }
 
+    /** Lock held. */
     public void add(AsyncSend completion) {
-        lock.lock();
-        try {
-            unreported.add(completion);
-            backlog.add(completion);
-            addedCount++;
-            if (unreported.size() == 1) {
-                // A later send becomes reportable only with the first.
-                lock.signalArrival();
-            }
-        } finally {
-            lock.unlock();
+        assert lock.isHeld();
+        unreported.add(completion);
+        backlog.add(completion);
+        addedCount++;
+        if (unreported.size() == 1) {
+            // A later send becomes reportable only with the first.
+            lock.signalArrival();
         }
     }
 

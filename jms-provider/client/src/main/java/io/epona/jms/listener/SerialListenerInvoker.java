@@ -15,6 +15,7 @@ final class SerialListenerInvoker {
     private final ListenerThreadPool threads;
     private final Supplier<ListenerInvocation> next;
     private final Runnable turn = this::run;
+    private final Runnable requestThread = this::requestThread;
     /** The class loader of the application that created the session. */
     private final ClassLoader contextClassLoader = Thread.currentThread().getContextClassLoader();
 
@@ -44,8 +45,20 @@ final class SerialListenerInvoker {
     void schedule() {
         assert lock.isHeld();
         if (!isScheduled) {
-            threads.execute(turn);
             isScheduled = true;
+            lock.wakeAfterUnlock(requestThread);
+        }
+    }
+
+    private void requestThread() {
+        try {
+            threads.execute(turn);
+        } catch (OutOfMemoryError e) {
+            // The system is out of threads; the next arrival tries again.
+            lock.lock();
+            isScheduled = false;
+            lock.unlock();
+            throw e;
         }
     }
 

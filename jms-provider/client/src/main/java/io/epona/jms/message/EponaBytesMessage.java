@@ -243,7 +243,7 @@ public final class EponaBytesMessage extends EponaMessage implements BytesMessag
             throw MessageExceptionFactory.notWriteable("body");
         }
         if (content == null) {
-            content = NioBuffer.growable(INITIAL_CAPACITY);
+            content = NioBuffer.growable(Math.max(INITIAL_CAPACITY, count));
         }
         int at = length;
         content.checkLimit(Math.addExact(at, count));

@@ -25,7 +25,10 @@ public sealed class EponaMessage implements Message
     private static final String CORRELATION_ID = "JMSCorrelationID";
 
     private final MessageProperties properties = new MessageProperties();
-    private String messageId;
+
+    /** A String, or its encoding as a byte[]. */
+    private Object messageId;
+
     private long timestampMs;
     /** A String or a byte[]; the receiver gets the same type. */
     private Object correlationId;
@@ -75,7 +78,27 @@ public sealed class EponaMessage implements Message
 
     @Override
     public final String getJMSMessageID() {
-        return messageId;
+        // Read once and never written back: a completion listener's thread may read it, too.
+        Object id = messageId;
+        return id instanceof byte[] encoded ? Utf8.decode(encoded) : (String) id;
+    }
+
+    /** @param encoded owned by the message from now on */
+    final void setEncodedMessageId(byte[] encoded) {
+        messageId = encoded;
+    }
+
+    final boolean hasMessageId() {
+        return messageId != null;
+    }
+
+    final void encodeMessageId(MessageFieldWriter out) throws JMSException {
+        Object id = messageId;
+        if (id instanceof byte[] encoded) {
+            out.putShortData("JMSMessageID", encoded);
+        } else {
+            out.putShortText("JMSMessageID", (String) id);
+        }
     }
 
     @Override
@@ -438,7 +461,7 @@ public sealed class EponaMessage implements Message
     /** Identifies the message, without its content. */
     @Override
     public final String toString() {
-        return getClass().getSimpleName() + "{messageId=" + messageId + " destination=" + destination + "}";
+        return getClass().getSimpleName() + "{messageId=" + getJMSMessageID() + " destination=" + destination + "}";
     }
 
     /** The id of its group; null if it has none. */

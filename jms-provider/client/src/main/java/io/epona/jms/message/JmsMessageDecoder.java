@@ -3,6 +3,8 @@ package io.epona.jms.message;
 import io.epona.jms.destination.TemporaryOwner;
 import io.epona.protocol.compression.CompressedBody;
 import io.epona.protocol.wire.BodyKind;
+import io.epona.protocol.wire.DestinationKind;
+import io.epona.protocol.wire.MessageDecoder;
 import io.epona.protocol.wire.MessageFlagsDecoder;
 import io.epona.protocol.wire.MessageHeaderDecoder;
 import jakarta.jms.DeliveryMode;
@@ -11,14 +13,13 @@ import jakarta.jms.JMSException;
 /**
  * Decodes received bytes into messages. Reusable, by one thread at a time.
  *
- * <p>Headers are decoded eagerly, properties and body lazily, so a message costs a few small objects regardless of its
- * size. A compressed body is decompressed here, and no earlier, so that prefetched messages stay small. No length in
+ * <p>The message id, the properties and the body are decoded lazily, so a message costs a few small objects regardless of
+ * its size. A compressed body is decompressed here, and no earlier, so that prefetched messages stay small. No length in
  * the input is trusted.
  */
 public final class JmsMessageDecoder {
-    private final MessageHeaderDecoder header = new MessageHeaderDecoder();
-    private final io.epona.protocol.wire.MessageDecoder codec = new io.epona.protocol.wire.MessageDecoder();
-    private final MessageFieldReader fields = new MessageFieldReader();
+    private static final int BLOCK = MessageHeaderDecoder.ENCODED_LENGTH;
+
     private final DecodedDestinationCache destinations;
     private final DecodedDestinationCache replyTos;
     private final DeserializationFilter objectFilter;
@@ -49,23 +50,27 @@ public final class JmsMessageDecoder {
      */
     public EponaMessage decode(byte[] encoded, int offset, int length, int deliveryCount) throws JMSException {
         try {
-            fields.wrap(new ByteArraySlice(encoded, offset, length));
-            header.wrap(fields.buffer(), 0);
-            SbeHeaderValidator.require(
-                    header,
-                    io.epona.protocol.wire.MessageDecoder.TEMPLATE_ID,
-                    io.epona.protocol.wire.MessageDecoder.BLOCK_LENGTH);
-            codec.wrap(fields.buffer(), MessageHeaderDecoder.ENCODED_LENGTH, header.blockLength(), header.version());
-            fields.position(codec.limit());
-            EponaMessage message = create(codec.bodyKind());
-            decodeHeaders(message);
-            ByteArraySlice properties = fields.data();
-            ByteArraySlice body = codec.flags().compressed() ? decompress(fields.data()) : fields.data();
-            message.receive(properties, codec.flags().hasBody() ? body : null, deliveryCount);
-            return message;
+            return decode(new MessageFieldReader(new ByteArraySlice(encoded, offset, length)), deliveryCount);
         } catch (IndexOutOfBoundsException | IllegalArgumentException e) {
             throw MessageExceptionFactory.malformed("message is malformed: length=" + length, e);
         }
+    }
+
+    private EponaMessage decode(MessageFieldReader fields, int deliveryCount) throws JMSException {
+        int blockLength = SbeHeaderValidator.require(fields, MessageDecoder.TEMPLATE_ID, MessageDecoder.BLOCK_LENGTH);
+        short flags = (short) fields.uint16At(BLOCK + MessageDecoder.flagsEncodingOffset());
+        EponaMessage message = create(fields.uint8At(BLOCK + MessageDecoder.bodyKindEncodingOffset()));
+        decodeBlock(fields, flags, message);
+        fields.position(BLOCK + blockLength);
+        message.setJMSDestination(destinations.decode(
+                kindAt(fields, MessageDecoder.destinationKindEncodingOffset()), fields.shortData()));
+        decodeTextHeaders(fields, flags, message);
+        message.setJMSReplyTo(
+                replyTos.decode(kindAt(fields, MessageDecoder.replyToKindEncodingOffset()), fields.shortData()));
+        ByteArraySlice properties = fields.data();
+        ByteArraySlice body = MessageFlagsDecoder.compressed(flags) ? decompress(fields.data()) : fields.data();
+        message.receive(properties, MessageFlagsDecoder.hasBody(flags) ? body : null, deliveryCount);
+        return message;
     }
 
     private static ByteArraySlice decompress(ByteArraySlice compressed) throws JMSException {
@@ -76,44 +81,53 @@ public final class JmsMessageDecoder {
         return ByteArraySlice.of(body);
     }
 
-    private EponaMessage create(BodyKind kind) throws JMSException {
-        return switch (kind) {
+    private EponaMessage create(short kind) throws JMSException {
+        return switch (BodyKind.get(kind)) {
             case EMPTY -> new EponaMessage();
             case TEXT -> new EponaTextMessage();
             case BYTES -> new EponaBytesMessage();
             case MAP -> new EponaMapMessage();
             case STREAM -> new EponaStreamMessage();
             case OBJECT -> new EponaObjectMessage(objectFilter);
-            case NULL_VAL -> throw MessageExceptionFactory.malformed("unknown body kind: kind=" + codec.bodyKindRaw());
+            case NULL_VAL -> throw MessageExceptionFactory.malformed("unknown body kind: kind=" + kind);
         };
     }
 
-    private void decodeHeaders(EponaMessage message) throws JMSException {
-        if (codec.priority() > 9) {
-            throw MessageExceptionFactory.malformed("priority is out of range: priority=" + codec.priority());
+    private static void decodeBlock(MessageFieldReader fields, short flags, EponaMessage message) throws JMSException {
+        int priority = fields.uint8At(BLOCK + MessageDecoder.priorityEncodingOffset());
+        if (priority > 9) {
+            throw MessageExceptionFactory.malformed("priority is out of range: priority=" + priority);
         }
-        MessageFlagsDecoder flags = codec.flags();
-        message.setJMSDeliveryMode(flags.persistent() ? DeliveryMode.PERSISTENT : DeliveryMode.NON_PERSISTENT);
-        message.setJMSPriority(codec.priority());
-        message.setJMSTimestamp(flags.hasTimestamp() ? codec.timestampMs() : 0);
-        message.setJMSExpiration(codec.expirationMs());
-        message.setJMSDeliveryTime(codec.deliveryTimeMs());
-        message.setJMSDestination(destinations.decode(codec.destinationKind(), fields.shortData()));
-        message.setJMSMessageID(textIf(flags.hasMessageId(), fields.shortData()));
-        decodeCorrelationId(message, flags, fields.shortData());
-        message.setJMSType(textIf(flags.hasType(), fields.shortData()));
-        message.setJMSReplyTo(replyTos.decode(codec.replyToKind(), fields.shortData()));
+        message.setJMSPriority(priority);
+        message.setJMSDeliveryMode(
+                MessageFlagsDecoder.persistent(flags) ? DeliveryMode.PERSISTENT : DeliveryMode.NON_PERSISTENT);
+        if (MessageFlagsDecoder.hasTimestamp(flags)) {
+            message.setJMSTimestamp(fields.int64At(BLOCK + MessageDecoder.timestampMsEncodingOffset()));
+        }
+        message.setJMSExpiration(fields.int64At(BLOCK + MessageDecoder.expirationMsEncodingOffset()));
+        message.setJMSDeliveryTime(fields.int64At(BLOCK + MessageDecoder.deliveryTimeMsEncodingOffset()));
     }
 
-    private static void decodeCorrelationId(EponaMessage message, MessageFlagsDecoder flags, ByteArraySlice id) {
-        if (flags.hasCorrelationId() && flags.correlationIdIsBytes()) {
-            message.setJMSCorrelationIDAsBytes(id.copy());
-        } else {
-            message.setJMSCorrelationID(textIf(flags.hasCorrelationId(), id));
-        }
+    private static DestinationKind kindAt(MessageFieldReader fields, int offset) {
+        return DestinationKind.get(fields.uint8At(BLOCK + offset));
     }
 
-    private static String textIf(boolean isPresent, ByteArraySlice text) {
-        return isPresent ? text.text() : null;
+    private static void decodeTextHeaders(MessageFieldReader fields, short flags, EponaMessage message)
+            throws JMSException {
+        ByteArraySlice id = fields.shortData();
+        if (MessageFlagsDecoder.hasMessageId(flags)) {
+            // A copy: the slice would keep the encoded body in memory after it has been decoded or cleared.
+            message.setEncodedMessageId(id.copy());
+        }
+        ByteArraySlice correlationId = fields.shortData();
+        if (MessageFlagsDecoder.hasCorrelationId(flags) && MessageFlagsDecoder.correlationIdIsBytes(flags)) {
+            message.setJMSCorrelationIDAsBytes(correlationId.copy());
+        } else if (MessageFlagsDecoder.hasCorrelationId(flags)) {
+            message.setJMSCorrelationID(correlationId.text());
+        }
+        ByteArraySlice type = fields.shortData();
+        if (MessageFlagsDecoder.hasType(flags)) {
+            message.setJMSType(type.text());
+        }
     }
 }

@@ -5,6 +5,7 @@ import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.protocol.Durability;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.text.Utf8;
 import io.epona.protocol.wire.DestinationKind;
 import io.epona.protocol.wire.MessageFlagsEncoder;
 import io.epona.protocol.wire.MessageHeaderEncoder;
@@ -12,6 +13,7 @@ import jakarta.jms.DeliveryMode;
 import jakarta.jms.Destination;
 import jakarta.jms.JMSException;
 import java.nio.ByteOrder;
+import java.util.Objects;
 import org.agrona.MutableDirectBuffer;
 
 /**
@@ -21,6 +23,11 @@ public final class JmsMessageEncoder {
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final io.epona.protocol.wire.MessageEncoder codec = new io.epona.protocol.wire.MessageEncoder();
     private final MessageFieldWriter out = new MessageFieldWriter();
+
+    /** The last destination name, which consecutive messages usually share, and its encoding. */
+    private String destination;
+
+    private byte[] encodedDestination = new byte[0];
 
     /** Encodes a message within the default limit. */
     public int encode(EponaMessage message, MutableDirectBuffer buffer, int offset) throws JMSException {
@@ -41,8 +48,8 @@ public final class JmsMessageEncoder {
         codec.wrapAndApplyHeader(buffer, offset, header);
         encodeBlock(message);
         out.begin(buffer, offset, codec.limit(), limit);
-        out.putShortText("JMSDestination", nameOf(message.getJMSDestination()));
-        out.putShortText("JMSMessageID", message.getJMSMessageID());
+        out.putShortData("JMSDestination", encodeDestination(nameOf(message.getJMSDestination())));
+        message.encodeMessageId(out);
         encodeCorrelationId(message);
         out.putShortText("JMSType", message.getJMSType());
         out.putShortText("JMSReplyTo", nameOf(message.getJMSReplyTo()));
@@ -56,6 +63,14 @@ public final class JmsMessageEncoder {
                             + " limit=" + Protocol.MAX_HEADERS_LENGTH);
         }
         return out.length();
+    }
+
+    private byte[] encodeDestination(String name) {
+        if (!Objects.equals(name, destination)) {
+            destination = name;
+            encodedDestination = Utf8.encode(name == null ? "" : name);
+        }
+        return encodedDestination;
     }
 
     private static void requireEncodable(EponaMessage message, int limit) throws JMSException {
@@ -89,7 +104,7 @@ public final class JmsMessageEncoder {
         Durability durability = message.properties().durability();
         short flags = 0;
         flags = MessageFlagsEncoder.persistent(flags, message.getJMSDeliveryMode() == DeliveryMode.PERSISTENT);
-        flags = MessageFlagsEncoder.hasMessageId(flags, message.getJMSMessageID() != null);
+        flags = MessageFlagsEncoder.hasMessageId(flags, message.hasMessageId());
         flags = MessageFlagsEncoder.hasCorrelationId(flags, message.hasCorrelationId());
         flags = MessageFlagsEncoder.correlationIdIsBytes(flags, message.hasBytesAsCorrelationId());
         flags = MessageFlagsEncoder.hasType(flags, message.getJMSType() != null);

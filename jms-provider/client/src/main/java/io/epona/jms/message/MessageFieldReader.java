@@ -1,33 +1,51 @@
 package io.epona.jms.message;
 
-import io.epona.buffer.NioBuffer;
 import jakarta.jms.JMSException;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
-import org.agrona.DirectBuffer;
+import java.util.Objects;
 
 /**
- * Reads consecutive variable-length fields. Unlike a generated codec, it does not trust their lengths. Not thread-safe.
+ * Reads the fields of one encoded message, or group of values. Unlike a generated codec, it does not trust their lengths.
+ * Offsets are relative to the slice. Not thread-safe.
  *
- * <p>A field that extends beyond the end throws a JMSException; a length prefix that lies beyond the end throws the
- * buffer's {@link IndexOutOfBoundsException}.
+ * <p>A variable-length field that extends beyond the end throws a JMSException; a number or length prefix that lies beyond
+ * the end throws an {@link IndexOutOfBoundsException}.
  */
 final class MessageFieldReader {
-    private final NioBuffer buffer = new NioBuffer();
-    private byte[] array;
-    private int base;
+    private static final VarHandle SHORT = MethodHandles.byteArrayViewVarHandle(short[].class, ByteOrder.LITTLE_ENDIAN);
+    private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
+    private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+
+    private final byte[] array;
+    private final int base;
+    private final int length;
     private int position;
 
-    void wrap(ByteArraySlice slice) {
+    MessageFieldReader(ByteArraySlice slice) {
         array = slice.array();
         base = slice.offset();
-        position = 0;
-        buffer.wrap(array, base, slice.length());
+        length = slice.length();
     }
 
-    DirectBuffer buffer() {
-        return buffer;
+    short uint8At(int offset) {
+        return (short) Byte.toUnsignedInt(array[index(offset, Byte.BYTES)]);
     }
 
+    int uint16At(int offset) {
+        return Short.toUnsignedInt((short) SHORT.get(array, index(offset, Short.BYTES)));
+    }
+
+    long int64At(int offset) {
+        return (long) LONG.get(array, index(offset, Long.BYTES));
+    }
+
+    private int index(int offset, int size) {
+        return base + Objects.checkIndex(offset, length - size + 1);
+    }
+
+    /** The offset of the next variable-length field. */
     int position() {
         return position;
     }
@@ -37,20 +55,24 @@ final class MessageFieldReader {
     }
 
     ByteArraySlice shortData() throws JMSException {
-        return take(Short.BYTES, Short.toUnsignedInt(buffer.getShort(position, ByteOrder.LITTLE_ENDIAN)));
+        return take(Short.BYTES, uint16At(position));
     }
 
     ByteArraySlice data() throws JMSException {
-        return take(Integer.BYTES, Integer.toUnsignedLong(buffer.getInt(position, ByteOrder.LITTLE_ENDIAN)));
+        return take(Integer.BYTES, Integer.toUnsignedLong((int) INT.get(array, index(position, Integer.BYTES))));
     }
 
-    private ByteArraySlice take(int headerLength, long length) throws JMSException {
+    private ByteArraySlice take(int headerLength, long fieldLength) throws JMSException {
         int from = position + headerLength;
-        if (length > buffer.capacity() - from) {
-            throw MessageExceptionFactory.malformed("message field is longer than the message: offset=" + from
-                    + " length=" + length + " messageLength=" + buffer.capacity());
+        if (fieldLength > length - from) {
+            throw tooLong(from, fieldLength, length);
         }
-        position = from + (int) length;
-        return new ByteArraySlice(array, base + from, (int) length);
+        position = from + (int) fieldLength;
+        return new ByteArraySlice(array, base + from, (int) fieldLength);
+    }
+
+    private static JMSException tooLong(int offset, long fieldLength, int messageLength) {
+        return MessageExceptionFactory.malformed("message field is longer than the message: offset=" + offset
+                + " length=" + fieldLength + " messageLength=" + messageLength);
     }
 }

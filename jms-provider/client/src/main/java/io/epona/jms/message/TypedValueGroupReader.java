@@ -1,5 +1,6 @@
 package io.epona.jms.message;
 
+import io.epona.buffer.NioBuffer;
 import io.epona.protocol.wire.MessageHeaderDecoder;
 import io.epona.protocol.wire.ValueKind;
 import io.epona.protocol.wire.ValuesDecoder;
@@ -12,12 +13,13 @@ import java.util.function.BiConsumer;
 
 /** Reads an encoded group of values: the properties of a message, the body of a map or stream message. */
 final class TypedValueGroupReader {
-    private final MessageFieldReader fields = new MessageFieldReader();
-    private final MessageHeaderDecoder header = new MessageHeaderDecoder();
+    private final MessageFieldReader fields;
+    private final NioBuffer buffer = new NioBuffer();
     private final ValuesDecoder codec = new ValuesDecoder();
 
     TypedValueGroupReader(ByteArraySlice encoded) {
-        fields.wrap(encoded);
+        fields = new MessageFieldReader(encoded);
+        buffer.wrap(encoded.array(), encoded.offset(), encoded.length());
     }
 
     Map<String, Object> named() throws JMSException {
@@ -45,16 +47,14 @@ final class TypedValueGroupReader {
             }
         } catch (IndexOutOfBoundsException | IllegalArgumentException e) {
             throw MessageExceptionFactory.malformed(
-                    "values of a message are malformed: length="
-                            + fields.buffer().capacity(),
-                    e);
+                    "values of a message are malformed: length=" + buffer.capacity(), e);
         }
     }
 
     private ValuesDecoder.EntriesDecoder entries() throws JMSException {
-        header.wrap(fields.buffer(), 0);
-        SbeHeaderValidator.require(header, ValuesDecoder.TEMPLATE_ID, ValuesDecoder.BLOCK_LENGTH);
-        codec.wrap(fields.buffer(), MessageHeaderDecoder.ENCODED_LENGTH, header.blockLength(), header.version());
+        int rootLength = SbeHeaderValidator.require(fields, ValuesDecoder.TEMPLATE_ID, ValuesDecoder.BLOCK_LENGTH);
+        int version = fields.uint16At(MessageHeaderDecoder.versionEncodingOffset());
+        codec.wrap(buffer, MessageHeaderDecoder.ENCODED_LENGTH, rootLength, version);
         ValuesDecoder.EntriesDecoder entries = codec.entries();
         int blockLength = entries.actingBlockLength();
         if (blockLength < ValuesDecoder.EntriesDecoder.sbeBlockLength()) {

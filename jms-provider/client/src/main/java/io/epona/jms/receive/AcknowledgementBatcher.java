@@ -53,7 +53,7 @@ public final class AcknowledgementBatcher {
     /** Writes the marked acknowledgements with the next flush; while disconnected, {@link #reopen} does that. */
     void schedule() {
         if (!isScheduled) {
-            isScheduled = writer.beforeFlush(beforeFlush);
+            isScheduled = writer.beforeFlush(beforeFlush, lock);
         }
     }
 

@@ -1,12 +1,15 @@
 package io.epona.jms.receive;
 
+import java.util.Arrays;
+
 /**
  * Collects deliveries that arrive together and passes them to their sessions as a batch, so that each session is locked
  * once and its thread woken once. Waking it per message would often cost two context switches each. With thousands of
  * consumers their state is rarely in the CPU cache, so it is prefetched for the whole batch. Event loop only.
  */
 public final class InboundDeliveryBatch {
-    private static final int LIMIT = 32;
+    private static final int FIRST_CAPACITY = 16;
+    private static final int LIMIT = 256;
 
     /** Allocated per batch: each reference stored in a long-lived array causes work for the garbage collector. */
     private ClientConsumer[] consumers;
@@ -19,8 +22,11 @@ public final class InboundDeliveryBatch {
     /** Appends a delivery, and dispatches the batch if it is full. */
     public void add(ClientConsumer consumer, InboundDelivery delivery) {
         if (count == 0) {
-            consumers = new ClientConsumer[LIMIT];
-            deliveries = new InboundDelivery[LIMIT];
+            consumers = new ClientConsumer[FIRST_CAPACITY];
+            deliveries = new InboundDelivery[FIRST_CAPACITY];
+        } else if (count == consumers.length) {
+            consumers = Arrays.copyOf(consumers, LIMIT);
+            deliveries = Arrays.copyOf(deliveries, LIMIT);
         }
         consumers[count] = consumer;
         deliveries[count] = delivery;

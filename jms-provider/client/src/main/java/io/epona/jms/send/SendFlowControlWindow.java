@@ -139,7 +139,7 @@ public final class SendFlowControlWindow {
 
     /** Sends a message without confirmation. */
     public void sendUnconfirmed(EncodedMessageSlice message) {
-        creditBytes -= writer.send(sessionNumber, false, 0, message, false);
+        creditBytes -= writer.send(sessionNumber, false, 0, message, false, lock);
     }
 
     /**
@@ -176,7 +176,7 @@ public final class SendFlowControlWindow {
 
     /** Writes a message of a local transaction or an XA branch. */
     public void writeTransacted(EncodedMessageSlice message, long sequence) {
-        creditBytes -= writer.send(sessionNumber, true, sequence, message, false);
+        creditBytes -= writer.send(sessionNumber, true, sequence, message, false, lock);
     }
 
     public boolean hasCredit() {
@@ -281,7 +281,8 @@ public final class SendFlowControlWindow {
     private void write(UnconfirmedSendOrCommit sent, boolean isAwaited) {
         if (sent instanceof UnconfirmedSendOrCommit.Message message) {
             EncodedMessageSlice bytes = message.copy().bytes();
-            creditBytes -= writer.send(sessionNumber, message.isTransacted(), message.sequence(), bytes, isAwaited);
+            creditBytes -=
+                    writer.send(sessionNumber, message.isTransacted(), message.sequence(), bytes, isAwaited, lock);
             writtenTo = message.isTransacted() ? writtenTo : Math.max(writtenTo, message.sequence());
         } else if (sent instanceof UnconfirmedSendOrCommit.Commit commit) {
             writtenTo = Math.max(writtenTo, commit.settledBy());

@@ -38,6 +38,7 @@ public final class FrameWriter {
     private final ReentrantLock lock = new ReentrantLock();
     private final ClientLoop loop;
     private final Runnable flush = this::flush;
+    private final Runnable wakeUp;
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final SendFrameEncoder sends = new SendFrameEncoder();
     private final ExpiredEncoder expired = new ExpiredEncoder();
@@ -62,6 +63,7 @@ public final class FrameWriter {
 
     public FrameWriter(ClientLoop loop) {
         this.loop = loop;
+        wakeUp = loop::wakeUp;
         lastFlushNs = loop.nowNs();
         filling = new OutgoingFrameBuffer(loop.frameMemory());
         flushing = new OutgoingFrameBuffer(loop.frameMemory());
@@ -110,14 +112,14 @@ public final class FrameWriter {
      *
      * @return false if there is no link, in which case the task will not run
      */
-    public boolean beforeFlush(Runnable task) {
+    public boolean beforeFlush(Runnable task, SessionLock held) {
         lock.lock();
         try {
             if (link == null) {
                 return false;
             }
             beforeFlush.add(task);
-            scheduleFlush();
+            scheduleFlush(held);
             return true;
         } finally {
             lock.unlock();
@@ -195,7 +197,13 @@ public final class FrameWriter {
      *     possible
      * @return the length that the broker charges to the session's credit
      */
-    public int send(int session, boolean isTransacted, long sequence, EncodedMessageSlice message, boolean isAwaited) {
+    public int send(
+            int session,
+            boolean isTransacted,
+            long sequence,
+            EncodedMessageSlice message,
+            boolean isAwaited,
+            SessionLock held) {
         int checksum = MessageChecksum.of(message.array(), message.offset(), message.length());
         EncodedMessageSlice written = message;
         lock.lock();
@@ -211,7 +219,7 @@ public final class FrameWriter {
                 // Asynchronously confirmed sends are batched, so that they share an fsync.
                 boolean isAtOnce = isAwaited || sequence == 0 && isQuiet();
                 if (!mayWait && !(isAtOnce && flushHere())) {
-                    scheduleFlush();
+                    scheduleFlush(held);
                 }
             }
             return written.length();
@@ -284,6 +292,15 @@ public final class FrameWriter {
         if (!isFlushScheduled) {
             isFlushScheduled = true;
             loop.execute(flush);
+        }
+    }
+
+    /** The flush is queued now, which keeps its order among the loop's tasks. */
+    private void scheduleFlush(SessionLock held) {
+        if (!isFlushScheduled) {
+            isFlushScheduled = true;
+            loop.lazyExecute(flush);
+            held.wakeAfterUnlock(wakeUp);
         }
     }
 

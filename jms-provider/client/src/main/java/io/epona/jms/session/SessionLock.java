@@ -29,6 +29,10 @@ public final class SessionLock {
     private final SessionLock first;
 
     private Runnable onArrival = () -> {};
+
+    /** See {@link #wakeAfterUnlock}; null for none. */
+    private Runnable wakeUps;
+
     private ErrorCodeAndText failure;
     /** The error for calls after the session was closed, which the broker may not know yet; null while it is open. */
     private ErrorCodeAndText closure;
@@ -99,7 +103,43 @@ public final class SessionLock {
     }
 
     public void unlock() {
-        lock.unlock();
+        if (first.wakeUps == null || lock.getHoldCount() > 1) {
+            lock.unlock();
+        } else {
+            Runnable due = takeWakeUps();
+            lock.unlock();
+            due.run();
+        }
+    }
+
+    /**
+     * Defers waking a thread that needs this lock until the caller releases it or waits. Woken at once, that thread would
+     * often preempt the caller only to block on the lock, which costs two more context switches. Lock held.
+     */
+    public void wakeAfterUnlock(Runnable wakeUp) {
+        assert isHeld();
+        Runnable earlier = first.wakeUps;
+        first.wakeUps = earlier == null
+                ? wakeUp
+                : () -> {
+                    try {
+                        earlier.run();
+                    } finally {
+                        wakeUp.run();
+                    }
+                };
+    }
+
+    private Runnable takeWakeUps() {
+        Runnable due = first.wakeUps;
+        first.wakeUps = null;
+        return due;
+    }
+
+    private void wakeBeforeWait() {
+        if (first.wakeUps != null) {
+            takeWakeUps().run();
+        }
     }
 
     /** Whether the calling thread holds the lock; for assertions. */
@@ -114,6 +154,7 @@ public final class SessionLock {
 
     /** Like {@link #awaitArrival()}, with a timeout; returns the remaining time, not positive if it has passed. */
     public long awaitArrival(long timeoutNs) throws InterruptedException {
+        wakeBeforeWait();
         loop.beginWait();
         try {
             return arrived.awaitNanos(timeoutNs);
@@ -366,6 +407,7 @@ public final class SessionLock {
      * Waits for a response. If it can, the caller runs the event loop itself meanwhile, which saves a thread handoff.
      */
     private void awaitAnswer(long timeoutNs) throws InterruptedException {
+        wakeBeforeWait();
         if (lock.getHoldCount() == 1 && loop.tryBorrow()) {
             lock.unlock();
             try {

@@ -119,6 +119,7 @@ public final class ShardedSession {
 
     /**
      * Sends an encoded message to its shard, unless it exceeds that shard's limit. Blocks like {@link SessionSender#awaitRoom}, and while its slot is fenced.
+     * Lock held.
      *
      * @param group the message's {@code JMSXGroupID}; null for none
      */
@@ -129,36 +130,30 @@ public final class ShardedSession {
             EponaDestination destination,
             String group)
             throws JMSException {
-        lock.lock();
-        try {
-            transactions.beforeSend();
-            while (true) {
-                ClientSession session = router.route(destination, group);
-                ShardMap routedBy = shards.map();
-                int limit = session.sender().messageLimit();
-                if (message.plainLength() > limit) {
-                    throw JmsExceptionFactory.messageTooLong(message.plainLength(), limit);
-                }
-                branches.beforeSend(session);
-                try {
-                    session.sender().awaitRoom(message, isAwaited, destination);
-                } catch (JMSException e) {
-                    // A shard that was removed meanwhile has closed its link. Nothing was sent, so another takes the
-                    // message.
-                    if (shards.all().contains(session)
-                            || !ErrorCode.CLOSED.label().equals(e.getErrorCode())) {
-                        throw e;
-                    }
-                }
-                branches.checkBranchNotEnded();
-                // The connection may have told the shards meanwhile that it no longer routes by that map.
-                if (shards.map() == routedBy) {
-                    return new Sent(
-                            session.sender(), session.sender().send(message, isPersistent, isAwaited, destination));
+        assert lock.isHeld();
+        transactions.beforeSend();
+        while (true) {
+            ClientSession session = router.route(destination, group);
+            ShardMap routedBy = shards.map();
+            int limit = session.sender().messageLimit();
+            if (message.plainLength() > limit) {
+                throw JmsExceptionFactory.messageTooLong(message.plainLength(), limit);
+            }
+            branches.beforeSend(session);
+            try {
+                session.sender().awaitRoom(message, isAwaited, destination);
+            } catch (JMSException e) {
+                // A shard that was removed meanwhile has closed its link. Nothing was sent, so another takes the
+                // message.
+                if (shards.all().contains(session) || !ErrorCode.CLOSED.label().equals(e.getErrorCode())) {
+                    throw e;
                 }
             }
-        } finally {
-            lock.unlock();
+            branches.checkBranchNotEnded();
+            // The connection may have told the shards meanwhile that it no longer routes by that map.
+            if (shards.map() == routedBy) {
+                return new Sent(session.sender(), session.sender().send(message, isPersistent, isAwaited, destination));
+            }
         }
     }
 

@@ -18,6 +18,7 @@ class FrameWriterTest implements FrameLink {
 
     private final ClientEventLoop loop = EventLoops.newClientLoop("test-writer");
     private final FrameWriter writer = new FrameWriter(loop);
+    private final SessionLock lock = new SessionLock(loop, new SystemClientPlatform(), 1, 0, null);
 
     @AfterEach
     void stop() {
@@ -31,7 +32,9 @@ class FrameWriterTest implements FrameLink {
         AtomicInteger runCount = new AtomicInteger();
         for (int round = 1; round <= ROUND_COUNT; round++) {
             long startNs = System.nanoTime();
-            assertTrue(writer.beforeFlush(runCount::incrementAndGet));
+            lock.lock();
+            assertTrue(writer.beforeFlush(runCount::incrementAndGet, lock));
+            lock.unlock();
             while (runCount.get() < round) {
                 Thread.onSpinWait();
                 assertTrue(System.nanoTime() - startNs < TIMEOUT_NS, "task is not run: round=" + round);

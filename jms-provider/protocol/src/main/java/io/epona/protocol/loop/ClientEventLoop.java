@@ -111,6 +111,11 @@ public final class ClientEventLoop extends SingleThreadIoEventLoop implements Cl
     }
 
     @Override
+    public void wakeUp() {
+        wakeup(inEventLoop());
+    }
+
+    @Override
     protected int runIo() {
         if (isLent) {
             parkWhileLent();

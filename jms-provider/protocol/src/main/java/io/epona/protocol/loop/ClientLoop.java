@@ -12,6 +12,12 @@ public interface ClientLoop extends EventLoop {
     /** See {@link ClientEventLoop#frameMemory}. */
     FrameBufferPool frameMemory();
 
+    /** Like {@link #execute}, but the task may not run before {@link #wakeUp} is called. Any thread. */
+    void lazyExecute(Runnable task);
+
+    /** Has the loop run its queued tasks. Any thread. */
+    void wakeUp();
+
     /** See {@link ClientEventLoop#tryBorrow}. */
     boolean tryBorrow();
 

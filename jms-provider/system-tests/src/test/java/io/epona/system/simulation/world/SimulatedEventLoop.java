@@ -79,15 +79,16 @@ final class SimulatedEventLoop extends AbstractScheduledEventExecutor implements
 
     @Override
     public void execute(Runnable task) {
+        lazyExecute(task);
+        wakeUp();
+    }
+
+    @Override
+    public void lazyExecute(Runnable task) {
         if (isShutdown) {
             throw new RejectedExecutionException("event loop has shut down");
         }
         tasks.add(task);
-        if (isSynchronous && !isInTurn) {
-            inLoop(this::runTasks);
-        } else if (!isInTurn) {
-            requestTurn();
-        }
     }
 
     @Override
@@ -293,6 +294,15 @@ final class SimulatedEventLoop extends AbstractScheduledEventExecutor implements
     @Override
     public void beginWait() {
         // Only a loop that is lent counts its waiters.
+    }
+
+    @Override
+    public void wakeUp() {
+        if (isSynchronous && !isInTurn) {
+            inLoop(this::runTasks);
+        } else if (!isInTurn) {
+            requestTurn();
+        }
     }
 
     @Override
