@@ -2,7 +2,7 @@
 <!-- The effects: the state changes that the journal records. The template id is the record's type. A field is only ever
      added at the end of a block, with sinceVersion; an id is never reused. A new effect or field is written only when
      EffectsSchemaVersions allows its version. -->
-<sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe" package="io.epona.broker.effects" id="17777" version="15" semanticVersion="1.0" byteOrder="littleEndian" description="Epona effect records">
+<sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe" package="io.epona.broker.effects" id="17777" version="16" semanticVersion="1.0" byteOrder="littleEndian" description="Epona effect records">
     <types>
         <composite name="messageHeader">
             <type name="blockLength" primitiveType="uint16" />
@@ -85,6 +85,9 @@
             <field name="checksum" id="1" type="int32" />
             <!-- The offset in messages at which this one ends -->
             <field name="end" id="2" type="uint16" />
+            <!-- Bit i is set if target i has the message; checksum is XORed with it. If every target has every message, the
+                 entries end before this field, whatever the version. -->
+            <field name="selection" id="3" type="int32" sinceVersion="16" />
         </group>
         <data name="messages" id="8" type="data" />
     </sbe:message>
@@ -140,6 +143,8 @@
     <sbe:message name="NumbersGiven" id="12">
         <field name="lastMessage" id="1" type="int64" />
         <field name="lastDestination" id="2" type="uint32" />
+        <!-- The highest message number in microseconds; 0 if the record does not say -->
+        <field name="lastCoarseMessage" id="3" type="int64" sinceVersion="16" />
     </sbe:message>
     <!-- The last sequence of a producer. Written before compaction drops the record that shows it. -->
     <sbe:message name="ProducerAdvanced" id="13">

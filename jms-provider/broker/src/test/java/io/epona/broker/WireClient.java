@@ -58,7 +58,7 @@ public final class WireClient implements AutoCloseable {
     }
 
     /** @param out is given one frame by each call of {@link OutputStream#write(byte[])} */
-    WireClient(Closeable connection, OutputStream out, InputStream in) {
+    public WireClient(Closeable connection, OutputStream out, InputStream in) {
         this.connection = connection;
         this.out = out;
         this.in = new DataInputStream(in);

@@ -31,6 +31,7 @@ import io.epona.broker.destination.delivery.DeliveryStatistics;
 import io.epona.broker.destination.delivery.DeliveryTrace;
 import io.epona.broker.destination.delivery.ExpiredMessageHandler;
 import io.epona.broker.destination.delivery.MessageDeadlineTimer;
+import io.epona.broker.destination.delivery.MessageNumberSequence;
 import io.epona.broker.destination.delivery.MessageRemover;
 import io.epona.broker.destination.delivery.QueueOverflowEvictor;
 import io.epona.broker.destination.delivery.QueuedMessageReader;
@@ -155,7 +156,7 @@ public final class BrokerCore {
         finishRecovery(recovery);
         this.indexedJournal = new IndexedJournal(journal, policies::indexedProperties, loop);
         QueuedMessageReader reader = state.newReader(journal);
-        ProducerThrottle throttle = new ProducerThrottle(loop, journal, state.memory(), settings, clock);
+        ProducerThrottle throttle = producerThrottle(settings);
         MessageRemover removal = new MessageRemover(state.effects(), state.references(), state.memory());
         DeliveryStatistics statistics = new DeliveryStatistics(new DeliveryTrace(journal, clock, policies));
         DeadLetterMover deadLetters = new DeadLetterMover(
@@ -203,6 +204,10 @@ public final class BrokerCore {
                 queueMemoryControl(),
                 maintenance(recorded));
         backlogs.begin(state.destinations().durableQueues(), state.destinations()::queuesOf, backlogIndexer);
+    }
+
+    private ProducerThrottle producerThrottle(CoreSettings coreSettings) {
+        return new ProducerThrottle(loop, journal, state.memory(), coreSettings, clock, state.numbers()::refine);
     }
 
     private void finishRecovery(BrokerRecovery recovery) {
@@ -548,6 +553,10 @@ public final class BrokerCore {
     /** Called when the journal's durable position has advanced. {@link #endCycle} follows. */
     public void onDurable() {
         deliveries.onDurable();
+    }
+
+    public MessageNumberSequence numbers() {
+        return state.numbers();
     }
 
     /** The memory of all queues, with its counters. */

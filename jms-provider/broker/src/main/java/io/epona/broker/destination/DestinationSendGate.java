@@ -39,6 +39,17 @@ public final class DestinationSendGate {
     /** Null for the gate of a destination. */
     private BooleanSupplier isJournalSaturated;
 
+    /** How many more messages and bytes take a destination to its limits. */
+    public record Room(long messages, long bytes) {
+        public static final Room UNLIMITED = new Room(Long.MAX_VALUE, Long.MAX_VALUE);
+        private static final Room NONE = new Room(0, 0);
+
+        /** Whether a message is accepted after this many others of this total size. Its own size does not matter. */
+        public boolean acceptsAfter(int count, long length) {
+            return count < messages && length < bytes;
+        }
+    }
+
     DestinationSendGate(
             SendDestinationRegistry sendDestinations,
             SendDestination destination,
@@ -93,6 +104,25 @@ public final class DestinationSendGate {
     /** Whether the destination is neither paused nor at a limit. After an overrun it may be open without having room. */
     public boolean hasRoom() {
         return isRetired || !isPaused() && fullQueue() == null;
+    }
+
+    /** The room that is certain: that of the fullest queue, as if it took all messages. */
+    public Room room() {
+        if (!hasRoom()) {
+            return Room.NONE;
+        }
+        long messages = Long.MAX_VALUE;
+        long bytes = Long.MAX_VALUE;
+        List<MessageQueue> queues = destination.queues();
+        for (int i = 0; i < queues.size() && !limits.isForOldest(); i++) {
+            if (limits.maxMessages() > 0) {
+                messages = Math.min(messages, limits.maxMessages() - messageCount(queues.get(i)));
+            }
+            if (limits.maxBytes() > 0) {
+                bytes = Math.min(bytes, limits.maxBytes() - byteCount(queues.get(i)));
+            }
+        }
+        return new Room(messages, bytes);
     }
 
     /** Called after an unconfirmed message was accepted although the destination had no room. */

@@ -8,7 +8,7 @@ import java.util.function.LongSupplier;
 import org.agrona.concurrent.EpochClock;
 
 /**
- * Relates message numbers to ages. A number is normally its message's arrival time in microseconds. Numbers never go back,
+ * Relates message numbers to ages. A number is normally its message's {@linkplain MessageNumbers arrival time}. Numbers never go back,
  * however, so after the clock was set back they are ahead of it, and would make every message look new until it catches up.
  * Meanwhile this class samples the last number by the monotonic clock.
  *
@@ -16,7 +16,7 @@ import org.agrona.concurrent.EpochClock;
  * counts as older because the clock was set back. Event loop only.
  */
 public final class MessageAges {
-    /** A burst of over a thousand messages per millisecond takes the numbers up to about this far ahead of the clock. */
+    /** A burst of over a thousand messages per millisecond takes coarse numbers up to about this far ahead of the clock. */
     public static final long BURST_MS = 100;
 
     /** Samples are thinned out to gaps of this fraction of their age, which leaves fewer than the limit for a century. */
@@ -30,9 +30,26 @@ public final class MessageAges {
     private final TreeMap<Long, Long> samples = new TreeMap<>();
 
     private LongSupplier nanoTime;
+    /** The time from which numbers are fine; the highest long while they are coarse. */
+    private long fineFromUs = Long.MAX_VALUE;
 
     public MessageAges(EpochClock clock) {
         this.clock = clock;
+    }
+
+    /** @param lastCoarse the highest coarse number, which fine ones follow */
+    public void setFineAfter(long lastCoarse) {
+        fineFromUs = lastCoarse;
+    }
+
+    /** The number that separates the messages before a time from those after it, unless the clock was set back. */
+    public long numberAt(long timeMs) {
+        return rescale(MessageNumbers.coarseAt(timeMs));
+    }
+
+    /** Converts a coarse number of a time at which this broker's are fine. Returns any other number as it is. */
+    public long rescale(long number) {
+        return number >= fineFromUs && !MessageNumbers.isFine(number) ? MessageNumbers.refine(number) : number;
     }
 
     /**
@@ -53,7 +70,7 @@ public final class MessageAges {
     }
 
     private boolean isAhead(long number) {
-        return TimeUnit.MICROSECONDS.toMillis(number) > clock.time() + BURST_MS;
+        return MessageNumbers.timeMs(number) > clock.time() + BURST_MS;
     }
 
     /** Whether the samples apply. The clock may have caught up since the last duty cycle. */
@@ -84,19 +101,19 @@ public final class MessageAges {
 
     /** The number up to which messages arrived before a time. */
     public long lastNumberBefore(long timeMs) {
-        long number = TimeUnit.MILLISECONDS.toMicros(timeMs);
+        long number = numberAt(timeMs);
         Map.Entry<Long, Long> sample = isSampled() ? samples.lowerEntry(monotonicMs() - (clock.time() - timeMs)) : null;
         return sample == null ? number : Math.max(number, sample.getValue());
     }
 
     /** Whether the message with this number had arrived by a time. */
     public boolean hasArrivedBy(long number, long timeMs) {
-        return TimeUnit.MICROSECONDS.toMillis(number) <= timeMs || number <= lastNumberBefore(timeMs);
+        return MessageNumbers.timeMs(number) <= timeMs || number <= lastNumberBefore(timeMs);
     }
 
     /** The arrival time of the message with this number. */
     public long arrivalMs(long number) {
-        long timeMs = TimeUnit.MICROSECONDS.toMillis(number);
+        long timeMs = MessageNumbers.timeMs(number);
         if (isSampled()) {
             for (Map.Entry<Long, Long> sample : samples.entrySet()) {
                 if (sample.getValue() >= number) {

@@ -187,6 +187,7 @@ public final class BrokerRecovery implements JournalRecoveryHandler {
             case NumbersGivenDecoder.TEMPLATE_ID -> {
                 numbersGiven.wrapAndApplyHeader(buffer, offset, header);
                 router.resumeAfter(numbersGiven.lastMessage());
+                router.resumeAfter(numbersGiven.lastCoarseMessage());
                 destinations.resumeAfter((int) numbersGiven.lastDestination());
             }
             case ProducerAdvancedDecoder.TEMPLATE_ID -> {

@@ -61,12 +61,13 @@ public record BrokerState(
             Consumer<MessageQueue> onWork,
             EpochClock clock) {
         JournalEffectWriter effects = new JournalEffectWriter(settings.durability());
-        MessageNumberSequence numbers = new MessageNumberSequence(clock, effects, settings.isDurable());
+        SendDestinationRegistry sendDestinations = new SendDestinationRegistry(policies, clock);
+        MessageNumberSequence numbers =
+                new MessageNumberSequence(clock, sendDestinations.ages(), effects, settings.isDurable());
         ExternalBodyStore bodies = new ExternalBodyStore(effects, numbers::last);
         InMemoryMessageStore memory = new InMemoryMessageStore(settings.limits().memory(), bodies);
         JournalReferenceCounts references = new JournalReferenceCounts();
         boolean isAutoCreated = settings.destinations().isAutoCreated();
-        SendDestinationRegistry sendDestinations = new SendDestinationRegistry(policies, clock);
         DestinationRegistry destinations = new DestinationRegistry(
                 effects,
                 onWork,

@@ -1,5 +1,6 @@
 package io.epona.broker.runtime;
 
+import io.epona.broker.message.MessageNumbers;
 import io.epona.journal.Journal;
 import io.epona.journal.timing.DurationHistogram;
 import java.util.Locale;
@@ -10,7 +11,6 @@ import java.util.Locale;
  */
 public final class MessageStageLatencies {
     private static final long NS_PER_MS = 1_000_000;
-    private static final long NUMBERS_PER_MS = 1_000;
 
     /** A stage that a message reaches. Its latency is measured from the preceding stage. */
     public enum Stage {
@@ -89,7 +89,7 @@ public final class MessageStageLatencies {
      * @param number the message number, which encodes the arrival time
      */
     public void onDelivered(long nowMs, long number) {
-        long newWaitedMs = nowMs - number / NUMBERS_PER_MS;
+        long newWaitedMs = nowMs - MessageNumbers.timeMs(number);
         if (newWaitedMs != waitedMs) {
             endDelivered();
             waitedMs = newWaitedMs;

@@ -39,6 +39,11 @@ import java.util.List;
  */
 public final class SendPipeline {
     private static final AsyncLogger LOGGER = AsyncLogger.of(SendPipeline.class);
+    /**
+     * After this many single messages in a row, the rest of a batch is not searched for runs. One is normal: a message for
+     * another destination than the last one goes alone, which authorizes the destination.
+     */
+    private static final int MAX_RUN_MISSES = 2;
 
     private final SendingConnectionIdentity sender;
     private final ConnectionAuthorizer authorizer;
@@ -104,16 +109,17 @@ public final class SendPipeline {
     public void send(long sequence, boolean isTransacted, List<StoredMessage> messages) {
         SendMode mode = SendMode.of(sequence, isTransacted);
         int count = messages.size();
-        // A message for another destination than the last one goes alone, which authorizes the destination.
-        int runStart = count > 1 && isForLastTarget(messages.get(0)) ? 0 : 1;
-        for (int i = 0; i < count; i++) {
-            long next = sequence == 0 ? 0 : sequence + i;
-            if (i == runStart && isRun(next, mode, messages, i)) {
-                sendOrBlock(next, mode, messages, i, count);
-                return;
-            } else if (validate(next, mode, messages.get(i))) {
-                sendOrBlock(next, mode, messages, i, i + 1);
+        int misses = 0;
+        int from = 0;
+        while (from < count) {
+            long next = sequence == 0 ? 0 : sequence + from;
+            int end = misses < MAX_RUN_MISSES && count - from > 1 ? endOfRun(next, mode, messages, from) : from;
+            int to = Math.max(end, from + 1);
+            if (end > from || validate(next, mode, messages.get(from))) {
+                sendOrBlock(next, mode, messages, from, to);
             }
+            misses = to - from > 1 ? 0 : misses + 1;
+            from = to;
         }
     }
 
@@ -123,41 +129,41 @@ public final class SendPipeline {
         sendOrBlock(sequence, SendMode.of(sequence, isTransacted), List.of(head), 0, 1);
     }
 
-    private boolean isForLastTarget(StoredMessage message) {
-        return lastDestination != null && message.isIntact() && router.isFor(lastDestination, message);
-    }
-
     /**
-     * Whether the messages from an index on have the same outcome: they are valid, within the credit, alike in destination
-     * and durability, and there is room for all of them.
+     * The index up to which messages have the same outcome: they are valid, within the credit, alike in destination and
+     * durability, have no duplicate id, and there is room for all of them.
      */
-    private boolean isRun(long sequence, SendMode mode, List<StoredMessage> messages, int from) {
+    private int endOfRun(long sequence, SendMode mode, List<StoredMessage> messages, int from) {
         if (mode == SendMode.UNCONFIRMED
                 || lastDestination == null
-                || lastDestination.sendGate() != null
                 || router.routes().hasRoutes(lastDestination)
                 || !blocked.isEmpty()
                 || mode == SendMode.CONFIRMED && (sequence <= earlierRunTo || confirmer.isDuplicate(sequence))
                 || throttle.isDiskFull()) {
-            return false;
+            return from;
         }
+        // A transaction meets the destination's limits at its commit.
+        DestinationSendGate gate = mode == SendMode.CONFIRMED ? lastDestination.sendGate() : null;
+        DestinationSendGate.Room room = gate == null ? DestinationSendGate.Room.UNLIMITED : gate.room();
         Durability level = null;
         int length = 0;
-        for (int i = from; i < messages.size(); i++) {
-            StoredMessage message = messages.get(i);
+        int end = from;
+        while (end < messages.size() && room.acceptsAfter(end - from, length)) {
+            StoredMessage message = messages.get(end);
             if (!credit.covers(length)
                     || !message.isIntact()
                     || !validator.accepts(message)
                     || !router.isFor(lastDestination, message)
-                    || router.duplicates().idOf(lastDestination, message) != null
+                    || router.duplicateIdOf(lastDestination, message) != null
                     || !authorizer.shards().accepts(message, confirmer.producerId())
                     || level != null && router.levelOf(message) != level) {
-                return false;
+                break;
             }
             level = router.levelOf(message);
             length += message.length();
+            end++;
         }
-        return capacity.hasRoomFor(mode, lastDestination, messages.size() - from, length);
+        return capacity.hasRoomFor(mode, lastDestination, end - from, length) ? end : from;
     }
 
     /** @return false if the message was dropped */
@@ -221,9 +227,9 @@ public final class SendPipeline {
             if (saturated != null) {
                 return saturated;
             }
-            // 2. Admit: check the disk and the heap, then the destinations' own limits.
+            // 2. Admit: check the disk and the heap, then the destinations' own limits, which a longer run is within.
             admit(mode, targets, first, to - from, length);
-            DestinationSendGate closed = mode == SendMode.CONFIRMED ? closedGate(targets) : null;
+            DestinationSendGate closed = mode == SendMode.CONFIRMED && to - from == 1 ? closedGate(targets) : null;
             if (closed != null) {
                 return closed;
             }
@@ -264,7 +270,7 @@ public final class SendPipeline {
             throws RequestRejectedException {
         for (int i = 0; i < targets.size(); i++) {
             SendDestination target = targets.get(i);
-            if (count == 1 && router.duplicates().idOf(target, first) != null) {
+            if (count == 1 && router.duplicateIdOf(target, first) != null) {
                 // Nobody would learn of the rejection of an unconfirmed send, so it is stored in any case.
                 if (mode != SendMode.UNCONFIRMED) {
                     router.duplicates().admit(target, first);
@@ -304,8 +310,8 @@ public final class SendPipeline {
             boolean areStored;
             if (targets != destination.alone()) {
                 areStored = router.publishRouted(destination, targets, messages.get(from), sender, origin, isResent);
-            } else if (isResent) {
-                areStored = router.publishSent(destination, messages.get(from), sender, origin, true, true);
+            } else if (to - from == 1) {
+                areStored = router.publishSent(destination, messages.get(from), sender, origin, isResent, true);
             } else {
                 areStored = router.publishAll(destination, messages, from, to, sender, origin, true);
             }

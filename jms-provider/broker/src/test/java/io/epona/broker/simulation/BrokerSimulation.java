@@ -16,10 +16,13 @@ import io.epona.testing.driver.RestartKind;
 import io.epona.testing.model.ModelViolation;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.agrona.concurrent.EpochClock;
 
 /** A simulated broker with its clients and injected faults. The clients hide a crash as the real client does. */
 final class BrokerSimulation implements FaultDriver {
@@ -39,6 +42,7 @@ final class BrokerSimulation implements FaultDriver {
     private static final int ADMIN = ModelSessionId.CLIENTS;
     private static final int IDS_PER_CLIENT = 10;
     private static final int BACKUP_ONE_IN = 12;
+    private static final int REFINE_ONE_IN = 250;
 
     /** A broker with a longer log is killed instead of restored: hashing those would take a third of the test. */
     private static final int MAX_BACKUP_LENGTH = 1024 * 1024;
@@ -56,9 +60,22 @@ final class BrokerSimulation implements FaultDriver {
     private boolean areSettingsChanged;
 
     BrokerSimulation(BrokerSetup setup, WireCoverage coverage) {
+        this(setup, coverage, clock -> SimulatedSettings.draw(setup, clock));
+    }
+
+    /** A single broker with default settings, on a disk whose writes take this long. */
+    static BrokerSimulation withDefaults(long diskLatencyNs) {
+        return new BrokerSimulation(
+                new BrokerSetup(1, Set.of(), Map.of()),
+                new WireCoverage(),
+                clock -> SimulatedSettings.defaults(clock, diskLatencyNs));
+    }
+
+    private BrokerSimulation(
+            BrokerSetup setup, WireCoverage coverage, Function<EpochClock, SimulatedSettings> settings) {
         this.setup = setup;
         this.coverage = coverage;
-        broker = new SimulatedNode(setup);
+        broker = new SimulatedNode(setup, settings);
         backups = new SimulatedBackups(broker);
         for (int client = 0; client <= ADMIN; client++) {
             clients.add(newClient(client));
@@ -185,6 +202,10 @@ final class BrokerSimulation implements FaultDriver {
     @Override
     public void beginOperation(long seed) {
         broker.reseed(seed);
+        if (Long.hashCode(seed) % REFINE_ONE_IN == 0) {
+            // As after a burst of over a million messages per second, which would take too long here.
+            coverage.hasFineNumbers |= broker.core().numbers().refine();
+        }
     }
 
     @Override

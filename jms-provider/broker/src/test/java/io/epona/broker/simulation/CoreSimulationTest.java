@@ -85,6 +85,9 @@ class CoreSimulationTest {
             assertEquals(EnumSet.complementOf(EnumSet.of(BranchVerb.NULL_VAL)), coverage.verbs);
             assertNotEquals(0, coverage.compressedCount, "no compressed message was delivered");
             assertEquals(Set.of(false, true), coverage.batchRecords, "batches must be both added and relocated");
+            assertEquals(Set.of(false, true), coverage.selectiveBatchRecords, "so must those with selections");
+            assertTrue(coverage.hasLimitWithinBatch, "no batch reached the limit of its destination");
+            assertTrue(coverage.hasFineNumbers, "no broker changed to fine message numbers");
             assertTrue(coverage.recordTypes.contains(BodyDeletedDecoder.TEMPLATE_ID), "no external body was deleted");
             assertTrue(coverage.isCompactedWhileServing, "no sparse chunk was compacted");
             assertTrue(coverage.isCompactedInRecovery, "no sparse chunk was compacted during recovery");

@@ -23,6 +23,8 @@ import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import org.agrona.concurrent.EpochClock;
 
 /**
  * The real core on the real journal, on one thread. Sockets, event loop, journal writer, segment pipeline and replication take
@@ -68,9 +70,9 @@ final class SimulatedNode implements DurabilityListener {
     private boolean isDiskFull;
     private int eventsUntilCrash = UNARMED;
 
-    SimulatedNode(BrokerSetup setup) {
+    SimulatedNode(BrokerSetup setup, Function<EpochClock, SimulatedSettings> choice) {
         random = new Random(setup.seed());
-        settings = SimulatedSettings.draw(setup, this::nowMs);
+        settings = choice.apply(this::nowMs);
         cluster = setup.has(ModelTestFeature.REPLICATION) ? new SimulatedCluster(this::nowMs, loop::nowNs) : null;
         for (int node = 0; node < (cluster == null ? 1 : 2); node++) {
             nodes.add(new SimulatedStore(settings.journal(), loop::nowNs, this::onDiskOperation));
@@ -272,7 +274,13 @@ final class SimulatedNode implements DurabilityListener {
         return isAny;
     }
 
-    private boolean runLoop() {
+    /** Lets the journal's writer take a turn; returns whether it had work. */
+    boolean runWriter() {
+        return store.pollWriter();
+    }
+
+    /** Lets the event loop take a turn; returns whether it had work. */
+    boolean runLoop() {
         if (isDurableDue) {
             isDurableDue = false;
             core.onDurable();
@@ -325,6 +333,10 @@ final class SimulatedNode implements DurabilityListener {
 
     Random random() {
         return random;
+    }
+
+    SimulatedLoop loop() {
+        return loop;
     }
 
     long nowMs() {

@@ -76,6 +76,10 @@ final class SimulatedPeer implements ClientSocket {
         return true;
     }
 
+    boolean mayBatch() {
+        return mayBatch;
+    }
+
     boolean isClosed() {
         return isClosed;
     }

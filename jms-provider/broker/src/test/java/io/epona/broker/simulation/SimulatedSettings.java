@@ -58,6 +58,23 @@ record SimulatedSettings(CoreSettings core, JournalConfig journal, long diskLate
         return KEYS.computeIfAbsent(iterations, count -> ScramKeys.derive(PASSWORD, salt, count));
     }
 
+    /** The defaults of a broker, but with segments that suit a disk in the heap. */
+    static SimulatedSettings defaults(EpochClock clock, long diskLatencyNs) {
+        CoreSettings core = new CoreSettings(
+                Limits.defaults(),
+                GRACE_MS,
+                true,
+                Durability.FSYNC,
+                DestinationSettings.DEFAULT,
+                Users.none(),
+                CoreSettings.XaSettings.DEFAULT);
+        JournalConfig journal = JournalConfig.builder(Path.of("simulated"))
+                .segmentLength(4 * MIB)
+                .clock(() -> Instant.ofEpochMilli(clock.time()))
+                .build();
+        return new SimulatedSettings(core, journal, diskLatencyNs, 1);
+    }
+
     static SimulatedSettings draw(BrokerSetup setup, EpochClock clock) {
         SplittableRandom random = new SplittableRandom(setup.seed()).split();
         Durability level = random.nextInt(6) == 0 ? Durability.OS : Durability.FSYNC;

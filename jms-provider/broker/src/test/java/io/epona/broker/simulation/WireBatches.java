@@ -2,12 +2,14 @@ package io.epona.broker.simulation;
 
 import io.epona.buffer.NioBuffer;
 import io.epona.protocol.MessageBatch;
+import io.epona.protocol.MessageChecksum;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.DeliveryDecoder;
 import io.epona.protocol.wire.DeliveryEncoder;
 import io.epona.protocol.wire.MessageHeaderDecoder;
 import io.epona.protocol.wire.SendBatchDecoder;
 import io.epona.protocol.wire.SendDecoder;
+import io.epona.protocol.wire.SendEncoder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -35,6 +37,25 @@ final class WireBatches {
         int start = next.limit() + Integer.BYTES;
         return append(
                 earlier, SendBatchDecoder.TEMPLATE_ID, next.checksum(), next.buffer(), start, later.length - start);
+    }
+
+    /** The batch of these messages in session 1, without a sequence. */
+    static byte[] of(List<byte[]> messages, boolean isTransacted) {
+        byte[] first = messages.get(0);
+        NioBuffer buffer = NioBuffer.growable(1024);
+        int length = new SendEncoder()
+                .wrapAndApplyHeader(buffer, 0, WireConnection.HEADER)
+                .session(1)
+                .transacted(WireConnection.flag(isTransacted))
+                .checksum(MessageChecksum.of(first, 0, first.length))
+                .putMessage(first, 0, first.length)
+                .limit();
+        byte[] frame = WireMessages.bytes(buffer, length);
+        for (byte[] next : messages.subList(1, messages.size())) {
+            int checksum = MessageChecksum.of(next, 0, next.length);
+            frame = append(frame, SendBatchDecoder.TEMPLATE_ID, checksum, WireMessages.wrap(next), 0, next.length);
+        }
+        return frame;
     }
 
     /** A frame with one more message; null if that would be too long. */

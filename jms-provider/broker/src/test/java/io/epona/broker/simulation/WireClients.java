@@ -62,7 +62,10 @@ final class WireClients implements ClientDriver {
             for (int i = 0; i < encoded.size(); i++) {
                 session.send(encoded.get(i), sequences.get(i));
             }
-            return sequences.stream().map(session::outcome).toList();
+            List<BrokerResponse> outcomes =
+                    sequences.stream().map(session::outcome).toList();
+            session.noteOutcomes(sequences, outcomes);
+            return outcomes;
         });
     }
 

@@ -259,6 +259,11 @@ final class WireConnection {
         return disconnection;
     }
 
+    /** Whether consecutive sends share frames. */
+    boolean isBatching() {
+        return socket.mayBatch();
+    }
+
     void breakOff() {
         socket.breakOff();
     }

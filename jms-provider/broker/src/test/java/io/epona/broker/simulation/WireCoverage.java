@@ -1,6 +1,7 @@
 package io.epona.broker.simulation;
 
 import io.epona.broker.effects.BodyDeletedDecoder;
+import io.epona.broker.storage.batch.MessageBatchRecord;
 import io.epona.broker.storage.effect.JournalMessageRecord;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalCursor;
@@ -21,6 +22,15 @@ final class WireCoverage {
     /** The values of {@code relocated} in the batch records that were seen in a journal. */
     final Set<Boolean> batchRecords = new TreeSet<>();
 
+    /** Whether a batch record had different queues for its messages, by the value of {@code relocated}. */
+    final Set<Boolean> selectiveBatchRecords = new TreeSet<>();
+
+    /** Whether a broker has changed to fine message numbers. */
+    boolean hasFineNumbers;
+
+    /** Whether a limit has rejected a message of a batch frame, after accepting the two before it. */
+    boolean hasLimitWithinBatch;
+
     /** Whether a sparse chunk was compacted during recovery, and whether one was while the broker was serving. */
     boolean isCompactedInRecovery;
 
@@ -37,16 +47,23 @@ final class WireCoverage {
     final Set<String> properties = new TreeSet<>();
     final Set<BranchVerb> verbs = EnumSet.noneOf(BranchVerb.class);
 
-    /** Scans a log, until both kinds of batch record and the deletion of an external body have been seen. */
+    /** Scans a log, until all kinds of batch record and the deletion of an external body have been seen. */
     void addRecordsOf(Journal journal) {
         JournalCursor cursor = journal.cursor(journal.oldestPosition(), journal.appendPosition());
         JournalRecordView record = new JournalRecordView();
         JournalMessageRecord messages = new JournalMessageRecord();
-        while ((batchRecords.size() < 2 || !recordTypes.contains(BodyDeletedDecoder.TEMPLATE_ID))
+        while ((batchRecords.size() < 2
+                        || selectiveBatchRecords.size() < 2
+                        || !recordTypes.contains(BodyDeletedDecoder.TEMPLATE_ID))
                 && cursor.next(record)) {
             recordTypes.add(record.type());
             if (messages.wrap(record) && messages.hasNext()) {
                 batchRecords.add(messages.isRelocated());
+                if (new MessageBatchRecord()
+                        .wrap(record.buffer(), record.offset())
+                        .isSelective()) {
+                    selectiveBatchRecords.add(messages.isRelocated());
+                }
             }
         }
     }

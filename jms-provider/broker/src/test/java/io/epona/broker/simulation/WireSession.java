@@ -196,6 +196,19 @@ final class WireSession {
         return new BrokerResponse(0, rejections.get(sequence));
     }
 
+    /** Notes for the coverage whether a limit was reached within a batch frame. */
+    void noteOutcomes(List<Long> sequences, List<BrokerResponse> outcomes) {
+        for (int i = 2; i < outcomes.size(); i++) {
+            wire.coverage().hasLimitWithinBatch |= wire.isBatching()
+                    && sequences.get(i - 2) != 0
+                    && sequences.get(i) == sequences.get(i - 2) + 2
+                    && outcomes.get(i - 2).isAccepted()
+                    && outcomes.get(i - 1).isAccepted()
+                    && !outcomes.get(i).isAccepted()
+                    && outcomes.get(i).error().contains("destination is full");
+        }
+    }
+
     void sendInTransaction(byte[] message) {
         if (id.mode() == ModelSessionId.Mode.XA) {
             ensureBranch();

@@ -6,7 +6,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * The start position of a subscription in a topic's history.
  *
- * @param position as encoded in frames: a message number, which is its arrival time in microseconds since 1970; a
+ * @param position as encoded in frames: a message number; a time in microseconds since 1970; a
  *     negative age in microseconds; {@link #OLDEST}; or {@link #NOW}
  * @param messageId the id of the first message, to be resolved to its number; null for none
  */

@@ -1,6 +1,7 @@
 package io.epona.tools.offline;
 
 import io.epona.broker.message.EncodedMessage;
+import io.epona.broker.message.MessageNumbers;
 import io.epona.broker.message.queue.QueueEntryDeadlines;
 import io.epona.broker.recovery.BrokerRecovery;
 import io.epona.broker.recovery.BrokerState;
@@ -226,12 +227,23 @@ public final class OfflineMessageImporter implements AutoCloseable {
 
     /** Numbers ascend through the journal, which replay and search rely on. */
     private long nextNumber(long sourceNumber) {
-        long nowUs = TimeUnit.MILLISECONDS.toMicros(nowMs);
-        boolean isTime = sourceNumber >= MIN_ARRIVAL_US && sourceNumber <= nowUs + MAX_CLOCK_SKEW_US;
-        state.router().resumeAfter(isTime ? sourceNumber - 1 : nowUs);
+        long arrivalUs = MessageNumbers.timeUs(sourceNumber);
+        if (arrivalUs < MIN_ARRIVAL_US || arrivalUs > TimeUnit.MILLISECONDS.toMicros(nowMs) + MAX_CLOCK_SKEW_US) {
+            state.numbers().advanceTo(nowMs);
+        } else if (arrivalUs >= MessageNumbers.timeUs(state.numbers().last())) {
+            if (MessageNumbers.isFine(sourceNumber)) {
+                refineNumbers();
+            }
+            state.numbers().resumeAfter(state.ages().rescale(sourceNumber) - 1);
+        }
         long number = state.router().takeNumber();
         renumberedCount += sourceNumber != 0 && number != sourceNumber ? 1 : 0;
         return number;
+    }
+
+    private void refineNumbers() {
+        effects.versions().activate(EffectsSchemaVersions.FINE_NUMBERS, effects);
+        state.numbers().refine();
     }
 
     /** Writes one record group, so that a crash cannot separate a message from its delivery counts and due times. */
@@ -271,6 +283,11 @@ public final class OfflineMessageImporter implements AutoCloseable {
 
     /** Writes what follows the messages: schedules, XA branches, and the progress of subscriptions and clients. */
     public void finish() {
+        if (isNew && exported.hasFineProgress()) {
+            // Later messages must exceed that progress, even if no imported one has a fine number.
+            refineNumbers();
+            effects.numbersGiven(state.numbers().last(), 0);
+        }
         state.numbers().advanceTo(nowMs);
         definitions.writeSchedules(exported, nowMs);
         branches.finish(exported);

@@ -3,6 +3,7 @@ package io.epona.tools.transfer;
 import io.epona.broker.destination.SubscriptionKey;
 import io.epona.broker.destination.policy.ShardMembership;
 import io.epona.broker.history.catchup.SubscriptionCatchUpProgress;
+import io.epona.broker.message.MessageNumbers;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.storage.archive.HistoryGaps;
@@ -216,5 +217,11 @@ public final class ExportedBrokerState {
 
     public List<AttachedConsumer> consumers() {
         return consumers;
+    }
+
+    /** Whether the progress of a subscription or of an internal producer is a fine message number. */
+    public boolean hasFineProgress() {
+        return catchUps.stream().anyMatch(catchUp -> MessageNumbers.isFine(catchUp.number()))
+                || producers.stream().anyMatch(producer -> MessageNumbers.isFine(producer.sequence()));
     }
 }

@@ -40,7 +40,7 @@ public record ImportedMessage(
     /**
      * What the history of the source knows about the message.
      *
-     * @param number its number there, which is its arrival time in microseconds; 0 if unknown
+     * @param number its number there, which is its arrival time; 0 if unknown
      * @param isConsumed whether it is only retained
      * @param rescheduledMs its due time in a replay: 0 for at once, or {@link #AS_SENT}
      */

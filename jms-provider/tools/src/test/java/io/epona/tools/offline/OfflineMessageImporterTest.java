@@ -1,5 +1,6 @@
 package io.epona.tools.offline;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -8,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.effects.MessageHeaderEncoder;
 import io.epona.broker.effects.NumbersGivenEncoder;
+import io.epona.broker.message.MessageNumbers;
 import io.epona.broker.storage.effect.CronScheduleRecordEncoder;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.journal.Journal;
@@ -97,6 +99,19 @@ class OfflineMessageImporterTest {
         JournalContentSummary content = content();
         assertEquals("orders", content.queueByNumber(51).name());
         assertTrue(content.queueByNumber(51).isLive(NOW_US + 1_001));
+    }
+
+    @Test
+    void shouldKeepFineNumbersAndNumberLaterMessagesByTheirTime() throws Exception {
+        long coarse = NOW_US - 3_000;
+        long fine = MessageNumbers.refine(NOW_US - 2_000) + 7;
+
+        importAll(message("queue://orders", "number", coarse), message("queue://orders", "number", fine));
+        importAll(message("queue://orders", "number", NOW_US - 1_000), message("queue://orders"));
+
+        assertArrayEquals(
+                new long[] {coarse, fine, MessageNumbers.refine(NOW_US - 1_000), MessageNumbers.refine(NOW_US) + 1},
+                content().queueByNumber(1).liveNumbers());
     }
 
     @Test

@@ -4,6 +4,7 @@ import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.delivery.DeliveryScheduler;
 import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.message.EncodedMessage.MessagePart;
+import io.epona.broker.message.MessageNumbers;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.message.queue.QueueIterator;
@@ -21,7 +22,7 @@ final class DelayedMessageReport implements Report {
     private static final List<String> COLUMNS =
             List.of("messageId", "dueMs", "timestampMs", "deliveries", "priority", "bytes", "type", "correlationId");
     /** A cursor is the count of finished priorities followed by a message number of this many bits. */
-    private static final int NUMBER_BITS = 56;
+    private static final int NUMBER_BITS = MessageNumbers.BITS;
 
     private final DestinationRegistry destinations;
     private final DeliveryScheduler deliveries;

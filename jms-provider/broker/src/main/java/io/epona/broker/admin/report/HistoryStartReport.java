@@ -3,6 +3,7 @@ package io.epona.broker.admin.report;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.SendDestination;
 import io.epona.broker.destination.Topic;
+import io.epona.broker.message.MessageNumbers;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.runtime.report.Report;
@@ -16,7 +17,6 @@ import java.util.List;
  * that is unknown, a wildcard, or not visible.
  */
 final class HistoryStartReport implements Report {
-    private static final long MICROS_PER_MS = 1_000;
 
     /** How many destination numbers one page looks at. */
     private static final int SCAN_LIMIT = 1_000;
@@ -66,10 +66,8 @@ final class HistoryStartReport implements Report {
         if (destination != null) {
             page.add(
                     scope.toString(),
-                    (history.oldestStart(destination.number(), destination.isQueue(), destination.name())
-                                    + MICROS_PER_MS
-                                    - 1)
-                            / MICROS_PER_MS);
+                    MessageNumbers.ceilingMs(
+                            history.oldestStart(destination.number(), destination.isQueue(), destination.name())));
         }
     }
 

@@ -50,10 +50,10 @@ public final class BacklogIndex implements QueueEntryObserver {
     /** A wildcard subscription's backlogs by message number, for topics with rules. */
     private final Long2ObjectHashMap<DestinationBacklog> byNumber = new Long2ObjectHashMap<>();
     /**
-     * Arrival times of delayed messages. Any other message arrived at its number, which tracks the clock in
-     * microseconds.
+     * Arrival times of delayed messages. They are on the scale of message numbers, and any other message arrived at
+     * its number.
      */
-    private final Long2LongHashMap arrivalsUs;
+    private final Long2LongHashMap arrivals;
     /** Messages that were replaced while in flight. */
     private final LongHashSet superseded;
     /** Messages that were replaced, and have yet to be removed. */
@@ -99,7 +99,7 @@ public final class BacklogIndex implements QueueEntryObserver {
     BacklogIndex(BacklogIndexRegistry registry, MessageQueue queue, BacklogEvictionRules rules, boolean isKeyed) {
         // Carry over the state that cannot be rebuilt from the queue.
         BacklogIndex former = of(queue);
-        this.arrivalsUs = former == null ? new Long2LongHashMap(NONE) : former.arrivalsUs;
+        this.arrivals = former == null ? new Long2LongHashMap(NONE) : former.arrivals;
         this.superseded = former == null ? new LongHashSet() : former.superseded;
         this.replaced = former == null ? new LongArrayQueue() : former.replaced;
         this.due = former == null ? new LongArrayQueue() : former.due;
@@ -143,7 +143,7 @@ public final class BacklogIndex implements QueueEntryObserver {
 
     /** Counts the index against the heap budget, including keys that unscanned messages may add. */
     public void count(HeapBudget.Tally tally) {
-        long rowCount = (isAwaitingHeap ? 0 : queue.messageCount()) + byNumber.size() + arrivalsUs.size();
+        long rowCount = (isAwaitingHeap ? 0 : queue.messageCount()) + byNumber.size() + arrivals.size();
         tally.add(ObjectSizeEstimates.DESTINATION
                 + ROW_BYTES * rowCount
                 + (isKeyed ? ObjectSizeEstimates.LAST_VALUE_KEY * unscannedCount : 0));
@@ -205,8 +205,8 @@ public final class BacklogIndex implements QueueEntryObserver {
         return whole != null ? queue.byteCount() : unscannedBytes + (backlog == null ? 0 : backlog.byteCount());
     }
 
-    long arrivalUs(long number) {
-        return Math.max(number, arrivalsUs.get(number));
+    long arrival(long number) {
+        return Math.max(number, arrivals.get(number));
     }
 
     MessageAges ages() {
@@ -248,7 +248,7 @@ public final class BacklogIndex implements QueueEntryObserver {
         DestinationBacklog backlog = backlogOf(number);
         if (chunk.isGone(index)) {
             byNumber.remove(number);
-            arrivalsUs.remove(number);
+            arrivals.remove(number);
             superseded.remove(number);
         } else {
             noteIfReturned(chunk, index);
@@ -330,7 +330,7 @@ public final class BacklogIndex implements QueueEntryObserver {
         QueueEntryChunk chunk = view.chunk();
         int index = view.index();
         // A rescheduled message is released and delayed again, so it cannot have arrived before that.
-        arrivalsUs.put(number, Math.max(arrivalUs(number), registry.source().arrivalOnRelease(dueMs)));
+        arrivals.put(number, Math.max(arrival(number), registry.source().arrivalOnRelease(dueMs)));
         DestinationBacklog backlog = backlogOf(number);
         if (backlog != null && !isNotYetDue(chunk, index)) {
             admit(backlog, chunk, index, isKeyed ? registry.source().read(chunk, index) : null);
@@ -375,7 +375,7 @@ public final class BacklogIndex implements QueueEntryObserver {
         backlog.offer(chunk, index);
         registry.awaitTrim(backlog);
         if (backlog.lastValues() != null) {
-            long loser = backlog.lastValues().offer(message, arrivalUs(number), number);
+            long loser = backlog.lastValues().offer(message, arrival(number), number);
             if (loser != LastValueTable.NONE) {
                 replaced.addLong(loser);
             }
@@ -399,10 +399,10 @@ public final class BacklogIndex implements QueueEntryObserver {
     }
 
     private boolean learnArrival(long number, EncodedMessage message) {
-        long arrivalUs = arrivalsUs.containsKey(number) ? 0 : registry.source().arrivalByHeaders(message);
-        if (arrivalUs > number) {
-            arrivalsUs.put(number, arrivalUs);
+        long arrival = arrivals.containsKey(number) ? 0 : registry.source().arrivalByHeaders(message);
+        if (arrival > number) {
+            arrivals.put(number, arrival);
         }
-        return arrivalUs > number;
+        return arrival > number;
     }
 }

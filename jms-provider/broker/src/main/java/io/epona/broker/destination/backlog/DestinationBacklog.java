@@ -98,7 +98,7 @@ public final class DestinationBacklog {
     /** Called when an entry may have become a candidate, or its arrival time has changed. */
     void offer(QueueEntryChunk chunk, int index) {
         if (isCandidate(chunk, index)) {
-            candidates.add(owner.arrivalUs(chunk.number(index)), chunk.number(index));
+            candidates.add(owner.arrival(chunk.number(index)), chunk.number(index));
         }
     }
 
@@ -115,7 +115,7 @@ public final class DestinationBacklog {
 
     private boolean findFirst(OldestMessageHeap heap) {
         QueueObserverView view = owner.view();
-        return heap.firstArrivalUs() == owner.arrivalUs(heap.firstNumber())
+        return heap.firstArrival() == owner.arrival(heap.firstNumber())
                 && view.find(heap.firstNumber())
                 && isCandidate(view.chunk(), view.index());
     }
@@ -123,7 +123,7 @@ public final class DestinationBacklog {
     /** Whether the message that {@link #findOldest} has just found has reached the age limit. */
     public boolean isOldestTooOld(long nowMs) {
         long maxAgeMs = limits().maxAgeMs();
-        return maxAgeMs > 0 && owner.ages().hasArrivedBy(candidates.firstArrivalUs(), nowMs - maxAgeMs);
+        return maxAgeMs > 0 && owner.ages().hasArrivedBy(candidates.firstArrival(), nowMs - maxAgeMs);
     }
 
     /** Whether the ready messages exceed an evicting limit. The last ready message is never evicted. */
@@ -144,7 +144,7 @@ public final class DestinationBacklog {
         for (long lastNumber = 0; former.size() > 0; former.removeFirst()) {
             if (former.firstNumber() != lastNumber && findFirst(former)) {
                 lastNumber = former.firstNumber();
-                candidates.add(former.firstArrivalUs(), lastNumber);
+                candidates.add(former.firstArrival(), lastNumber);
             }
         }
     }

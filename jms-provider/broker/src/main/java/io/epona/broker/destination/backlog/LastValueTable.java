@@ -23,24 +23,24 @@ final class LastValueTable {
     private final MessagePropertyReader property;
     private final Map<String, Newest> byKey = new HashMap<>();
 
-    private record Newest(long arrivalUs, long number) {}
+    private record Newest(long arrival, long number) {}
 
     LastValueTable(String propertyName) {
         property = new MessagePropertyReader(propertyName);
     }
 
     /** Records a message. Returns the number of the replaced message, which may be this one, or {@link #NONE}. */
-    long offer(EncodedMessage message, long arrivalUs, long number) {
+    long offer(EncodedMessage message, long arrival, long number) {
         String key = property.valueOf(message);
         if (key == null) {
             return NONE;
         }
         key = bounded(key);
         Newest former = byKey.get(key);
-        if (former != null && OldestMessageHeap.isBefore(arrivalUs, number, former.arrivalUs(), former.number())) {
+        if (former != null && OldestMessageHeap.isBefore(arrival, number, former.arrival(), former.number())) {
             return number;
         }
-        byKey.put(key, new Newest(arrivalUs, number));
+        byKey.put(key, new Newest(arrival, number));
         return former == null || former.number() == number ? NONE : former.number();
     }
 

@@ -6,70 +6,70 @@ import java.util.Arrays;
 final class OldestMessageHeap {
     private static final int INITIAL_CAPACITY = 4;
 
-    private long[] arrivalsUs = new long[INITIAL_CAPACITY];
+    private long[] arrivals = new long[INITIAL_CAPACITY];
     private long[] numbers = new long[INITIAL_CAPACITY];
     private int size;
 
     /** Whether the first message arrived before the second. */
-    static boolean isBefore(long arrivalUs, long number, long otherArrivalUs, long otherNumber) {
-        return arrivalUs < otherArrivalUs || arrivalUs == otherArrivalUs && number < otherNumber;
+    static boolean isBefore(long arrival, long number, long otherArrival, long otherNumber) {
+        return arrival < otherArrival || arrival == otherArrival && number < otherNumber;
     }
 
     int size() {
         return size;
     }
 
-    long firstArrivalUs() {
-        return arrivalsUs[0];
+    long firstArrival() {
+        return arrivals[0];
     }
 
     long firstNumber() {
         return numbers[0];
     }
 
-    void add(long arrivalUs, long number) {
+    void add(long arrival, long number) {
         if (size == numbers.length) {
             resize(2 * size);
         }
         int child = size++;
         while (child > 0) {
             int parent = (child - 1) / 2;
-            if (!isBefore(arrivalUs, number, arrivalsUs[parent], numbers[parent])) {
+            if (!isBefore(arrival, number, arrivals[parent], numbers[parent])) {
                 break;
             }
-            put(child, arrivalsUs[parent], numbers[parent]);
+            put(child, arrivals[parent], numbers[parent]);
             child = parent;
         }
-        put(child, arrivalUs, number);
+        put(child, arrival, number);
     }
 
     void removeFirst() {
         size--;
-        long arrivalUs = arrivalsUs[size];
+        long arrival = arrivals[size];
         long number = numbers[size];
         int parent = 0;
         while (2 * parent + 1 < size) {
             int child = 2 * parent + 1;
             if (child + 1 < size
-                    && isBefore(arrivalsUs[child + 1], numbers[child + 1], arrivalsUs[child], numbers[child])) {
+                    && isBefore(arrivals[child + 1], numbers[child + 1], arrivals[child], numbers[child])) {
                 child++;
             }
-            if (!isBefore(arrivalsUs[child], numbers[child], arrivalUs, number)) {
+            if (!isBefore(arrivals[child], numbers[child], arrival, number)) {
                 break;
             }
-            put(parent, arrivalsUs[child], numbers[child]);
+            put(parent, arrivals[child], numbers[child]);
             parent = child;
         }
-        put(parent, arrivalUs, number);
+        put(parent, arrival, number);
     }
 
-    private void put(int index, long arrivalUs, long number) {
-        arrivalsUs[index] = arrivalUs;
+    private void put(int index, long arrival, long number) {
+        arrivals[index] = arrival;
         numbers[index] = number;
     }
 
     private void resize(int capacity) {
-        arrivalsUs = Arrays.copyOf(arrivalsUs, capacity);
+        arrivals = Arrays.copyOf(arrivals, capacity);
         numbers = Arrays.copyOf(numbers, capacity);
     }
 }

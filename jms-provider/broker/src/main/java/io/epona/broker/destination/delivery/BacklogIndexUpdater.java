@@ -4,6 +4,7 @@ import io.epona.broker.destination.backlog.BacklogIndex;
 import io.epona.broker.destination.backlog.BacklogIndexRegistry;
 import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.message.MessageAges;
+import io.epona.broker.message.MessageNumbers;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.message.queue.QueueEntryVisitor;
@@ -16,7 +17,6 @@ import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
-import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.EpochClock;
 
 /** Keeps each {@link BacklogIndex} up to date, and removes the messages that newer values have replaced. Event loop only. */
@@ -150,7 +150,7 @@ public final class BacklogIndexUpdater implements BacklogIndex.BacklogMessageSou
     public long arrivalOnRelease(long dueMs) {
         long nowMs = clock.time();
         // If the clock was set back, message numbers are ahead of it and cannot be compared with due times.
-        boolean isClockBehind = TimeUnit.MICROSECONDS.toMillis(router.lastNumber()) > nowMs + MessageAges.BURST_MS;
+        boolean isClockBehind = MessageNumbers.timeMs(router.lastNumber()) > nowMs + MessageAges.BURST_MS;
         return dueMs > nowMs || isClockBehind ? router.takeNumber() : arrivalAt(dueMs);
     }
 
@@ -162,9 +162,7 @@ public final class BacklogIndexUpdater implements BacklogIndex.BacklogMessageSou
     }
 
     private long arrivalAt(long dueMs) {
-        long arrivalUs = TimeUnit.MILLISECONDS.toMicros(dueMs);
         // Later messages must count as newer even if the clock is set back.
-        router.resumeAfter(arrivalUs);
-        return arrivalUs;
+        return router.advanceTo(dueMs);
     }
 }

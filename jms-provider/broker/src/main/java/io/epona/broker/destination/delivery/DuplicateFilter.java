@@ -50,12 +50,15 @@ public final class DuplicateFilter {
 
     /** The id of a message, or null if it has none or its destination does not check it. */
     public String idOf(SendDestination destination, StoredMessage message) {
+        return encoded.wrap(message.buffer(), message.offset(), message.length()) ? idOf(destination, encoded) : null;
+    }
+
+    String idOf(SendDestination destination, EncodedMessage message) {
         DuplicateDetection detection = destination.duplicateDetection();
         if (destination.number() == 0
                 || !detection.isOn()
-                || !encoded.wrap(message.buffer(), message.offset(), message.length())
-                || !encoded.isWellFormed()
-                || encoded.length(EncodedMessage.MessagePart.PROPERTIES)
+                || !message.isWellFormed()
+                || message.length(EncodedMessage.MessagePart.PROPERTIES)
                         <= detection.idKey().length()) {
             return null;
         }
@@ -63,13 +66,13 @@ public final class DuplicateFilter {
             idKey = detection.idKey();
             reader = new MessagePropertyReader(idKey);
         }
-        String id = reader.valueOf(encoded);
+        String id = reader.valueOf(message);
         // All messages with an empty id would be duplicates of the first.
         if (id == null || id.isEmpty()) {
             return null;
         }
         // The producers of different sources choose their ids independently.
-        String source = routedFrom.valueOf(encoded);
+        String source = routedFrom.valueOf(message);
         return source == null ? id : source + '\n' + id;
     }
 

@@ -1,6 +1,8 @@
 package io.epona.broker.destination.delivery;
 
 import io.epona.broker.message.MessageAges;
+import io.epona.broker.message.MessageNumbers;
+import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.broker.storage.effect.HistoryRecordEncoder;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.protocol.Durability;
@@ -11,29 +13,37 @@ import org.agrona.concurrent.EpochClock;
  * The ascending numbers that messages and transactions share. Event loop only.
  *
  * <p>Clients identify unacknowledged messages by number, and a message may be lost with the memory or the tail of the
- * journal, so its number must not be reused after a restart. Numbers therefore track the wall clock in microseconds, which
- * works because producers are limited to a million messages per second. If the clock is set back, they count on from the
- * last one; {@link MessageAges} then gives their times.
+ * journal, so its number must not be reused after a restart. Numbers therefore {@linkplain MessageNumbers track the
+ * wall clock}. If the clock is set back, they count on from the last one; {@link MessageAges} then gives their times.
+ *
+ * <p>The change to fine numbers has no record of its own: the first one in the journal shows it. If a crash loses all of them,
+ * the numbers are coarse again, and so differ from the lost ones.
  */
 public final class MessageNumberSequence {
     /** The numbers of messages in memory exceed the last journaled one by less than this. */
-    private static final long MARK_INTERVAL = TimeUnit.SECONDS.toMicros(1);
+    private static final long MARK_INTERVAL_US = TimeUnit.SECONDS.toMicros(1);
 
     /** Longer than an operating system keeps a write in its page cache. */
-    private static final long MAX_SKIP = TimeUnit.MINUTES.toMicros(1);
+    private static final long MAX_SKIP_US = TimeUnit.MINUTES.toMicros(1);
 
     private final EpochClock clock;
+    private final MessageAges ages;
     private final JournalEffectWriter effects;
     private final boolean isJournalDurable;
     private long last;
+    /** Valid once the numbers are fine. */
+    private long lastCoarse;
+
     private long lastUnjournaled;
     private long lastMarked;
 
     /** Whether no number has been assigned since the last duty cycle ended. */
     private boolean isNewCycle;
 
-    public MessageNumberSequence(EpochClock clock, JournalEffectWriter effects, boolean isJournalDurable) {
+    public MessageNumberSequence(
+            EpochClock clock, MessageAges ages, JournalEffectWriter effects, boolean isJournalDurable) {
         this.clock = clock;
+        this.ages = ages;
         this.effects = effects;
         this.isJournalDurable = isJournalDurable;
     }
@@ -51,12 +61,35 @@ public final class MessageNumberSequence {
     }
 
     public void resumeAfter(long number) {
+        lastCoarse = Math.max(lastCoarse(), MessageNumbers.isFine(number) ? 0 : number);
         last = Math.max(last, number);
+        if (MessageNumbers.isFine(last)) {
+            ages.setFineAfter(lastCoarse);
+        }
     }
 
-    /** Ensures that later numbers are greater than those of any earlier time. */
-    public void advanceTo(long timeMs) {
-        resumeAfter(TimeUnit.MILLISECONDS.toMicros(timeMs));
+    /** The highest coarse number. Recovery needs it to find the messages of a time. */
+    public long lastCoarse() {
+        return MessageNumbers.isFine(last) ? lastCoarse : last;
+    }
+
+    /**
+     * Changes to fine numbers for good, unless another node of the cluster might not know them.
+     *
+     * @return whether the numbers are fine
+     */
+    public boolean refine() {
+        if (!MessageNumbers.isFine(last) && effects.versions().allows(EffectsSchemaVersions.FINE_NUMBERS)) {
+            resumeAfter(MessageNumbers.refine(last));
+        }
+        return MessageNumbers.isFine(last);
+    }
+
+    /** Ensures that later numbers are greater than those of any earlier time, and returns the number of this one. */
+    public long advanceTo(long timeMs) {
+        long number = ages.numberAt(timeMs);
+        resumeAfter(number);
+        return number;
     }
 
     /** Called at the end of a duty cycle. The next message may arrive much later, so its number is aligned with the clock. */
@@ -77,7 +110,7 @@ public final class MessageNumberSequence {
     public void mark() {
         // In earlier versions, this effect means that segments were dropped.
         if (isJournalDurable
-                && lastUnjournaled - lastMarked >= MARK_INTERVAL
+                && MessageNumbers.timeUs(lastUnjournaled) - MessageNumbers.timeUs(lastMarked) >= MARK_INTERVAL_US
                 && !effects.isGroupOpen()
                 && effects.versions().allows(HistoryRecordEncoder.VERSION)) {
             lastMarked = last;
@@ -91,9 +124,9 @@ public final class MessageNumberSequence {
      * does not take the numbers far ahead of the clock.
      */
     public void skipIfClockWentBack() {
-        long ahead = last - TimeUnit.MILLISECONDS.toMicros(clock.time());
-        if (ahead > TimeUnit.MILLISECONDS.toMicros(MessageAges.BURST_MS)) {
-            last += Math.min(MARK_INTERVAL + ahead, MAX_SKIP);
+        long aheadUs = MessageNumbers.timeUs(last) - TimeUnit.MILLISECONDS.toMicros(clock.time());
+        if (aheadUs > TimeUnit.MILLISECONDS.toMicros(MessageAges.BURST_MS)) {
+            resumeAfter(ages.rescale(MessageNumbers.timeUs(last) + Math.min(MARK_INTERVAL_US + aheadUs, MAX_SKIP_US)));
         }
     }
 }

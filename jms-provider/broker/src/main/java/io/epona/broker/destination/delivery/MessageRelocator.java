@@ -3,8 +3,9 @@ package io.epona.broker.destination.delivery;
 import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueEntryChunk;
-import io.epona.broker.storage.batch.MessageBatchHeader;
+import io.epona.broker.storage.batch.BatchTargets;
 import io.epona.broker.storage.batch.MessageBatchRecordBuilder;
+import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.broker.storage.effect.JournalMessageRecord;
@@ -31,7 +32,9 @@ public final class MessageRelocator {
     // The run of a batch's messages that has not been written yet
     private final MessageBatchRecordBuilder messageBatchRecordBuilder = new MessageBatchRecordBuilder();
     private final List<Entry> runEntries = new ArrayList<>();
-    private MessageBatchHeader runHeader;
+    private final IntArrayList runEnds = new IntArrayList();
+    private final BatchTargets runTargets = new BatchTargets();
+    private long runNumber;
 
     private record Entry(QueueEntryChunk chunk, int index) {}
 
@@ -77,7 +80,7 @@ public final class MessageRelocator {
         // A message that only non-durable subscriptions still hold must not survive a restart.
         boolean isSpilled = wasSpilled || targets.isEmpty();
         long copy = effects.messageRelocated(number, isSpilled, targets, deliveryCounts, duesMs, message);
-        repoint(found, copy, found.size());
+        repoint(found, copy);
     }
 
     /**
@@ -98,14 +101,14 @@ public final class MessageRelocator {
     }
 
     private void addToRun(long number, StoredMessage message) {
-        if (!continuesRun(number)) {
+        if (runEnds.isEmpty() || number != runNumber + runEnds.size() || !tryAddTargets()) {
             writeRun();
-            IntArrayList runTargets = new IntArrayList();
-            runTargets.addAll(targets);
-            runHeader = new MessageBatchHeader(number, 0, 0, true, runTargets);
+            tryAddTargets();
+            runNumber = number;
         }
         messageBatchRecordBuilder.add(message.buffer(), message.offset(), message.length(), message.checksumToKeep());
         runEntries.addAll(found);
+        runEnds.addInt(runEntries.size());
     }
 
     /** Whether a batch can describe the found entries. It has no delivery counts or due times. */
@@ -119,30 +122,31 @@ public final class MessageRelocator {
         return !targets.isEmpty();
     }
 
-    private boolean continuesRun(long number) {
-        return messageBatchRecordBuilder.count() > 0
-                && number == runHeader.number() + messageBatchRecordBuilder.count()
-                && targets.equals(runHeader.targets())
-                && found.size() == runEntries.size() / messageBatchRecordBuilder.count();
+    private boolean tryAddTargets() {
+        return runTargets.tryAdd(targets, effects.versions().allows(EffectsSchemaVersions.SELECTIVE_BATCHES));
     }
 
     private void writeRun() {
         if (messageBatchRecordBuilder.count() > 0) {
-            repoint(
-                    runEntries,
-                    effects.messageBatch(runHeader, messageBatchRecordBuilder, true),
-                    runEntries.size() / messageBatchRecordBuilder.count());
+            long copy = effects.messageBatch(runTargets.header(runNumber, 0, 0, true), messageBatchRecordBuilder, true);
+            int from = 0;
+            for (int i = 0; i < runEnds.size(); i++) {
+                repoint(runEntries.subList(from, runEnds.getInt(i)), copy);
+                from = runEnds.getInt(i);
+            }
             messageBatchRecordBuilder.clear();
+            runTargets.clear();
             runEntries.clear();
+            runEnds.clear();
         }
     }
 
-    /** @param shares how many entries refer to each message */
-    private void repoint(List<Entry> entries, long position, int shares) {
+    /** @param entries all that refer to one message */
+    private void repoint(List<Entry> entries, long position) {
         for (Entry entry : entries) {
             origins.add(position, entry.chunk().position(entry.index()));
             references.release(entry.chunk(), entry.index());
-            entry.chunk().relocate(entry.index(), position, shares);
+            entry.chunk().relocate(entry.index(), position, entries.size());
             references.retain(entry.chunk(), entry.index());
         }
     }

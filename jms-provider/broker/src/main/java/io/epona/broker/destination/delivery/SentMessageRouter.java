@@ -7,14 +7,11 @@ import io.epona.broker.destination.TemporaryDestinations;
 import io.epona.broker.destination.policy.DestinationAuthorizer;
 import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.message.EncodedMessage.MessagePart;
-import io.epona.broker.message.queue.MessageGroupKey;
 import io.epona.broker.message.queue.MessageQueue;
-import io.epona.broker.message.queue.QueueEntryAttributes;
 import io.epona.broker.message.selector.MessageGroupReader;
 import io.epona.broker.runtime.ProtocolViolationException;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.storage.archive.HistoryGaps;
-import io.epona.broker.storage.batch.MessageBatchHeader;
 import io.epona.broker.storage.batch.MessageBatchRecordBuilder;
 import io.epona.broker.storage.body.ExternalBodyStore;
 import io.epona.broker.storage.effect.JournalEffectWriter;
@@ -49,7 +46,8 @@ public final class SentMessageRouter {
     private final boolean isJournalDurable;
     private final EncodedMessage encoded = new EncodedMessage();
     private final MessageGroupReader groups = new MessageGroupReader();
-    private final MessageBatchRecordBuilder batch = new MessageBatchRecordBuilder();
+    private final NewQueueEntry entry = new NewQueueEntry();
+    private final PendingBatch batch;
     /** The message that {@link #encoded} wraps. */
     private StoredMessage read;
 
@@ -60,13 +58,6 @@ public final class SentMessageRouter {
     private final RouteResolver routes;
     private long publishedCount;
     private AppendListener appendListener = (destination, number, length) -> {};
-
-    /** Notified of each new persistent message in the journal, in number order. Copies are not new. */
-    @FunctionalInterface
-    public interface AppendListener {
-        /** @param destination the number of the message's queue or topic */
-        void onAppended(int destination, long number, int length);
-    }
 
     public SentMessageRouter(
             DestinationRegistry destinations,
@@ -87,6 +78,7 @@ public final class SentMessageRouter {
         this.numbers = numbers;
         this.duplicates = new DuplicateFilter(destinations, effects);
         this.routes = new RouteResolver(destinations);
+        this.batch = new PendingBatch(effects, numbers, references, gaps);
     }
 
     public DuplicateFilter duplicates() {
@@ -99,6 +91,16 @@ public final class SentMessageRouter {
 
     public long lastNumber() {
         return numbers.last();
+    }
+
+    /** See {@link MessageNumberSequence#lastCoarse}. */
+    public long lastCoarseNumber() {
+        return numbers.lastCoarse();
+    }
+
+    /** Ensures that later messages count as newer than a time, and returns the number of that time. */
+    long advanceTo(long timeMs) {
+        return numbers.advanceTo(timeMs);
     }
 
     /** Allocates the next number of the sequence that messages and transactions share. */
@@ -200,6 +202,12 @@ public final class SentMessageRouter {
         return encoded.priority();
     }
 
+    /** Like {@link DuplicateFilter#idOf}, without decoding the message again. */
+    public String duplicateIdOf(SendDestination destination, StoredMessage message) {
+        read(message);
+        return duplicates.idOf(destination, encoded);
+    }
+
     /** The durability level that the message's confirmation must wait for. */
     public Durability levelOf(StoredMessage message) {
         read(message);
@@ -242,7 +250,17 @@ public final class SentMessageRouter {
         if (isResent && !destination.isQueue() && !isRetained(destination) && !hasDurableQueue(queues)) {
             queues = List.of();
         }
-        String id = duplicates.idOf(destination, message);
+        return publishUnique(destination, queues, message, duplicateIdOf(destination, message), origin, endsGroup);
+    }
+
+    /** @param id the message's duplicate id, or null */
+    private boolean publishUnique(
+            SendDestination destination,
+            List<MessageQueue> queues,
+            StoredMessage message,
+            String id,
+            ProducerSequence origin,
+            boolean endsGroup) {
         if (id == null || !duplicates.isSupported()) {
             return publishTo(destination, queues, message, origin, endsGroup);
         }
@@ -350,77 +368,56 @@ public final class SentMessageRouter {
     }
 
     /**
-     * Like {@link #publishSent}, for the messages in {@code [from, to)}. Runs of persistent ones share a journal record.
+     * Like {@link #publishSent}, for the messages in {@code [from, to)}. Consecutive persistent ones share a journal record.
      *
-     * @param origin that of the first message, or null
+     * @param origin that of the first message, or null in a transaction. If it is given, no message has a duplicate id.
      * @return whether all were journaled as persistent
      */
     public boolean publishAll(
-            SendDestination sendDestination,
+            SendDestination destination,
             List<StoredMessage> messages,
             int from,
             int to,
             SendingConnectionIdentity sender,
             ProducerSequence origin,
             boolean endsGroup) {
-        boolean isBatched = to - from > 1 && acceptsBatches(sendDestination);
+        boolean isBatched =
+                to - from > 1 && isJournalDurable && effects.versions().allows(MessageBatchRecordBuilder.VERSION);
+        boolean isRetained = isRetained(destination);
         boolean areStored = true;
-        int start = from;
-        while (start < to) {
-            ProducerSequence first = origin == null
-                    ? null
-                    : new ProducerSequence(origin.producerId(), origin.sequence() + (start - from));
-            if (isBatched && collectBatch(sendDestination, messages, start, to) > 1) {
-                storeBatch(
-                        sendDestination,
-                        messages.subList(start, start + batch.count()),
-                        first == null ? NO_ORIGIN : first,
-                        endsGroup);
-                start += batch.count();
+        for (int i = from; i < to; i++) {
+            StoredMessage message = messages.get(i);
+            read(message);
+            List<MessageQueue> queues = destination.selected(message, sender, selected);
+            String id = origin == null ? duplicateIdOf(destination, message) : null;
+            boolean mayJoin = isBatched && id == null && encoded.isPersistent();
+            if (mayJoin && PendingBatch.accepts(message) && (isRetained || hasDurableQueue(queues))) {
+                if (!batch.tryAdd(destination, queues, message, encoded)) {
+                    storeBatch(destination, origin, i - from, endsGroup);
+                    boolean isAdded = batch.tryAdd(destination, queues, message, encoded);
+                    assert isAdded : "an empty batch has no room: length=" + message.length();
+                }
+            } else if (mayJoin && !isRetained && queues.isEmpty() && batch.count() > 0) {
+                onPublished(destination, 1);
+                batch.skip();
+                areStored = false;
             } else {
-                areStored &= publishSent(sendDestination, messages.get(start++), sender, first, false, endsGroup);
+                storeBatch(destination, origin, i - from, endsGroup);
+                ProducerSequence own = origin == null ? null : origin.plus(i - from);
+                areStored &= publishUnique(destination, queues, message, id, own, endsGroup);
             }
         }
+        storeBatch(destination, origin, to - from, endsGroup);
         return areStored;
     }
 
-    /** Whether all persistent messages to a target are journaled for the same queues. */
-    private boolean acceptsBatches(SendDestination sendDestination) {
-        return isJournalDurable
-                && effects.versions().allows(MessageBatchRecordBuilder.VERSION)
-                && !sendDestination.isSelective()
-                && (sendDestination.isRetained() || hasDurableQueue(sendDestination.queues()));
-    }
-
-    /** Fills the batch with the persistent messages without a duplicate id from an index on, and returns their number. */
-    private int collectBatch(SendDestination destination, List<StoredMessage> messages, int start, int end) {
-        batch.clear();
-        for (int i = start; i < end; i++) {
-            StoredMessage message = messages.get(i);
-            read(message);
-            if (!encoded.isPersistent()
-                    || !batch.hasRoomFor(message.length())
-                    || message.externalBody() != null
-                    || duplicates.idOf(destination, message) != null) {
-                break;
-            }
-            batch.add(message.buffer(), message.offset(), message.length(), message.checksumToKeep());
-        }
-        return batch.count();
-    }
-
-    private void storeBatch(
-            SendDestination sendDestination, List<StoredMessage> messages, ProducerSequence origin, boolean endsGroup) {
-        onPublished(sendDestination, messages.size());
-        long first = takeNumber();
-        resumeAfter(first + messages.size() - 1);
-        MessageBatchHeader header = new MessageBatchHeader(
-                first, origin.producerId(), origin.sequence(), false, durableTargets(sendDestination.queues()));
-        long position = effects.messageBatch(header, batch, endsGroup);
-        for (int i = 0; i < messages.size(); i++) {
-            EntryFields fields = entryFields(messages.get(i), false);
-            appendListener.onAppended(sendDestination.number(), first + i, fields.length());
-            enqueue(sendDestination.queues(), first + i, position, fields);
+    /** @param endIndex the index, counted from the origin, of the message that follows the batch */
+    private void storeBatch(SendDestination destination, ProducerSequence origin, int endIndex, boolean endsGroup) {
+        if (batch.count() > 0) {
+            onPublished(destination, batch.count());
+            // The record's last sequence covers the skipped messages, too.
+            ProducerSequence first = origin == null ? NO_ORIGIN : origin.plus(endIndex - batch.count());
+            batch.store(destination, first, appendListener, endsGroup);
         }
     }
 
@@ -445,12 +442,13 @@ public final class SentMessageRouter {
         boolean isSpilled = !isPersistent && isJournalDurable && memory.isFull();
         long number = takeNumber();
         // Read the fields before appending: an append may recycle the buffer that holds this message.
-        EntryFields fields = entryFields(message, isSpilled);
+        entry.read(encoded, message.size(), groups);
         long position;
         if (isPersistent || isSpilled) {
             bodies.addReference(message, 0, number, isPersistent);
+            PendingBatch.listDurable(queues, durableTargets);
             position = effects.messageAdded(
-                    number, origin == null ? NO_ORIGIN : origin, durableTargets(queues), isSpilled, message, endsGroup);
+                    number, origin == null ? NO_ORIGIN : origin, durableTargets, isSpilled, message, endsGroup);
         } else {
             numbers.onUnjournaled();
             long slot = memory.store(message);
@@ -458,44 +456,10 @@ public final class SentMessageRouter {
             position = ~slot;
         }
         if (isPersistent) {
-            appendListener.onAppended(destination, number, fields.length());
+            appendListener.onAppended(destination, number, entry.length());
         }
-        enqueue(queues, number, position, fields);
+        entry.addTo(queues, 0, queues.size(), number, position, isSpilled, references);
         return isPersistent;
-    }
-
-    /** The fields of a message that its queue entries keep. */
-    private record EntryFields(
-            int length, int priority, long expirationMs, long dueMs, long group, boolean isSpilled) {}
-
-    private EntryFields entryFields(StoredMessage message, boolean isSpilled) {
-        read(message);
-        return new EntryFields(
-                message.size(),
-                encoded.priority(),
-                encoded.expirationMs(),
-                encoded.dueMs(),
-                groups.groupOf(encoded),
-                isSpilled);
-    }
-
-    private void enqueue(List<MessageQueue> queues, long number, long position, EntryFields fields) {
-        int traits = QueueEntryAttributes.of(queues.size(), fields.isSpilled(), 0);
-        for (int i = 0; i < queues.size(); i++) {
-            MessageQueue queue = queues.get(i);
-            references.retain(position, QueueEntryAttributes.share(fields.length(), traits));
-            queue.add(
-                    number,
-                    position,
-                    fields.length(),
-                    fields.priority(),
-                    fields.expirationMs(),
-                    fields.dueMs(),
-                    traits);
-            if (fields.group() != MessageGroupKey.NONE) {
-                queue.setLastGroup(fields.priority(), fields.group());
-            }
-        }
     }
 
     /** Decodes a message, unless it is the one that was decoded last. */
@@ -525,16 +489,5 @@ public final class SentMessageRouter {
             }
         }
         return false;
-    }
-
-    private IntArrayList durableTargets(List<MessageQueue> queues) {
-        durableTargets.clear();
-        for (int i = 0; i < queues.size(); i++) {
-            MessageQueue queue = queues.get(i);
-            if (queue.isDurable()) {
-                durableTargets.addInt(queue.number());
-            }
-        }
-        return durableTargets;
     }
 }

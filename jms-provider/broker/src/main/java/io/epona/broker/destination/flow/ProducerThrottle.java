@@ -12,11 +12,12 @@ import io.epona.protocol.ErrorCode;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.agrona.concurrent.EpochClock;
 
 /**
  * The capacity that all producers share. Withholds all credit while the journal or the message memory is saturated or the
- * ingest rate is exceeded, and rejects messages that do not fit on disk. Event loop only.
+ * message numbers cannot keep up, and rejects messages that do not fit on disk. Event loop only.
  */
 public final class ProducerThrottle {
     /** The size of a record beyond its message: a fixed part, and a part per queue. */
@@ -46,6 +47,7 @@ public final class ProducerThrottle {
     private final InMemoryMessageStore memory;
     private final boolean canSpill;
     private final HeapBudget heap;
+    private final BooleanSupplier refineNumbers;
     private final DestinationSendGate journalGate;
     private final Set<Waiter> waiting = new LinkedHashSet<>();
 
@@ -55,12 +57,15 @@ public final class ProducerThrottle {
     private long excessUs;
     private boolean isReopenScheduled;
 
+    /** @param refineNumbers changes to fine message numbers if possible, and returns whether they are fine */
     public ProducerThrottle(
             BrokerEventLoop loop,
             Journal journal,
             InMemoryMessageStore memory,
             CoreSettings settings,
-            EpochClock clock) {
+            EpochClock clock,
+            BooleanSupplier refineNumbers) {
+        this.refineNumbers = refineNumbers;
         this.loop = loop;
         this.excessUs = TimeUnit.NANOSECONDS.toMicros(loop.nanoTime());
         this.journal = journal;
@@ -110,19 +115,22 @@ public final class ProducerThrottle {
     }
 
     /**
-     * Whether more than a million messages arrive per second. A message number is its arrival time in microseconds, so the
-     * numbers would run ahead of the clock, and a restart could reuse those of lost messages.
+     * Whether more than a million messages arrive per second, and the numbers must stay coarse for an older node. They would
+     * run ahead of the clock, and a restart could reuse those of lost messages.
      */
     private boolean isRateExceeded() {
         long nowUs = TimeUnit.NANOSECONDS.toMicros(loop.nanoTime());
         excess = Math.max(0, excess - (nowUs - excessUs));
         excessUs = nowUs;
-        if (excess > BURST && !isReopenScheduled) {
+        if (excess <= BURST || refineNumbers.getAsBoolean()) {
+            return false;
+        }
+        if (!isReopenScheduled) {
             // A duty cycle follows every timer.
             isReopenScheduled = true;
             loop.schedule(TimeUnit.MICROSECONDS.toMillis(excess - BURST) + 1, () -> isReopenScheduled = false);
         }
-        return excess > BURST;
+        return true;
     }
 
     /** Whether the write backlog is large enough for background work to pause briefly. */

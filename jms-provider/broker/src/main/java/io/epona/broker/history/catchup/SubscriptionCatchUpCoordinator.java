@@ -142,10 +142,13 @@ public final class SubscriptionCatchUpCoordinator {
         } else if (!isDurable) {
             throw rejection("an in-memory broker retains no history");
         }
-        long now = TimeUnit.MILLISECONDS.toMicros(clock.time());
+        long nowMs = clock.time();
+        long now = ages.numberAt(nowMs);
         long after = from < 0
-                ? Math.max(Beginning.OLDEST, ages.lastNumberBefore(TimeUnit.MICROSECONDS.toMillis(now + from)))
-                : from;
+                ? Math.max(
+                        Beginning.OLDEST,
+                        ages.lastNumberBefore(nowMs + Math.floorDiv(from, TimeUnit.MILLISECONDS.toMicros(1))))
+                : from == Beginning.OLDEST ? from : ages.rescale(from);
         if (after > Math.max(now, numbers.last())) {
             throw rejection("time is not in the past: from=" + MessageHistoryReader.timeOf(after) + " now="
                     + MessageHistoryReader.timeOf(now));

@@ -74,7 +74,7 @@ final class RetainedSizeCounter {
         return scanner == null ? journal.appendPosition() : scanner.readPosition();
     }
 
-    /** See {@link io.epona.broker.destination.delivery.SentMessageRouter.AppendListener}. */
+    /** See {@link io.epona.broker.destination.delivery.AppendListener}. */
     void onAppended(int destination, long number, int length) {
         if (noted.size() == NOTED_LIMIT * VALUES_PER_MESSAGE) {
             notedAfter = NOT_NOTING;

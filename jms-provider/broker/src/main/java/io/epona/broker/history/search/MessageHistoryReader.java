@@ -3,6 +3,7 @@ package io.epona.broker.history.search;
 import io.epona.broker.destination.SendDestination;
 import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.message.EncodedMessage.MessagePart;
+import io.epona.broker.message.MessageNumbers;
 import io.epona.broker.message.selector.MessageSelector;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.storage.archive.MessageHistoryMetadata;
@@ -14,7 +15,6 @@ import io.epona.broker.storage.index.JournalReaderPins;
 import io.epona.journal.JournalFailedException;
 import io.epona.protocol.ErrorCode;
 import java.time.Instant;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Reads the history of one queue or topic: exactly the committed, uncancelled messages that arrived since it was
@@ -86,13 +86,13 @@ public final class MessageHistoryReader {
             throw new RequestRejectedException(
                     ErrorCode.ILLEGAL_STATE,
                     "start time is before the retained history: from=" + timeOf(after) + " oldest="
-                            + timeOf(complete + TimeUnit.MILLISECONDS.toMicros(1) - 1));
+                            + Instant.ofEpochMilli(MessageNumbers.ceilingMs(complete)));
         }
     }
 
     /** The arrival time of the message with this number. */
     public static Instant timeOf(long number) {
-        return Instant.ofEpochMilli(TimeUnit.MICROSECONDS.toMillis(number));
+        return Instant.ofEpochMilli(MessageNumbers.timeMs(number));
     }
 
     private void open(long after) {

@@ -11,6 +11,7 @@ import io.epona.broker.effects.PendingAddedDecoder;
 import io.epona.broker.effects.PendingCommittedDecoder;
 import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.message.EncodedMessage.MessagePart;
+import io.epona.broker.message.MessageNumbers;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueName;
 import io.epona.broker.runtime.report.ReportPageBuilder;
@@ -35,7 +36,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Traces one message through the log, including its copies, which share its id. Interleaves the delivery events that
@@ -147,7 +147,7 @@ public final class MessageTracer {
                 if (classifier.isReplayed(encoded)) {
                     replayedNumbers.add(archive.number());
                 }
-                long timeMs = TimeUnit.MICROSECONDS.toMillis(archive.number());
+                long timeMs = MessageNumbers.timeMs(archive.number());
                 archived.put(
                         archive.number(),
                         new Row(timeMs, "stored", destination(), destination().toString(), "archived by retention"));

@@ -1,12 +1,13 @@
 package io.epona.broker.message.queue;
 
+import io.epona.broker.message.MessageNumbers;
 import io.epona.broker.message.collections.LongHeap;
 import io.epona.protocol.Protocol;
 
 /** A consumer attached to a queue: its flow-control credit and its in-flight messages. */
 public final class QueueConsumer {
     /** An offer has the rank of its priority above its message number, so that offers sort in the order of delivery. */
-    private static final int OFFER_RANK_SHIFT = 59;
+    private static final int OFFER_RANK_SHIFT = MessageNumbers.BITS;
 
     private static final long OFFER_NUMBER_MASK = (1L << OFFER_RANK_SHIFT) - 1;
 

@@ -138,7 +138,7 @@ public final class Checkpointer {
     }
 
     private void writeNumbers() {
-        effects.numbersGiven(router.lastNumber(), destinations.lastNumber());
+        effects.numbersGiven(router.lastNumber(), router.lastCoarseNumber(), destinations.lastNumber());
     }
 
     private void nextQueue() {

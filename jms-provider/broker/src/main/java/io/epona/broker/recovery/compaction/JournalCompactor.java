@@ -332,7 +332,7 @@ public final class JournalCompactor {
     }
 
     private void drop() {
-        effects.numbersGiven(router.lastNumber(), destinations.lastNumber());
+        effects.numbersGiven(router.lastNumber(), router.lastCoarseNumber(), destinations.lastNumber());
         ExpectedJournalStart.write(journal, effects.versions().active(), segmentEnd);
         journal.dropBefore(segmentEnd);
         recorded.forEach(part -> part.forgetBefore(segmentEnd));

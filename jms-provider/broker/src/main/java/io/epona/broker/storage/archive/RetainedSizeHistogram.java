@@ -1,10 +1,10 @@
 package io.epona.broker.storage.archive;
 
 import io.epona.broker.message.MessageAges;
+import io.epona.broker.message.MessageNumbers;
 import io.epona.broker.settings.Retention;
 import java.util.ArrayDeque;
 import java.util.Collection;
-import java.util.concurrent.TimeUnit;
 
 /**
  * The exact size of one destination's history, in <em>extents</em> of consecutive messages. An extent expires as a whole,
@@ -54,10 +54,7 @@ public final class RetainedSizeHistogram {
     void add(long number, int length, Retention retention, int segmentLength) {
         Extent newest = extents.peekLast();
         if (newest == null || isClosed(newest, number, retention)) {
-            long expired = expiredUpTo(
-                    retention,
-                    TimeUnit.MILLISECONDS.toMicros(
-                            Math.max(0, TimeUnit.MICROSECONDS.toMillis(number) - retention.ms())));
+            long expired = expiredUpTo(retention, lastBefore(MessageNumbers.timeMs(number) - retention.ms()));
             mergeUpTo(expired, Math.max(segmentLength, bytes / MAX_PARTS));
             long retained = bytesAfter(expired);
             extentLimit =
@@ -70,11 +67,24 @@ public final class RetainedSizeHistogram {
         }
     }
 
+    /** The end of the last extent that is complete by a time, or 0. */
+    private long lastBefore(long timeMs) {
+        long last = 0;
+        for (Extent extent : extents) {
+            if (MessageNumbers.ceilingMs(extent.last) > timeMs) {
+                break;
+            }
+            last = extent.last;
+        }
+        return last;
+    }
+
     private boolean isClosed(Extent extent, long nextNumber, Retention retention) {
         return extent.bytes >= Math.max(extentLimit, MIN_LENGTH)
                 || retention.bytes() > 0 && extent.bytes >= retention.bytes() / PARTS
                 || retention.ms() > 0
-                        && TimeUnit.MICROSECONDS.toMillis(nextNumber - extent.first) > retention.ms() / PARTS;
+                        && MessageNumbers.timeMs(nextNumber) - MessageNumbers.timeMs(extent.first)
+                                > retention.ms() / PARTS;
     }
 
     /**
@@ -151,7 +161,7 @@ public final class RetainedSizeHistogram {
     public long nextExpiryMs(long number, Retention retention) {
         for (Extent extent : extents) {
             if (extent.last > number && retention.ms() > 0) {
-                return TimeUnit.MICROSECONDS.toMillis(extent.last) + Math.min(retention.ms(), Long.MAX_VALUE / 2);
+                return MessageNumbers.timeMs(extent.last) + Math.min(retention.ms(), Long.MAX_VALUE / 2);
             }
         }
         return Long.MAX_VALUE;

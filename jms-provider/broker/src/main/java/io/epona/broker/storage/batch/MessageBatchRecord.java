@@ -27,7 +27,7 @@ public final class MessageBatchRecord {
 
     private static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
     private static final int TARGET_LENGTH = TargetsDecoder.sbeBlockLength();
-    private static final int ENTRY_LENGTH = EntriesDecoder.sbeBlockLength();
+    private static final int SELECTION_OFFSET = EntriesDecoder.selectionEncodingOffset();
     private static final int TARGETS_OFFSET = MessageBatchDecoder.BLOCK_LENGTH + TargetsDecoder.HEADER_SIZE;
 
     private DirectBuffer buffer;
@@ -38,6 +38,7 @@ public final class MessageBatchRecord {
     private int messages;
 
     private int count;
+    private int entryLength;
 
     /** Wraps the body of an intact record. */
     public MessageBatchRecord wrap(DirectBuffer newBuffer, int offset) {
@@ -48,7 +49,8 @@ public final class MessageBatchRecord {
         block = offset + MessageHeaderDecoder.ENCODED_LENGTH;
         entries = entriesOffset(buffer, block);
         count = countBefore(buffer, entries);
-        messages = entries + count * ENTRY_LENGTH + MessageBatchDecoder.messagesHeaderLength();
+        entryLength = entryLength(buffer, entries);
+        messages = entries + count * entryLength + MessageBatchDecoder.messagesHeaderLength();
         return this;
     }
 
@@ -97,7 +99,8 @@ public final class MessageBatchRecord {
         }
         int entries = entriesOffset(buffer, block);
         int checked = block + MessageBatchDecoder.numberEncodingOffset();
-        return entries + countBefore(buffer, entries) * ENTRY_LENGTH <= offset + Math.min(length, MAX_LENGTH)
+        return entries + (long) countBefore(buffer, entries) * entryLength(buffer, entries)
+                        <= offset + Math.min(length, MAX_LENGTH)
                 && buffer.getInt(block + MessageBatchDecoder.headerChecksumEncodingOffset(), ORDER)
                         == MessageChecksum.of(buffer, checked, entries - checked);
     }
@@ -105,6 +108,10 @@ public final class MessageBatchRecord {
     private static int entriesOffset(DirectBuffer buffer, int block) {
         int targets = block + TARGETS_OFFSET;
         return targets + countBefore(buffer, targets) * TARGET_LENGTH + EntriesDecoder.HEADER_SIZE;
+    }
+
+    private static int entryLength(DirectBuffer buffer, int entries) {
+        return Short.toUnsignedInt(buffer.getShort(entries - EntriesDecoder.HEADER_SIZE, ORDER));
     }
 
     /** The size of a group, which is the last field of the group's header. */
@@ -118,7 +125,21 @@ public final class MessageBatchRecord {
         for (int at = block + TARGETS_OFFSET; at < entries - EntriesDecoder.HEADER_SIZE; at += TARGET_LENGTH) {
             targets.addInt(buffer.getInt(at, ORDER));
         }
-        return new MessageBatchHeader(firstNumber(), producerId(), firstSequence(), isRelocated(), targets);
+        IntArrayList selections = new IntArrayList();
+        for (int i = 0; i < count && isSelective(); i++) {
+            selections.addInt(selection(i));
+        }
+        return new MessageBatchHeader(firstNumber(), producerId(), firstSequence(), isRelocated(), targets, selections);
+    }
+
+    /** Whether the messages differ in their targets. */
+    public boolean isSelective() {
+        return entryLength > SELECTION_OFFSET;
+    }
+
+    /** A bit for each target that has a message; 0 unless the batch {@linkplain #isSelective is selective}. */
+    public int selection(int index) {
+        return isSelective() ? buffer.getInt(entries + index * entryLength + SELECTION_OFFSET, ORDER) : 0;
     }
 
     /** The buffer offset of the group of targets. */
@@ -162,12 +183,14 @@ public final class MessageBatchRecord {
     }
 
     public int checksum(int index) {
-        return buffer.getInt(entries + index * ENTRY_LENGTH + EntriesDecoder.checksumEncodingOffset(), ORDER);
+        // A damaged selection thus fails the message's checksum.
+        return buffer.getInt(entries + index * entryLength + EntriesDecoder.checksumEncodingOffset(), ORDER)
+                ^ selection(index);
     }
 
     private int end(int index) {
         return Short.toUnsignedInt(
-                buffer.getShort(entries + index * ENTRY_LENGTH + EntriesDecoder.endEncodingOffset(), ORDER));
+                buffer.getShort(entries + index * entryLength + EntriesDecoder.endEncodingOffset(), ORDER));
     }
 
     /**

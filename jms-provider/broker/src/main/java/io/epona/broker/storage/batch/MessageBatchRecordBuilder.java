@@ -1,5 +1,6 @@
 package io.epona.broker.storage.batch;
 
+import io.epona.broker.effects.GroupSizeEncodingEncoder;
 import io.epona.broker.effects.MessageBatchEncoder;
 import io.epona.broker.effects.MessageBatchEncoder.EntriesEncoder;
 import io.epona.broker.effects.MessageBatchEncoder.TargetsEncoder;
@@ -8,6 +9,7 @@ import io.epona.buffer.NioBuffer;
 import io.epona.protocol.MessageBatch;
 import io.epona.protocol.MessageChecksum;
 import io.epona.shaded.org.agrona.collections.IntArrayList;
+import java.nio.ByteOrder;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
@@ -19,6 +21,9 @@ public final class MessageBatchRecordBuilder {
     /** The limit for the messages of a record together. It is that of a frame, so that a frame needs one record. */
     public static final int MAX_MESSAGES_LENGTH = MessageBatch.MAX_LENGTH;
 
+    private static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
+
+    private final GroupSizeEncodingEncoder groupHeader = new GroupSizeEncodingEncoder();
     private final MessageHeaderEncoder sbeHeader = new MessageHeaderEncoder();
     private final MessageBatchEncoder encoder = new MessageBatchEncoder();
     private final IntArrayList checksums = new IntArrayList();
@@ -57,7 +62,7 @@ public final class MessageBatchRecordBuilder {
                 + TargetsEncoder.HEADER_SIZE
                 + header.targets().size() * TargetsEncoder.sbeBlockLength()
                 + EntriesEncoder.HEADER_SIZE
-                + count() * EntriesEncoder.sbeBlockLength()
+                + count() * entryLength(header)
                 + MessageBatchEncoder.messagesHeaderLength()
                 + messagesLength;
     }
@@ -72,12 +77,29 @@ public final class MessageBatchRecordBuilder {
         for (int i = 0; i < header.targets().size(); i++) {
             targets.next().queue(header.targets().getInt(i));
         }
-        EntriesEncoder entries = encoder.entriesCount(count());
+        // The generated encoder cannot omit the selections.
+        int entryLength = entryLength(header);
+        groupHeader.wrap(buffer, encoder.limit()).blockLength(entryLength).numInGroup(count());
+        int at = encoder.limit() + EntriesEncoder.HEADER_SIZE;
         int checked = encoder.offset() + MessageBatchEncoder.numberEncodingOffset();
-        encoder.headerChecksum(MessageChecksum.of(buffer, checked, encoder.limit() - checked));
+        encoder.headerChecksum(MessageChecksum.of(buffer, checked, at - checked));
+        boolean isSelective = !header.selections().isEmpty();
         for (int i = 0; i < count(); i++) {
-            entries.next().checksum(checksums.getInt(i)).end(ends.getInt(i));
+            int selection = isSelective ? header.selections().getInt(i) : 0;
+            buffer.putInt(at + EntriesEncoder.checksumEncodingOffset(), checksums.getInt(i) ^ selection, ORDER);
+            buffer.putShort(at + EntriesEncoder.endEncodingOffset(), (short) ends.getInt(i), ORDER);
+            if (isSelective) {
+                buffer.putInt(at + EntriesEncoder.selectionEncodingOffset(), selection, ORDER);
+            }
+            at += entryLength;
         }
+        encoder.limit(at);
         encoder.putMessages(messages, 0, messagesLength);
+    }
+
+    private static int entryLength(MessageBatchHeader header) {
+        return header.selections().isEmpty()
+                ? EntriesEncoder.selectionEncodingOffset()
+                : EntriesEncoder.sbeBlockLength();
     }
 }

@@ -34,6 +34,12 @@ public final class EffectsSchemaVersions implements JournaledState {
     /** The first version with external bodies, which messages above 16 MiB need. */
     public static final int EXTERNAL_BODIES = 15;
 
+    /** The first version whose batch records may have different queues for each message. */
+    public static final int SELECTIVE_BATCHES = 16;
+
+    /** The first version with fine message numbers, which an older broker would take for times far in the future. */
+    public static final int FINE_NUMBERS = 16;
+
     private int active = BASELINE;
     private long recordedAt;
 

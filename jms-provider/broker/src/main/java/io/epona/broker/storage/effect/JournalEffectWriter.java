@@ -145,7 +145,12 @@ public final class JournalEffectWriter {
     }
 
     /** The producer of a message and its sequence number, 0 for none. */
-    public record ProducerSequence(long producerId, long sequence) {}
+    public record ProducerSequence(long producerId, long sequence) {
+        /** The sequence this many sends later. */
+        public ProducerSequence plus(int count) {
+            return new ProducerSequence(producerId, sequence + count);
+        }
+    }
 
     /**
      * Records that a message was added to its target queues.
@@ -248,11 +253,17 @@ public final class JournalEffectWriter {
 
     /** Records the highest message and destination numbers assigned so far. */
     public void numbersGiven(long lastMessage, int lastDestination) {
+        numbersGiven(lastMessage, 0, lastDestination);
+    }
+
+    /** Also records the highest coarse message number, for a reader that will not see the earlier records. */
+    public void numbersGiven(long lastMessage, long lastCoarseMessage, int lastDestination) {
         MutableDirectBuffer buffer = claim(NumbersGivenEncoder.TEMPLATE_ID, HEADER + NumbersGivenEncoder.BLOCK_LENGTH);
         numbersGiven
                 .wrapAndApplyHeader(buffer, sink.claimOffset(), header)
                 .lastMessage(lastMessage)
-                .lastDestination(lastDestination);
+                .lastDestination(lastDestination)
+                .lastCoarseMessage(lastCoarseMessage);
         commitAsOwnGroup();
     }
 

@@ -241,10 +241,11 @@ public final class JournalMessageRecord {
         return isBatch() ? batch.count() : 1;
     }
 
-    /** The queues that have the record's messages. A record of a large transaction has a {@link #destination} instead. */
+    /** The queues that have the message. A record of a large transaction has a {@link #destination} instead. */
     public MessageTargets targets() {
         assert type != PendingAddedDecoder.TEMPLATE_ID;
-        return targets.wrap(buffer, targetsOffset, type == MessageRelocatedDecoder.TEMPLATE_ID);
+        targets.wrap(buffer, targetsOffset, type == MessageRelocatedDecoder.TEMPLATE_ID);
+        return isBatch() && batch.isSelective() ? targets.select(batch.selection(batch.indexOf(number))) : targets;
     }
 
     /** The producer that sent the messages, 0 if the record does not say. */

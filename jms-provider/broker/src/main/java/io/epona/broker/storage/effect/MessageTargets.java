@@ -2,6 +2,7 @@ package io.epona.broker.storage.effect;
 
 import io.epona.broker.effects.GroupSizeEncodingDecoder;
 import io.epona.broker.effects.MessageRelocatedDecoder.TargetsDecoder;
+import io.epona.broker.storage.batch.BatchTargets;
 import java.nio.ByteOrder;
 import org.agrona.DirectBuffer;
 
@@ -14,16 +15,26 @@ public final class MessageTargets {
 
     private final GroupSizeEncodingDecoder group = new GroupSizeEncodingDecoder();
     private boolean hasDeliveryState;
+    private boolean isSelective;
+    private int selection;
 
     /** @param hasNewDeliveryState whether a delivery count and a due time follow each queue number */
     MessageTargets wrap(DirectBuffer buffer, int offset, boolean hasNewDeliveryState) {
         group.wrap(buffer, offset);
         hasDeliveryState = hasNewDeliveryState;
+        isSelective = false;
+        return this;
+    }
+
+    /** Leaves only the targets whose bits are set. A damaged record may have more bits than targets. */
+    MessageTargets select(int bits) {
+        isSelective = true;
+        selection = bits & BatchTargets.firstBits(group.numInGroup());
         return this;
     }
 
     public int count() {
-        return group.numInGroup();
+        return isSelective ? Integer.bitCount(selection) : group.numInGroup();
     }
 
     /** The number of a queue or durable subscription. */
@@ -43,6 +54,15 @@ public final class MessageTargets {
     }
 
     private int offset(int index) {
-        return group.offset() + GroupSizeEncodingDecoder.ENCODED_LENGTH + index * group.blockLength();
+        int element = isSelective ? selectedElement(index) : index;
+        return group.offset() + GroupSizeEncodingDecoder.ENCODED_LENGTH + element * group.blockLength();
+    }
+
+    private int selectedElement(int index) {
+        int bits = selection;
+        for (int i = 0; i < index; i++) {
+            bits ^= Integer.lowestOneBit(bits);
+        }
+        return Integer.numberOfTrailingZeros(bits);
     }
 }

@@ -33,12 +33,14 @@ class ProducerThrottleTest implements BrokerEventLoop, DurabilityListener, Produ
     private long dueMs;
     private Runnable timer;
     private int grantCount;
+    private boolean areNumbersFine;
     private final ProducerThrottle throttle = new ProducerThrottle(
             this,
             new VolatileJournal(this),
             new InMemoryMessageStore(1, new ExternalBodyStore(new JournalEffectWriter(Durability.OS), () -> 0)),
             SETTINGS,
-            () -> nowMs);
+            () -> nowMs,
+            () -> areNumbersFine);
 
     private void send(int count) {
         for (int i = 0; i < count; i++) {
@@ -54,6 +56,16 @@ class ProducerThrottleTest implements BrokerEventLoop, DurabilityListener, Produ
 
         send(1);
         assertTrue(throttle.mustWait(this));
+    }
+
+    @Test
+    void shouldAllowAnyRateWithFineNumbers() {
+        send(10_000_000);
+        assertTrue(throttle.mustWait(this));
+
+        areNumbersFine = true;
+
+        assertFalse(throttle.mustWait(this));
     }
 
     @Test

@@ -104,7 +104,7 @@ class CronSchedulerTest {
         };
         flow = new FlowControl(
                 loop,
-                new ProducerThrottle(loop, journal, state.memory(), settings, () -> nowMs),
+                new ProducerThrottle(loop, journal, state.memory(), settings, () -> nowMs, state.numbers()::refine),
                 settings.limits().producerWindow());
         scheduler = new CronScheduler(
                 loop,

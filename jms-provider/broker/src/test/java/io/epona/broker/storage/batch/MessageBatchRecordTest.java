@@ -5,14 +5,17 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.storage.effect.JournalMessageRecord;
+import io.epona.broker.storage.effect.MessageTargets;
 import io.epona.buffer.NioBuffer;
 import io.epona.protocol.MessageChecksum;
 import io.epona.shaded.org.agrona.collections.IntArrayList;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -25,12 +28,15 @@ class MessageBatchRecordTest {
     private static final int SHARED_LENGTH = 8 + 29 + 4 + 2 * 4 + 4;
 
     private static byte[] encode() {
+        return encode(new MessageBatchHeader(100, 7, 40, false, new IntArrayList(new int[] {3, 5}, 2, 0)));
+    }
+
+    private static byte[] encode(MessageBatchHeader header) {
         MessageBatchRecordBuilder builder = new MessageBatchRecordBuilder();
         for (String text : MESSAGES.values()) {
             NioBuffer message = wrap(text.getBytes(StandardCharsets.US_ASCII));
             builder.add(message, 0, text.length(), MessageChecksum.of(message, 0, text.length()));
         }
-        MessageBatchHeader header = new MessageBatchHeader(100, 7, 40, false, new IntArrayList(new int[] {3, 5}, 2, 0));
         byte[] body = new byte[builder.encodedLength(header)];
         builder.encode(header, wrap(body), 0);
         return body;
@@ -62,6 +68,64 @@ class MessageBatchRecordTest {
 
         assertEquals(MESSAGES, salvage(HexFormat.of().parseHex(golden)));
         assertEquals(golden.substring(16), HexFormat.of().formatHex(encode()).substring(16));
+    }
+
+    private static IntArrayList queues(int... numbers) {
+        IntArrayList queues = new IntArrayList();
+        IntStream.of(numbers).forEach(queues::addInt);
+        return queues;
+    }
+
+    private static Map<Long, List<Integer>> salvageTargets(byte[] body) {
+        Map<Long, List<Integer>> found = new TreeMap<>();
+        JournalMessageRecord record = new JournalMessageRecord();
+        if (record.wrapDamaged(wrap(body), 0, body.length)) {
+            while (record.next()) {
+                MessageTargets targets = record.targets();
+                found.put(
+                        record.number(),
+                        IntStream.range(0, targets.count())
+                                .mapToObj(targets::queue)
+                                .toList());
+            }
+        }
+        return found;
+    }
+
+    @Test
+    void shouldKeepTheQueuesOfEachMessageAndNeverYieldWrongOnesAfterAFlippedBit() {
+        Map<Long, List<Integer>> expected =
+                new TreeMap<>(Map.of(100L, List.of(5), 101L, List.of(5), 102L, List.of(), 103L, List.of(5, 3)));
+        BatchTargets targets = new BatchTargets();
+        for (IntArrayList each : List.of(queues(5), queues(5), queues(), queues(3, 5))) {
+            assertTrue(targets.tryAdd(each, true));
+        }
+        byte[] intact = encode(targets.header(100, 7, 40, false));
+        assertEquals(expected, salvageTargets(intact));
+
+        for (int bit = 0; bit < intact.length * Byte.SIZE; bit++) {
+            byte[] body = intact.clone();
+            body[bit / Byte.SIZE] ^= (byte) (1 << bit % Byte.SIZE);
+            Map<Long, List<Integer>> found = salvageTargets(body);
+            assertTrue(expected.entrySet().containsAll(found.entrySet()), "bit=" + bit);
+            assertTrue(found.size() >= expected.size() - 2, "bit=" + bit);
+        }
+    }
+
+    @Test
+    void shouldLimitTheQueuesOfMessagesThatDiffer() {
+        BatchTargets targets = new BatchTargets();
+        targets.tryAdd(queues(IntStream.range(1, BatchTargets.MAX_SELECTIVE).toArray()), true);
+
+        assertFalse(targets.tryAdd(queues(1), false));
+        assertTrue(targets.tryAdd(queues(1), true));
+        assertTrue(targets.tryAdd(queues(32), true));
+        assertFalse(targets.tryAdd(queues(1, 33), true));
+        assertTrue(targets.tryAdd(queues(1, 32), true));
+
+        Map<Long, List<Integer>> found = salvageTargets(encode(targets.header(100, 7, 40, false)));
+        assertEquals(BatchTargets.MAX_SELECTIVE - 1, found.remove(100L).size());
+        assertEquals(Map.of(101L, List.of(1), 102L, List.of(32), 103L, List.of(1, 32)), found);
     }
 
     @Test
