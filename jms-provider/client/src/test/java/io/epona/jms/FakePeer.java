@@ -31,6 +31,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** A broker's end of one socket: writes the frames that a broker can write. */
 final class FakePeer {
@@ -39,6 +40,9 @@ final class FakePeer {
     private final Queue<NioBuffer> batched = new ArrayDeque<>();
     private final NioBuffer buffer = NioBuffer.growable(1024);
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
+
+    /** How many frames with messages have arrived. */
+    final AtomicInteger sendFrameCount = new AtomicInteger();
 
     FakePeer(Socket socket) throws IOException {
         this.socket = socket;
@@ -79,6 +83,10 @@ final class FakePeer {
             in.readFully(frame);
             NioBuffer view = new NioBuffer();
             view.wrap(frame);
+            int template = new MessageHeaderDecoder().wrap(view, 0).templateId();
+            if (template == SendEncoder.TEMPLATE_ID || template == SendBatchDecoder.TEMPLATE_ID) {
+                sendFrameCount.incrementAndGet();
+            }
             return view;
         } catch (EOFException e) {
             return null;
