@@ -44,7 +44,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Links, transactions and connections that end with work in flight, on a gateway whose buffers hold one long message. */
+/** Links, transactions and connections that end with work in flight, on a gateway whose buffers hold one large message. */
 class DataPathTest {
     private static final int MESSAGE_SIZE = 3 << 20;
     private static final int FRAME_PAYLOAD = 60_000;
@@ -205,7 +205,7 @@ class DataPathTest {
     }
 
     @Test
-    void shouldPassLongMessagesOneAtATimeThroughBuffersThatHoldOnlyOne() throws IOException {
+    void shouldPassLargeMessagesOneAtATimeThroughBuffersThatHoldOnlyOne() throws IOException {
         int count = 3;
         byte[] message = RawClient.encode(new Data(new byte[MESSAGE_SIZE - 4_096]));
         for (int i = 0; i < count; i++) {

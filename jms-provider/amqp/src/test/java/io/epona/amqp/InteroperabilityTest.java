@@ -55,7 +55,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What clients rely on and brokers have got wrong, frame by frame. */
+/** Known interoperability faults of AMQP brokers, checked frame by frame. */
 class InteroperabilityTest {
     private static final long WAIT_MS = 30_000;
     private static final int OUT = 0;

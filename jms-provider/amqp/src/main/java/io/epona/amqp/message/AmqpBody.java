@@ -21,7 +21,7 @@ record AmqpBody(BodyKind kind, ByteBuffer content, List<ByteBuffer> shared) {
     /** A translated body is stored twice. Both forms of one this long still fit the default message limit. */
     static final int MAX_TRANSLATED_LENGTH = 7 * 1024 * 1024;
 
-    /** With more data sections, the envelope of a long message would exceed the limit for headers. */
+    /** With more data sections, the envelope of a large message would exceed the limit for headers. */
     static final int MAX_DATA_SECTIONS = 32 * 1024;
 
     /**

@@ -1,6 +1,6 @@
 package io.epona.gateway.core;
 
-/** What consumers and browsers need from their connection. */
+/** The connection state and callbacks that consumers and browsers use. */
 interface ConsumerContext {
     CoreConsumers consumers();
 

@@ -30,7 +30,7 @@ public final class CoreConsumer implements MessageSource {
 
     private boolean isLooking;
     /**
-     * Whether the latest poll has returned a long message. The next is not fetched until that is written, since the
+     * Whether the latest poll has returned a large message. The next is not fetched until that is written, since the
      * gateway's buffers may hold only one.
      */
     private boolean isWritingLong;

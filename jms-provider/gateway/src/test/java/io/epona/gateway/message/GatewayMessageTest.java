@@ -176,7 +176,7 @@ class GatewayMessageTest {
     }
 
     @Test
-    void shouldCountTheEnvelopeTowardsTheHeadersOfALongMessage() {
+    void shouldCountTheEnvelopeTowardsTheHeadersOfALargeMessage() {
         GatewayMessage message = message()
                 .envelope(ByteBuffer.allocate(Protocol.MAX_HEADERS_LENGTH))
                 .body(BodyKind.BYTES, ByteBuffer.allocate(Protocol.MAX_MESSAGE_LENGTH - Protocol.MAX_HEADERS_LENGTH));
