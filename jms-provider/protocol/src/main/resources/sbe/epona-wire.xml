@@ -1,7 +1,7 @@
 <?xml version="1.0" encoding="UTF-8" standalone="yes"?>
 <!-- The frames between client and broker, and the message they carry. docs/internals/wire-protocol.md describes each one.
      Add fields only at the end of a block, with sinceVersion, and never reuse an id. -->
-<sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe" package="io.epona.protocol.wire" id="17776" version="19" semanticVersion="1.0" byteOrder="littleEndian" description="Epona wire protocol">
+<sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe" package="io.epona.protocol.wire" id="17776" version="20" semanticVersion="1.0" byteOrder="littleEndian" description="Epona wire protocol">
     <types>
         <composite name="messageHeader">
             <type name="blockLength" primitiveType="uint16" />
@@ -420,6 +420,8 @@
         <field name="start" id="4" type="BranchStart" />
         <field name="timeoutMs" id="5" type="int64" />
         <field name="formatId" id="6" type="int32" />
+        <field name="firstProducerId" id="9" type="int64" sinceVersion="20" />
+        <field name="firstPart" id="10" type="uint32" sinceVersion="20" />
         <data name="globalId" id="7" type="shortText" />
         <data name="qualifier" id="8" type="shortText" />
     </sbe:message>
@@ -446,6 +448,8 @@
         <field name="parts" id="4" type="uint32" />
         <field name="formatId" id="5" type="int32" />
         <field name="shards" id="8" type="shardSet" sinceVersion="17" />
+        <field name="firstProducerId" id="9" type="int64" sinceVersion="20" />
+        <field name="firstPart" id="10" type="uint32" sinceVersion="20" />
         <data name="globalId" id="6" type="shortText" />
         <data name="qualifier" id="7" type="shortText" />
     </sbe:message>

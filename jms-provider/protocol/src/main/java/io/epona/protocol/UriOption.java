@@ -30,6 +30,14 @@ public enum UriOption {
             1,
             "1: `XAResource.end` does not wait for the broker, and `prepare` or `commit` reports a rollback"
                     + " instead"),
+    /** Whether {@code XAResource.start} returns without waiting for the broker. */
+    EARLY_BRANCH_STARTS(
+            "earlyBranchStarts",
+            0,
+            0,
+            1,
+            "1: `XAResource.start` does not wait for the broker, and `prepare` or `commit` reports a rollback"
+                    + " instead"),
     /** Heartbeat interval. */
     HEARTBEAT_MS("heartbeatMs", 10_000, 100, 600_000, "idle time after which a heartbeat is sent"),
     /** Prefetch limit in bytes. */

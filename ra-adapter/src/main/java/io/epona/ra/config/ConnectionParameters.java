@@ -88,8 +88,9 @@ public record ConnectionParameters(String url, String userName, String password)
      * @throws JMSRuntimeException if the user name is invalid
      */
     public EponaXAConnectionFactory xaFactory(EponaRuntime runtime) {
-        // A server's transaction manager accepts a rollback from any XA call, so let end() return early.
-        ConnectionParameters prompt = with(UriOption.EARLY_BRANCH_ENDS.key(), "1");
+        // A server's transaction manager accepts a rollback from any XA call, so let start() and end() return early.
+        ConnectionParameters prompt =
+                with(UriOption.EARLY_BRANCH_STARTS.key(), "1").with(UriOption.EARLY_BRANCH_ENDS.key(), "1");
         return new EponaXAConnectionFactory(prompt.url, userName, password).with(runtime);
     }
 

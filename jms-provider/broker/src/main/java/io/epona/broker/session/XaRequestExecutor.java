@@ -10,6 +10,7 @@ import io.epona.broker.transaction.xa.XaBranch;
 import io.epona.broker.transaction.xa.XaBranchAssociations;
 import io.epona.broker.transaction.xa.XaBranchCompleter;
 import io.epona.broker.transaction.xa.XaBranchResult;
+import io.epona.broker.transaction.xa.XaCompleteRequest;
 import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;
 import io.epona.logging.AsyncLogger;
@@ -22,7 +23,9 @@ import io.epona.protocol.wire.BranchVerb;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /** Executes the XA requests of clients (start, end, complete, list) and responds to them. Event loop only. */
@@ -33,7 +36,10 @@ public final class XaRequestExecutor {
     private static final long NO_REQUEST = 0;
 
     /** How long a branch waits for full or paused destinations before it is rolled back. */
-    private static final long DESTINATION_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(20);
+    private static final long DESTINATION_TIMEOUT_MS = 20_000;
+
+    /** How long a request waits for parts that it has overtaken, before the client is told to retry. */
+    private static final long PARTS_TIMEOUT_MS = 250;
 
     private static final long RETRY_MS = 20;
 
@@ -43,6 +49,10 @@ public final class XaRequestExecutor {
     private final BrokerEventLoop loop;
     private final ResponseSender responses;
     private final BrokerFrameEncoder frames;
+    /** The requests that wait for parts, at most one for each branch. */
+    private final Map<BranchXid, WaitingRequest> waiting = new HashMap<>();
+
+    private record WaitingRequest(Runnable retry, BrokerEventLoop.Timer timer) {}
 
     public XaRequestExecutor(
             XaBranchAssociations branches,
@@ -69,6 +79,7 @@ public final class XaRequestExecutor {
     public void end(
             BrokerConnection connection, BrokerSession session, long request, XaBranchAssociations.XaEndRequest end) {
         respond(connection, session, request, branches.end(session, end));
+        wake(end.xid());
     }
 
     /** Responds immediately: neither start nor end promises durability. */
@@ -80,34 +91,48 @@ public final class XaRequestExecutor {
 
     /** Prepares, commits, rolls back or forgets a branch, and responds once the outcome is durable. */
     public void complete(
+            BrokerConnection connection, BrokerSession session, long request, XaCompleteRequest requested) {
+        complete(connection, session, request, requested, loop.nanoTime());
+    }
+
+    /** Waits for a limited time if parts of the branch are missing, or it has sent to a full or paused destination. */
+    private void complete(
             BrokerConnection connection,
             BrokerSession session,
             long request,
-            BranchVerb verb,
-            BranchXid xid,
-            long parts,
-            int shards) {
-        complete(connection, session, new Completion(request, verb, xid, parts, shards, loop.nanoTime()));
+            XaCompleteRequest requested,
+            long sinceNs) {
+        int generation = connection.generation();
+        Runnable retry = () -> {
+            // After a resume the client resends the request.
+            if (connection.generation() == generation && connection.clientSocket() != null) {
+                complete(connection, session, request, requested, sinceNs);
+            }
+        };
+        long waitedMs = TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - sinceNs);
+        BranchXid xid = requested.xid();
+        if (waitedMs < PARTS_TIMEOUT_MS && completion.shouldWaitForParts(requested) && !waiting.containsKey(xid)) {
+            waiting.put(xid, new WaitingRequest(retry, loop.schedule(PARTS_TIMEOUT_MS - waitedMs, () -> wake(xid))));
+        } else if (waitedMs < DESTINATION_TIMEOUT_MS && completion.shouldWaitForDestination(requested)) {
+            loop.schedule(RETRY_MS, retry);
+        } else {
+            completeNow(connection, session, request, requested);
+        }
     }
 
-    /** A completion request and its arrival time. */
-    private record Completion(long request, BranchVerb verb, BranchXid xid, long parts, int shards, long sinceNs) {}
+    private void wake(BranchXid xid) {
+        WaitingRequest request = waiting.remove(xid);
+        if (request != null) {
+            request.timer().cancel();
+            request.retry().run();
+        }
+    }
 
-    /** Retries for a limited time if the branch has sent to a full or paused destination. */
-    private void complete(BrokerConnection connection, BrokerSession session, Completion requested) {
+    private void completeNow(
+            BrokerConnection connection, BrokerSession session, long request, XaCompleteRequest requested) {
         BranchVerb verb = requested.verb();
         BranchXid xid = requested.xid();
-        if (completion.shouldWait(verb, xid) && loop.nanoTime() - requested.sinceNs() < DESTINATION_TIMEOUT_NS) {
-            int generation = connection.generation();
-            loop.schedule(RETRY_MS, () -> {
-                // After a resume the client resends the request.
-                if (connection.generation() == generation && connection.clientSocket() != null) {
-                    complete(connection, session, requested);
-                }
-            });
-            return;
-        }
-        XaBranchResult answer = complete(connection, verb, xid, requested.parts(), requested.shards());
+        XaBranchResult answer = authorizeAndComplete(connection, requested);
         if (requested.shards() != 0) {
             if (verb == BranchVerb.PREPARE) {
                 int generation = connection.generation();
@@ -118,18 +143,19 @@ public final class XaRequestExecutor {
         if (isHeuristic(verb)) {
             connection.authorizer().audit("decided", "xid", xid, "as", verb, "xaCode", answer.code());
         }
-        session.afterDurable(socket -> frames.branchAnswered(socket, requested.request(), session.number(), answer));
+        session.afterDurable(socket -> frames.branchAnswered(socket, request, session.number(), answer));
     }
 
-    private XaBranchResult complete(
-            BrokerConnection connection, BranchVerb verb, BranchXid xid, long parts, int shards) {
+    private XaBranchResult authorizeAndComplete(BrokerConnection connection, XaCompleteRequest requested) {
+        BranchVerb verb = requested.verb();
+        BranchXid xid = requested.xid();
         try {
             if (isHeuristic(verb)) {
                 connection.authorizer().require(Permission.ADMINISTER, PermissionScope.BROKER);
             } else if (TransactionStatusCheckProtocol.isChecked(xid.getFormatId())) {
                 requireGroupMember(connection.authorizer(), verb, xid);
             }
-            return completion.complete(verb, xid, parts, shards);
+            return completion.complete(requested);
         } catch (RequestRejectedException e) {
             return XaBranchResult.protocol(e.code().label() + " " + e.getMessage());
         }

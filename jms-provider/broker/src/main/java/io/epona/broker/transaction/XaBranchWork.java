@@ -4,6 +4,7 @@ import io.epona.broker.destination.DestinationSendGate;
 import io.epona.broker.destination.SendDestination;
 import io.epona.broker.destination.SendingConnectionIdentity;
 import io.epona.broker.destination.delivery.RedeliveryHandler;
+import io.epona.broker.destination.delivery.SentMessageRouter;
 import io.epona.broker.destination.delivery.XaLockedMessages;
 import io.epona.broker.message.queue.MessageGroupKey;
 import io.epona.broker.message.queue.MessageQueue;
@@ -16,6 +17,7 @@ import io.epona.broker.transaction.large.LargeTransaction;
 import io.epona.broker.transaction.large.LargeTransactionStore;
 import io.epona.buffer.NioBuffer;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
+import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -195,6 +197,36 @@ public final class XaBranchWork {
             long slot = slots.getLong(i);
 
             visitor.onSent(memory.message(slot, content), sends.get(i));
+        }
+    }
+
+    /**
+     * Publishes the in-memory sends, within a record group that the caller ends. Consecutive ones with the same target
+     * and sender form a batch.
+     *
+     * @param targets that of each send
+     */
+    public void publish(SentMessageRouter router, List<SendDestination> targets) {
+        List<StoredMessage> messages = new AbstractList<>() {
+            @Override
+            public StoredMessage get(int index) {
+                return memory.message(slots.getLong(index), content);
+            }
+
+            @Override
+            public int size() {
+                return slots.size();
+            }
+        };
+        int start = 0;
+        for (int end = 1; end <= slots.size(); end++) {
+            SendingConnectionIdentity sender = sends.get(start).sender();
+            if (end == slots.size()
+                    || targets.get(end) != targets.get(start)
+                    || sends.get(end).sender() != sender) {
+                router.publishAll(targets.get(start), messages, start, end, sender, null, false);
+                start = end;
+            }
         }
     }
 

@@ -98,6 +98,8 @@ class CrossShardTimeoutTest {
                         .verb(verb)
                         .shards(ShardSets.of(List.of(0, 1)))
                         .parts(1)
+                        .firstProducerId(session.producerId())
+                        .firstPart(verb == BranchVerb.PREPARE ? session.firstPart() : 0)
                         .formatId(WireSession.FORMAT_ID)
                         .globalId(branch)
                         .qualifier(WireSession.QUALIFIER)

@@ -28,6 +28,9 @@ import java.util.stream.Collectors;
 
 /** Performs the model's client operations as wire frames. */
 final class WireClients implements ClientDriver {
+    private static final List<BranchVerb> DUPLICATE_VERBS =
+            List.of(BranchVerb.PREPARE, BranchVerb.COMMIT_ONE_PHASE, BranchVerb.COMMIT, BranchVerb.ROLLBACK);
+
     private static final long CREDIT_BYTES = 1 << 30;
     private static final int TOP_PRIORITY = 9;
 
@@ -110,6 +113,10 @@ final class WireClients implements ClientDriver {
             session.endBranch(consumed, end);
             return session.complete(session.branch(), verb);
         });
+        if (verb == BranchVerb.PREPARE && response.isAccepted() && random().nextInt(3) == 0) {
+            BranchVerb attempt = DUPLICATE_VERBS.get(random().nextInt(DUPLICATE_VERBS.size()));
+            simulation.repeating(() -> session.completeDuplicate(attempt));
+        }
         session.endTransaction();
         simulation.client(id.client()).forget(consumed);
         return response;

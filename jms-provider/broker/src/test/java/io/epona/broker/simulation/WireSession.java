@@ -75,6 +75,10 @@ final class WireSession {
         return id.mode().ordinal();
     }
 
+    long producerId() {
+        return producerId;
+    }
+
     void open() {
         WireConnection.Frame opened = wire.ask(request -> new OpenSessionEncoder()
                         .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
@@ -303,35 +307,75 @@ final class WireSession {
         }
     }
 
+    /** The number of the branch's only part. The next number is that of {@link #completeDuplicate}. */
+    private int part() {
+        return 2 * branchCount + 1;
+    }
+
+    /** Every other branch starts early. */
+    int firstPart() {
+        return (producerId + branchCount) % 2 == 0 ? part() : 0;
+    }
+
     private void startBranch(BranchStart start) {
-        BrokerResponse started = answer(wire.ask(request -> new StartBranchEncoder()
-                .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
-                .request(request)
-                .session(number())
-                .part(branchCount + 1)
-                .start(start)
-                .timeoutMs(0)
-                .formatId(formatId(branch()))
-                .globalId(branch())
-                .qualifier(QUALIFIER)
-                .limit()));
+        if (firstPart() != 0) {
+            wire.write(encodeStart(0, BranchStart.REPLAY, part(), producerId, firstPart()));
+            return;
+        }
+        BrokerResponse started = answer(wire.ask(request -> encodeStart(request, start, part(), 0, 0)));
         if (!started.isAccepted()) {
             throw new AssertionError("branch does not start: " + started);
         }
     }
 
+    private int encodeStart(long request, BranchStart start, int part, long firstProducerId, int firstPart) {
+        return new StartBranchEncoder()
+                .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
+                .request(request)
+                .session(number())
+                .part(part)
+                .start(start)
+                .timeoutMs(0)
+                .firstProducerId(firstProducerId)
+                .firstPart(firstPart)
+                .formatId(formatId(branch()))
+                .globalId(branch())
+                .qualifier(QUALIFIER)
+                .limit();
+    }
+
+    /**
+     * Starts a branch early under the Xid of the one that has just been prepared, as another process might, and completes
+     * it. The model knows nothing of this, so it must change nothing.
+     */
+    BrokerResponse completeDuplicate(BranchVerb verb) {
+        int part = part() + 1;
+        long otherProducerId = ~producerId;
+        wire.write(encodeStart(0, BranchStart.REPLAY, part, otherProducerId, part));
+        endPart(part, 0, List.of(), BranchEnd.SUCCESS);
+        BrokerResponse response = complete(branch(), verb, otherProducerId, part);
+        if (response.isAccepted() != (verb == BranchVerb.ROLLBACK)) {
+            throw new AssertionError("duplicate Xid is not rolled back: verb=" + verb + " response=" + response);
+        }
+        return response;
+    }
+
     /** Ends the session's association with its branch. A failure surfaces when the branch is completed. */
     void endBranch(List<ObservedDelivery> consumed, BranchEnd end) {
         ensureBranch();
+        endPart(part(), pending.size(), consumed, end);
+    }
+
+    private void endPart(int part, int sendCount, List<ObservedDelivery> consumed, BranchEnd end) {
         wire.ask(request -> {
             EndBranchEncoder frame = new EndBranchEncoder()
                     .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
                     .request(request)
                     .session(number())
-                    .part(branchCount + 1)
+                    .part(part)
                     .end(end)
                     .doomed(WireConnection.flag(false))
-                    .sendCount(pending.size())
+                    .sendCount(sendCount)
                     .formatId(formatId(branch()));
             EndBranchEncoder.RangesEncoder ranges =
                     frame.rangesCount(ranges(consumed).size());
@@ -346,6 +390,10 @@ final class WireSession {
 
     /** @param branch of any session */
     BrokerResponse complete(String branch, BranchVerb verb) {
+        return complete(branch, verb, producerId, branch.equals(branch()) ? firstPart() : 0);
+    }
+
+    private BrokerResponse complete(String branch, BranchVerb verb, long firstProducerId, int firstPart) {
         wire.coverage().verbs.add(verb);
         return answer(wire.ask(request -> new CompleteBranchEncoder()
                 .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
@@ -354,6 +402,8 @@ final class WireSession {
                 .verb(verb)
                 .shards(0)
                 .parts(1)
+                .firstProducerId(firstProducerId)
+                .firstPart(firstPart)
                 .formatId(formatId(branch))
                 .globalId(branch)
                 .qualifier(QUALIFIER)

@@ -187,6 +187,7 @@ public final class ClientSession implements SessionXaBranches.Owner {
     }
 
     /** Identifies the session's sends to brokers. Random, and therefore unique. */
+    @Override
     public long producerId() {
         return producerId;
     }

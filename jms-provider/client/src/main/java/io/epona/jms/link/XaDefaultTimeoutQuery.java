@@ -33,7 +33,7 @@ final class XaDefaultTimeoutQuery {
     /** Blocks. Returns milliseconds, or 0 if only administrators may list branches. */
     long ask() throws JMSException, XAException {
         SessionXaBranches branches = session.branches();
-        branches.start(xid, BranchStart.BEGIN, 0);
+        branches.start(xid, BranchStart.BEGIN, 0, false);
         try {
             return branches.list(true).stream()
                     .filter(branch -> branch.xid().equals(xid))

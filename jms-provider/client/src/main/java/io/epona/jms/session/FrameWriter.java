@@ -153,6 +153,34 @@ public final class FrameWriter {
         return write(frame, true);
     }
 
+    /** Buffers a frame that, like a transacted send, need not leave before the next flush. */
+    public void writeDeferred(OutgoingFrame frame) {
+        lock.lock();
+        try {
+            if (link != null) {
+                MutableDirectBuffer buffer = filling.begin(frame.maxLength());
+                filling.end(frame.encoding().encode(buffer, filling.offset(), header));
+                if (filling.length() >= GATHERED_LENGTH) {
+                    scheduleFlush();
+                }
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Writes the buffered frames: immediately, on this thread if possible. */
+    public void flushDeferred() {
+        lock.lock();
+        try {
+            if (link != null && !filling.isEmpty() && !flushHere()) {
+                scheduleFlush();
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
     private FrameLink write(OutgoingFrame frame, boolean isAwaited) {
         lock.lock();
         try {

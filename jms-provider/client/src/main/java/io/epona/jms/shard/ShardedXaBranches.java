@@ -123,7 +123,7 @@ public final class ShardedXaBranches {
         if (isSharded) {
             checkStart(xid, kind);
         } else {
-            shards.first().branches().start(xid, kind, branchTimeoutMs);
+            shards.first().branches().start(xid, kind, branchTimeoutMs, true);
         }
         BranchPlacements.Placement found = kind == BranchStart.BEGIN ? null : placements.find(xid);
         BranchPlacements.Placement placement = found == null ? placements.create(xid) : found;
@@ -222,7 +222,8 @@ public final class ShardedXaBranches {
                                 ShardSets.contains(placement.shards(), session.shard())
                                         ? BranchStart.JOIN
                                         : BranchStart.BEGIN,
-                                timeoutMs);
+                                timeoutMs,
+                                false);
                 placement.add(session.shard());
                 if (current == placement && isEnding == wasEnding) {
                     return;

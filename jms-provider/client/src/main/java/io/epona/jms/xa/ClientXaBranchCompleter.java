@@ -33,7 +33,7 @@ final class ClientXaBranchCompleter {
         this.shards = shards;
         this.xaParticipantRegistry = xaParticipantRegistry;
         this.xid = xid;
-        this.participants = xaParticipantRegistry.of(xid);
+        this.participants = xaParticipantRegistry.beginCompletion(xid);
         // The other sessions have their own connections, which may still work.
         this.branches = own.hasFailed() && !participants.isEmpty() ? participants.get(0) : own;
     }
@@ -56,7 +56,9 @@ final class ClientXaBranchCompleter {
                 each.settle(xid, isCommitted);
             }
         }
-        if (!isPrepared && isOver(response.code())) {
+        if (isPrepared) {
+            xaParticipantRegistry.onPrepared(xid);
+        } else if (isOver(response.code())) {
             release(isUndone);
         }
         response.check();
@@ -104,14 +106,21 @@ final class ClientXaBranchCompleter {
         }
     }
 
-    private XaResponse requestWithParts(BranchVerb verb) throws JMSException {
+    private XaResponse requestWithParts(BranchVerb verb) throws JMSException, XAException {
+        if (xaParticipantRegistry.firstPart(xid).isPresent()) {
+            // The broker may not know yet that a session has joined.
+            for (SessionXaBranches each : participants) {
+                each.checkNotAssociated(xid);
+            }
+        }
         xaParticipantRegistry.onRequested(xid, verb);
         participants.forEach(each -> each.onCompletionRequested(xid));
         for (int attempt = 1; ; attempt++) {
             int parts = 0;
             boolean isBehind = false;
             for (SessionXaBranches each : participants) {
-                // On a shared socket, frame order saves a round trip. That does not hold after an outage.
+                // The first attempt does not wait for responses to ends that it cannot overtake, or that the broker
+                // awaits.
                 parts += each.awaitParts(xid, attempt == 1 ? branches.writer() : null);
                 isBehind |= attempt == 1 && each.ends().hasOpen();
             }

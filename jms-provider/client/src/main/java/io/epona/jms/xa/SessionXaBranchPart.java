@@ -21,7 +21,10 @@ final class SessionXaBranchPart {
     private final int number;
     private final BranchStart kind;
     private final long timeoutMs;
+    private final FirstXaBranchPart firstPart;
+    /** Null for an early start, which has no response. */
     private final RequestsAwaitingResponse.Request startRequest;
+
     private final List<ResendBufferArena.MessageCopy> sends = new ArrayList<>();
     private int sendCount;
     private long sendLength;
@@ -40,11 +43,13 @@ final class SessionXaBranchPart {
             int number,
             BranchStart kind,
             long timeoutMs,
+            FirstXaBranchPart firstPart,
             RequestsAwaitingResponse.Request startRequest) {
         this.xid = xid;
         this.number = number;
         this.kind = kind;
         this.timeoutMs = timeoutMs;
+        this.firstPart = firstPart;
         this.startRequest = startRequest;
     }
 
@@ -64,9 +69,18 @@ final class SessionXaBranchPart {
         return startRequest;
     }
 
-    /** The start kind to send: the requested one until the broker has responded, then REPLAY. */
+    FirstXaBranchPart firstPart() {
+        return firstPart;
+    }
+
+    /** Whether no response to the start is awaited. */
+    boolean isStarted() {
+        return startRequest == null || startRequest.isComplete();
+    }
+
+    /** The start kind to send: the requested one while its response is awaited, otherwise REPLAY. */
     BranchStart kind() {
-        return startRequest.isComplete() ? BranchStart.REPLAY : kind;
+        return isStarted() ? BranchStart.REPLAY : kind;
     }
 
     /** All sends of this part, or none if they exceed the replay limit. */

@@ -10,6 +10,8 @@ import io.epona.jms.session.SessionLock;
 import io.epona.jms.session.SessionPhase;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.EponaUri;
+import io.epona.protocol.Protocol;
+import io.epona.protocol.UriOption;
 import io.epona.protocol.wire.BranchEnd;
 import io.epona.protocol.wire.BranchStart;
 import io.epona.protocol.wire.BranchVerb;
@@ -45,12 +47,22 @@ public final class SessionXaBranches {
     private final UnpreparedXaWork work;
     private final XaRequestSender requestSender;
 
+    private final boolean areStartsEarly;
+
     private int lastPart;
+    /**
+     * The branch whose early start the broker has rejected; null once a start has succeeded. Until then starts are
+     * awaited, so that a lasting cause does not roll back one delivery after another.
+     */
+    private volatile BranchXid rejected;
     /** Weak, to detect when no transaction manager can complete the session's branches any more. */
     private volatile WeakReference<XAResource> resource = new WeakReference<>(null);
 
     /** The callbacks into the owning session. */
     public interface Owner {
+        /** Identifies the session to brokers. */
+        long producerId();
+
         /** Throws if the session has been closed at the broker. Lock held. */
         void checkNotEnded() throws JMSException;
 
@@ -93,7 +105,8 @@ public final class SessionXaBranches {
         this.ended = new EndedXaBranchParts(consumers.orderGuard());
         this.work = new UnpreparedXaWork(sessionNumber, uri, writer, lock, sends, ended);
         this.ends = new XaEndRequestTracker(uri, writer, lock, requests);
-        this.requestSender = new XaRequestSender(sessionNumber, lock, owner, requests, ends);
+        this.requestSender = new XaRequestSender(sessionNumber, lock, owner, requests, ends, participants);
+        this.areStartsEarly = uri.option(UriOption.EARLY_BRANCH_STARTS) == 1;
     }
 
     public UnpreparedXaWork work() {
@@ -115,46 +128,77 @@ public final class SessionXaBranches {
     }
 
     /**
-     * Associates the session with a branch. Blocks until the broker responds.
+     * Associates the session with a branch. Blocks until the broker responds, unless the start is early: then the call
+     * that completes the branch reports a rejection.
      *
      * @param timeoutMs after which the broker rolls back a new branch unless it is prepared, 0 for the broker's default
+     * @param mayBeEarly false if the caller depends on the broker's response
      */
-    public void start(BranchXid xid, BranchStart kind, long timeoutMs) throws JMSException, XAException {
+    public void start(BranchXid xid, BranchStart kind, long timeoutMs, boolean mayBeEarly)
+            throws JMSException, XAException {
         lock.lock();
         try {
             checkStart(xid, kind);
             lock.await(() -> lock.isLinked() && !owner.isRecovering(), lock.responseWait("start branch xid=" + xid));
             // Messages consumed before the start belong to no branch.
             acknowledgements.write();
-            RequestsAwaitingResponse.Request request = requests.addFrameless(() -> {});
-            work.setCurrent(new SessionXaBranchPart(xid, ++lastPart, kind, timeoutMs, request));
+            boolean isEarly = mayBeEarly && registerEarly(xid, kind);
+            FirstXaBranchPart firstPart =
+                    isEarly || kind != BranchStart.BEGIN ? participants.firstPart(xid) : FirstXaBranchPart.NONE;
+            RequestsAwaitingResponse.Request request = isEarly ? null : requests.addFrameless(() -> {});
+            SessionXaBranchPart part = new SessionXaBranchPart(xid, ++lastPart, kind, timeoutMs, firstPart, request);
+            work.setCurrent(part);
             if (transaction.rollbackCause() != null) {
                 // The branch takes over what was received before its start, and one such message has gone to another
                 // consumer.
-                work.current().markRollbackOnly();
+                part.markRollbackOnly();
                 transaction.reset();
             }
-            writer.writeAwaited(XaRequestEncoder.start(sessionNumber, work.current()));
-            boolean isGranted = false;
-            try {
-                requests.await(request, "start branch xid=" + xid);
-                requestSender.takeResponse(request).check();
-                lock.checkAlive();
-                isGranted = true;
-            } finally {
-                if (!request.isComplete()) {
-                    failUnanswered(work.current());
-                }
-                if (!isGranted) {
-                    work.setCurrent(null);
-                }
+            if (!isEarly) {
+                awaitStart(part);
+            } else if (ended.of(xid).isEmpty()) {
+                writer.writeDeferred(XaRequestEncoder.start(sessionNumber, part));
+            } else {
+                // The broker holds back the groups that earlier parts consumed from until it has this frame.
+                writer.writeAwaited(XaRequestEncoder.start(sessionNumber, part));
             }
             suspended.remove(xid);
-            participants.add(xid, this);
-
         } finally {
             lock.unlock();
         }
+    }
+
+    /** Registers the session's next part if its start need not be awaited. */
+    private boolean registerEarly(BranchXid xid, BranchStart kind) {
+        if (!areStartsEarly
+                || rejected != null
+                || lock.isFailedOrClosed()
+                || transport.protocolVersion() < Protocol.EARLY_START_VERSION) {
+            return false;
+        }
+        return kind == BranchStart.BEGIN
+                ? participants.beginEarly(xid, this, new FirstXaBranchPart(owner.producerId(), lastPart + 1))
+                : participants.joinEarly(xid, this);
+    }
+
+    private void awaitStart(SessionXaBranchPart part) throws JMSException, XAException {
+        writer.writeAwaited(XaRequestEncoder.start(sessionNumber, part));
+        boolean isGranted = false;
+        try {
+            requests.await(part.startRequest(), "start branch xid=" + part.xid());
+            requestSender.takeResponse(part.startRequest()).check();
+            lock.checkAlive();
+            isGranted = true;
+        } finally {
+            if (!part.isStarted()) {
+                failUnanswered(part);
+            }
+            if (!isGranted) {
+                work.setCurrent(null);
+            }
+        }
+        rejected = null;
+        participants.add(part.xid(), this);
     }
 
     /** Ends a part whose start was interrupted or has timed out, since its association would block the rollback. */
@@ -173,6 +217,9 @@ public final class SessionXaBranches {
                     XAException.XAER_PROTO,
                     "session is already associated with an XA branch: xid="
                             + work.current().xid());
+        } else if (kind == BranchStart.BEGIN && participants.firstPart(xid).isPresent()) {
+            // The broker may not know that branch yet.
+            throw XaResponse.failure(XAException.XAER_DUPID, "branch exists: xid=" + xid);
         } else if (kind == BranchStart.JOIN && participants.of(xid).isEmpty()) {
             // After a broker restart, neither process would notice that the other's part is missing.
             throw XaResponse.failure(
@@ -210,7 +257,11 @@ public final class SessionXaBranches {
                 isEarly = ends.isEarly(kind);
                 endCurrent(kind, isEarly);
             }
-            writeEnd(part);
+            if (isEarly && lock.isLinked() && part.firstPart().isPresent()) {
+                writer.writeDeferred(XaRequestEncoder.end(sessionNumber, part));
+            } else {
+                writeEnd(part);
+            }
             if (!isEarly) {
                 awaitEnd(part);
             }
@@ -232,8 +283,8 @@ public final class SessionXaBranches {
      */
     public void adoptLocalTransaction(BranchXid xid) {
         assert lock.isHeld() && lock.isLinked();
-        SessionXaBranchPart part =
-                new SessionXaBranchPart(xid, ++lastPart, BranchStart.BEGIN, 0, requests.addFrameless(() -> {}));
+        SessionXaBranchPart part = new SessionXaBranchPart(
+                xid, ++lastPart, BranchStart.BEGIN, 0, FirstXaBranchPart.NONE, requests.addFrameless(() -> {}));
         work.setCurrent(part);
         work.adopt(transaction.sends());
         transaction.reset();
@@ -270,7 +321,18 @@ public final class SessionXaBranches {
      * @return {@link XAResource#XA_OK} or {@link XAResource#XA_RDONLY}
      */
     public int complete(BranchVerb verb, BranchXid xid) throws JMSException, XAException {
-        return completer(xid, 0).run(verb);
+        if (verb == BranchVerb.ROLLBACK && xid.equals(rejected)) {
+            // Some transaction managers roll back after a failed prepare, and the Xid may be another branch's.
+            return XAResource.XA_OK;
+        }
+        try {
+            return completer(xid, 0).run(verb);
+        } catch (XAException e) {
+            if (e.errorCode == XAException.XA_RBPROTO) {
+                rejected = xid;
+            }
+            throw e;
+        }
     }
 
     /**
@@ -285,6 +347,9 @@ public final class SessionXaBranches {
         try {
             List<SessionXaBranchPart> parts = ended.of(xid);
             if (!parts.isEmpty()) {
+                if (requester != writer) {
+                    writer.flushDeferred();
+                }
                 lock.awaitUninterruptibly(
                         () -> lock.isLinked() && ends.haveReachedBroker(parts, requester) || lock.hasFailed(),
                         lock.responseWait("resume branch xid=" + xid));
@@ -317,12 +382,21 @@ public final class SessionXaBranches {
     boolean dropForRollback(BranchXid xid) throws XAException {
         lock.lock();
         try {
+            checkNotAssociated(xid);
+            drop(xid);
+            return lock.phase() == SessionPhase.REPLAYING;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    void checkNotAssociated(BranchXid xid) throws XAException {
+        lock.lock();
+        try {
             if (work.current() != null && work.current().xid().equals(xid)) {
                 throw XaResponse.failure(
                         XAException.XAER_PROTO, "a session is still associated with the XA branch: xid=" + xid);
             }
-            drop(xid);
-            return lock.phase() == SessionPhase.REPLAYING;
         } finally {
             lock.unlock();
         }

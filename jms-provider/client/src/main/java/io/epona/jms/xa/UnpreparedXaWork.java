@@ -53,7 +53,7 @@ public final class UnpreparedXaWork {
     /** Whether the session is associated with a branch. Lock held. */
     public boolean isActive() {
         assert lock.isHeld();
-        return current != null && current.startRequest().isComplete();
+        return current != null && current.isStarted();
     }
 
     /** Whether one more message, in a branch or not, can be buffered while disconnected. Lock held. */

@@ -56,7 +56,8 @@ final class XaEndRequestTracker {
     }
 
     /**
-     * Whether the broker has the parts, or will receive them before another session's next frame.
+     * Whether the broker has the parts, will receive them before another session's next frame, or will wait for them
+     * because their branch was started early.
      *
      * @param requester that other session's writer, null for none
      */
@@ -68,6 +69,8 @@ final class XaEndRequestTracker {
         boolean isAnswered = !isOpen(part.endRequest().number());
         return isAnswered
                 || requester != null
-                        && (requester == writer && writer.isInOrder() || requester.isOrderedAfter(part.endLink()));
+                        && (part.firstPart().isPresent()
+                                || requester == writer && writer.isInOrder()
+                                || requester.isOrderedAfter(part.endLink()));
     }
 }

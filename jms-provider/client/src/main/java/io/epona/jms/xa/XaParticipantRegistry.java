@@ -24,10 +24,55 @@ public final class XaParticipantRegistry {
         private final Set<SessionXaBranches> sessions = new LinkedHashSet<>();
         private final Set<BranchVerb> requested = EnumSet.noneOf(BranchVerb.class);
         private int lostParts;
+        private FirstXaBranchPart firstPart = FirstXaBranchPart.NONE;
+        private boolean isCompleting;
     }
 
     synchronized void add(BranchXid xid, SessionXaBranches session) {
         branches.computeIfAbsent(xid, key -> new Members()).sessions.add(session);
+    }
+
+    /** Registers a branch that starts early; false if the Xid is in use, which only the broker can confirm. */
+    synchronized boolean beginEarly(BranchXid xid, SessionXaBranches session, FirstXaBranchPart firstPart) {
+        if (branches.containsKey(xid)) {
+            return false;
+        }
+        add(xid, session);
+        branches.get(xid).firstPart = firstPart;
+        return true;
+    }
+
+    /** Adds a session to a branch that was started early; false for other branches, or if it is too late. */
+    synchronized boolean joinEarly(BranchXid xid, SessionXaBranches session) {
+        Members members = branches.get(xid);
+        if (members == null || !members.firstPart.isPresent() || members.isCompleting) {
+            return false;
+        }
+        members.sessions.add(session);
+        return true;
+    }
+
+    /** {@link FirstXaBranchPart#NONE} unless the branch was started early, and is not known to be prepared. */
+    synchronized FirstXaBranchPart firstPart(BranchXid xid) {
+        Members members = branches.get(xid);
+        return members == null ? FirstXaBranchPart.NONE : members.firstPart;
+    }
+
+    /** From now on the Xid alone identifies the branch, as it does for recovery. */
+    synchronized void onPrepared(BranchXid xid) {
+        Members members = branches.get(xid);
+        if (members != null) {
+            members.firstPart = FirstXaBranchPart.NONE;
+        }
+    }
+
+    /** Returns the branch's sessions. Others can then join only if the broker confirms that it is not too late. */
+    synchronized List<SessionXaBranches> beginCompletion(BranchXid xid) {
+        Members members = branches.get(xid);
+        if (members != null) {
+            members.isCompleting = true;
+        }
+        return of(xid);
     }
 
     /** The sessions that take part in a branch, or did when it was prepared. */

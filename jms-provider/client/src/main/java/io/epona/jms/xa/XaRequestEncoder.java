@@ -32,11 +32,13 @@ final class XaRequestEncoder {
         byte[] qualifier = part.xid().getBranchQualifier();
         return new OutgoingFrame(FIXED_LENGTH, (buffer, offset, header) -> {
             StartBranchEncoder start = new StartBranchEncoder().wrapAndApplyHeader(buffer, offset, header);
-            start.request(awaited(part.startRequest()))
+            start.request(part.isStarted() ? NO_REQUEST : part.startRequest().number())
                     .session(session)
                     .part(part.number())
                     .start(part.kind())
                     .timeoutMs(part.timeoutMs())
+                    .firstProducerId(part.firstPart().producerId())
+                    .firstPart(part.firstPart().number())
                     .formatId(part.xid().getFormatId())
                     .putGlobalId(globalId, 0, globalId.length)
                     .putQualifier(qualifier, 0, qualifier.length);
@@ -68,7 +70,14 @@ final class XaRequestEncoder {
         });
     }
 
-    static OutgoingFrame complete(int request, int session, BranchVerb verb, BranchXid xid, int parts, int shards) {
+    static OutgoingFrame complete(
+            int request,
+            int session,
+            BranchVerb verb,
+            BranchXid xid,
+            int parts,
+            int shards,
+            FirstXaBranchPart firstPart) {
         byte[] globalId = xid.getGlobalTransactionId();
         byte[] qualifier = xid.getBranchQualifier();
         return new OutgoingFrame(FIXED_LENGTH, (buffer, offset, header) -> {
@@ -78,6 +87,8 @@ final class XaRequestEncoder {
                     .verb(verb)
                     .parts(parts)
                     .shards(shards)
+                    .firstProducerId(firstPart.producerId())
+                    .firstPart(firstPart.number())
                     .formatId(xid.getFormatId())
                     .putGlobalId(globalId, 0, globalId.length)
                     .putQualifier(qualifier, 0, qualifier.length);

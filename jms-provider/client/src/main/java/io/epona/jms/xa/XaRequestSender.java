@@ -20,6 +20,7 @@ public final class XaRequestSender {
     private final SessionXaBranches.Owner owner;
     private final RequestsAwaitingResponse requests;
     private final XaEndRequestTracker ends;
+    private final XaParticipantRegistry participants;
     private final Map<Integer, XaResponse> responses = new HashMap<>();
     private final Map<Integer, List<XaBranchInfo>> listings = new HashMap<>();
     /** The cross-shard transactions that have committed, but perhaps not yet on this shard, with their sets of shards. */
@@ -30,7 +31,9 @@ public final class XaRequestSender {
             SessionLock lock,
             SessionXaBranches.Owner owner,
             RequestsAwaitingResponse requests,
-            XaEndRequestTracker ends) {
+            XaEndRequestTracker ends,
+            XaParticipantRegistry participants) {
+        this.participants = participants;
         this.sessionNumber = sessionNumber;
         this.lock = lock;
         this.owner = owner;
@@ -43,8 +46,8 @@ public final class XaRequestSender {
         lock.lock();
         try {
             owner.checkNotEnded();
-            RequestsAwaitingResponse.Request request = requests.beginAwaited(
-                    number -> XaRequestEncoder.complete(number, sessionNumber, verb, xid, parts, shards));
+            RequestsAwaitingResponse.Request request = requests.beginAwaited(number -> XaRequestEncoder.complete(
+                    number, sessionNumber, verb, xid, parts, shards, participants.firstPart(xid)));
             requests.awaitUninterruptibly(request, verb + " xid=" + xid);
             return takeResponse(request);
         } finally {
@@ -59,9 +62,10 @@ public final class XaRequestSender {
             if (verb == BranchVerb.COMMIT) {
                 uncommitted.put(xid, shards);
             }
+            FirstXaBranchPart firstPart = participants.firstPart(xid);
             int[] number = new int[1];
-            RequestsAwaitingResponse.Request request =
-                    requests.begin(id -> XaRequestEncoder.complete(id, sessionNumber, verb, xid, 0, shards), () -> {
+            RequestsAwaitingResponse.Request request = requests.begin(
+                    id -> XaRequestEncoder.complete(id, sessionNumber, verb, xid, 0, shards, firstPart), () -> {
                         XaResponse response = responses.remove(number[0]);
                         if (response != null && response.code() != XAException.XAER_RMFAIL) {
                             uncommitted.remove(xid);

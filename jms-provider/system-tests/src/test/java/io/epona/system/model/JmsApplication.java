@@ -46,8 +46,9 @@ final class JmsApplication implements AutoCloseable {
             proxies.add(new FrameProxy(port));
         }
         String uri = ModelBroker.uri(proxies.stream().map(FrameProxy::port).toList());
-        connection = new EponaXAConnectionFactory(uri + "?prefetchMessages=0&sendTimeoutMs=100&connectionName=" + name
-                        + "&compression=" + (isCompressing ? "lz4" : "none"))
+        connection = new EponaXAConnectionFactory(
+                        uri + "?prefetchMessages=0&sendTimeoutMs=100&connectionName=" + name + "&earlyBranchStarts="
+                                + (isCompressing ? 1 : 0) + "&compression=" + (isCompressing ? "lz4" : "none"))
                 .createXAConnection();
         if (!clientId.isEmpty()) {
             connection.setClientID(clientId);

@@ -7,7 +7,9 @@ import io.epona.system.simulation.world.Coroutine;
 import io.epona.system.simulation.world.SimulatedProcess;
 import io.epona.system.simulation.world.VirtualScheduler;
 import jakarta.jms.Connection;
+import jakarta.jms.ExceptionListener;
 import jakarta.jms.JMSException;
+import jakarta.jms.XAConnection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -40,8 +42,10 @@ final class Application {
                 try {
                     // Not closed in a finally block: that would also run in a killed process, when the run ends.
                     Connection connection = connect(runtime);
-                    runWorkers(process, new ApplicationConnection(connection, connectionCount++ == 0));
-                    connection.close();
+                    Connection joining = connectJoining(runtime, connection);
+                    runWorkers(process, new ApplicationConnection(connection, joining, connectionCount++ == 0));
+                    close(connection);
+                    close(joining);
                 } catch (JMSException e) {
                     workload.observer.onException("connection", name, e, false);
                     Coroutine.delay(RETRY_NS);
@@ -56,13 +60,34 @@ final class Application {
                 : new EponaConnectionFactory(uri).with(runtime).createConnection();
     }
 
+    /** Like a server's connection pool beside a message-driven bean. */
+    private Connection connectJoining(EponaRuntime runtime, Connection first) {
+        try {
+            return first instanceof XAConnection && workload.random.nextBoolean() ? connect(runtime) : first;
+        } catch (JMSException e) {
+            workload.observer.onException("connection", name, e, false);
+            return first;
+        }
+    }
+
+    private void close(Connection connection) {
+        try {
+            connection.close();
+        } catch (JMSException e) {
+            workload.observer.onException("connection", name, e, false);
+        }
+    }
+
     private void runWorkers(SimulatedProcess process, ApplicationConnection connection) throws JMSException {
-        connection.jms().setExceptionListener(e -> {
+        ExceptionListener onFailure = e -> {
             workload.observer.onException("exception listener", name, e, false);
             connection.onFailed();
-        });
+        };
+        connection.jms().setExceptionListener(onFailure);
+        connection.joining().setExceptionListener(onFailure);
         try {
             connection.jms().start();
+            connection.joining().start();
         } catch (JMSException e) {
             workload.observer.onException("connection", name, e, false);
             Coroutine.delay(RETRY_NS);

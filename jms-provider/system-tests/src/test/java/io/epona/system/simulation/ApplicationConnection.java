@@ -5,17 +5,28 @@ import jakarta.jms.Connection;
 /** A JMS connection, and what its application knows about its state. */
 final class ApplicationConnection {
     private final Connection connection;
+    private final Connection joining;
     private final boolean isFirst;
     private boolean hasFailed;
     private boolean isAbandoned;
 
     ApplicationConnection(Connection connection, boolean isFirst) {
+        this(connection, connection, isFirst);
+    }
+
+    ApplicationConnection(Connection connection, Connection joining, boolean isFirst) {
+        this.joining = joining;
         this.connection = connection;
         this.isFirst = isFirst;
     }
 
     Connection jms() {
         return connection;
+    }
+
+    /** The connection of sessions that join XA branches; a second one, or the same. */
+    Connection joining() {
+        return joining;
     }
 
     /** Whether the application has had no connection before, which the broker might still know. */

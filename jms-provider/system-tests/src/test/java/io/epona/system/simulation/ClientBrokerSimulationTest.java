@@ -74,6 +74,7 @@ class ClientBrokerSimulationTest {
             "xa one-phase commit XAER_RMFAIL",
             "xa rollback XA_OK",
             "xa resume XA_OK",
+            "xa join XA_OK",
             "xa recovery",
             "shard added",
             "slots moved",

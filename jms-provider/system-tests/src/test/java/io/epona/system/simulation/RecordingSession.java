@@ -30,6 +30,8 @@ final class RecordingSession {
     private final RecordingProducer producer;
     /** Null unless the mode is XA. */
     private final XaCoordinator.Resource resource;
+    /** The session that sends: this one, or another that joins the branch. */
+    private final Session sending;
 
     /** The messages that have been received since the last settlement. */
     private final List<Received> unsettled = new ArrayList<>();
@@ -55,11 +57,19 @@ final class RecordingSession {
             XASession xa = ((XAConnection) connection.jms()).createXASession();
             session = xa.getSession();
             resource = coordinator.enlist(xa.getXAResource(), connection);
+            sending = workload.random.nextBoolean() ? session : openJoiningSession();
         } else {
             session = connection.jms().createSession(mode.sessionMode());
             resource = null;
+            sending = session;
         }
-        producer = new RecordingProducer(workload, session, number);
+        producer = new RecordingProducer(workload, sending, number);
+    }
+
+    private Session openJoiningSession() throws JMSException {
+        XASession joining = ((XAConnection) connection.joining()).createXASession();
+        resource.setJoining(joining.getXAResource());
+        return joining.getSession();
     }
 
     Session jms() {
@@ -111,7 +121,10 @@ final class RecordingSession {
         boolean isBegun = begin();
         mayBeRejected |= style.target().mayReject();
         boolean isSplit = isBegun && resource != null && workload.random.nextInt(6) == 0;
-        return isBegun && (!isSplit || resource.suspendAndResume(work)) && producer.send(style, work);
+        return isBegun
+                && (!isSplit || resource.suspendAndResume(work))
+                && (resource == null || resource.join(work))
+                && producer.send(style, work);
     }
 
     void onReceived(Reader reader, Message message) throws JMSException {
@@ -217,6 +230,7 @@ final class RecordingSession {
         if (connection.isUsable()) {
             observer.trace("close session");
             workload.beforeCall();
+            sending.close();
             session.close();
             // The close of a failed connection throws nothing, and its exception listener may not have run yet.
             Coroutine.delay(VirtualScheduler.ms(5));

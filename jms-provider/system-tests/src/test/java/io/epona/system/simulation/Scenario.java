@@ -196,6 +196,7 @@ record Scenario(
                 + "&prefetchBytes=" + oneOf(random, List.of(2_000, MIB))
                 + "&transactionReplayBytes=" + oneOf(random, List.of(1_000, 16 * MIB, 16 * MIB))
                 + "&completionBacklogBytes=" + oneOf(random, List.of(2_000, 16 * MIB, 16 * MIB))
+                + "&earlyBranchStarts=" + oneOf(random, List.of(0, 1, 1))
                 + "&earlyBranchEnds=" + random.nextInt(2)
                 + (has(Feature.COMPRESSION) && random.nextBoolean() ? "&compression=lz4" : "");
     }

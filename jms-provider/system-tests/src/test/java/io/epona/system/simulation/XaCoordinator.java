@@ -101,6 +101,10 @@ final class XaCoordinator {
     final class Resource {
         private final XAResource xa;
         private final ApplicationConnection connection;
+        /** That of the session that sends; null if it is this one. */
+        private XAResource joining;
+
+        private boolean hasJoined;
 
         private Resource(XAResource xa, ApplicationConnection connection) {
             this.xa = xa;
@@ -119,6 +123,25 @@ final class XaCoordinator {
             return isStarted;
         }
 
+        void setJoining(XAResource other) {
+            resources.add(other);
+            joining = other;
+        }
+
+        /** Enlists the session that sends; returns false if the branch must be rolled back. */
+        boolean join(Work work) {
+            if (joining != null && !hasJoined) {
+                hasJoined = run("join", work, () -> joining.start(xidOf(work), XAResource.TMJOIN)) == XAResource.XA_OK;
+            }
+            return joining == null || hasJoined;
+        }
+
+        private boolean endJoined(Work work, int flags) {
+            boolean wasJoined = hasJoined;
+            hasJoined = false;
+            return !wasJoined || run("end of join", work, () -> joining.end(xidOf(work), flags)) == XAResource.XA_OK;
+        }
+
         /** Splits the branch into another part; returns false if it must be rolled back. */
         boolean suspendAndResume(Work work) {
             return run("suspend", work, () -> xa.end(xidOf(work), XAResource.TMSUSPEND)) == XAResource.XA_OK
@@ -126,12 +149,15 @@ final class XaCoordinator {
         }
 
         void rollBack(Work work) {
+            endJoined(work, workload.random.nextBoolean() ? XAResource.TMSUCCESS : XAResource.TMFAIL);
             run("end with failure", work, () -> xa.end(xidOf(work), XAResource.TMFAIL));
             undo(work);
         }
 
         void commit(Work work, boolean mayBeRejected) {
-            if (run("end", work, () -> xa.end(xidOf(work), XAResource.TMSUCCESS)) != XAResource.XA_OK) {
+            if (!endJoined(work, XAResource.TMSUCCESS)) {
+                rollBack(work);
+            } else if (run("end", work, () -> xa.end(xidOf(work), XAResource.TMSUCCESS)) != XAResource.XA_OK) {
                 undo(work);
             } else if (workload.random.nextBoolean()) {
                 commitInOnePhase(work);

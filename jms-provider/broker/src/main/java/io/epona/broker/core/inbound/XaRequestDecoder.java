@@ -5,7 +5,9 @@ import io.epona.broker.session.BrokerConnection;
 import io.epona.broker.session.BrokerSession;
 import io.epona.broker.session.XaRequestExecutor;
 import io.epona.broker.transaction.DeliveryIdRange;
+import io.epona.broker.transaction.xa.XaBranch;
 import io.epona.broker.transaction.xa.XaBranchAssociations;
+import io.epona.broker.transaction.xa.XaCompleteRequest;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
@@ -61,6 +63,7 @@ public final class XaRequestDecoder {
         int part = (int) frame.part();
         BranchStart kind = EnumFieldDecoder.of(frame::start, BranchStart.NULL_VAL);
         long timeoutMs = frame.timeoutMs();
+        XaBranch.XaBranchPart firstPart = firstPart(frame.firstProducerId(), frame.firstPart());
         int formatId = frame.formatId();
         byte[] globalId = new byte[frame.globalIdLength()];
         frame.getGlobalId(globalId, 0, globalId.length);
@@ -70,9 +73,16 @@ public final class XaRequestDecoder {
             throw new ProtocolViolationException(
                     ErrorCode.PROTOCOL_VIOLATION, "timeout is negative: timeoutMs=" + timeoutMs);
         }
-        XaBranchAssociations.XaStartRequest requested =
-                new XaBranchAssociations.XaStartRequest(xid(formatId, globalId, qualifier), part, kind, timeoutMs);
+        XaBranchAssociations.XaStartRequest requested = new XaBranchAssociations.XaStartRequest(
+                xid(formatId, globalId, qualifier), part, kind, timeoutMs, firstPart);
         requests.start(connection, session, request, requested);
+    }
+
+    /** Null if the fields are 0, or absent as before version 20. */
+    private static XaBranch.XaBranchPart firstPart(long producerId, long number) {
+        return number == 0 || number == StartBranchDecoder.firstPartNullValue()
+                ? null
+                : new XaBranch.XaBranchPart(producerId, (int) number);
     }
 
     private static BranchXid xid(int formatId, byte[] globalId, byte[] qualifier) {
@@ -115,7 +125,9 @@ public final class XaRequestDecoder {
         byte[] qualifier = new byte[frame.qualifierLength()];
         frame.getQualifier(qualifier, 0, qualifier.length);
         BranchXid xid = xid(formatId, globalId, qualifier);
-        requests.complete(connection, session, request, verb, xid, parts, frame.shards());
+        XaBranch.XaBranchPart firstPart = firstPart(frame.firstProducerId(), frame.firstPart());
+        requests.complete(
+                connection, session, request, new XaCompleteRequest(verb, xid, parts, frame.shards(), firstPart));
     }
 
     private void list(BrokerConnection connection, ListBranchesDecoder frame) {

@@ -28,7 +28,7 @@ public final class XaBranch {
     }
 
     /** The work of one session between an XA start and the following end. */
-    record XaBranchPart(long producerId, int number) {}
+    public record XaBranchPart(long producerId, int number) {}
 
     private final BranchXid xid;
     private final BranchOrigin origin;
@@ -41,6 +41,9 @@ public final class XaBranch {
 
     private final Set<Long> producers = new LinkedHashSet<>();
     private final Set<XaParticipantSession> associatedSessions = new LinkedHashSet<>();
+    /** Null unless the branch was started early, in this run of the broker. */
+    private XaBranchPart firstPart;
+
     private XaBranchState state = XaBranchState.ACTIVE;
     private BrokerEventLoop.Timer timer;
     private int rollbackCode;
@@ -103,6 +106,19 @@ public final class XaBranch {
             timer.cancel();
             timer = null;
         }
+    }
+
+    XaBranchPart firstPart() {
+        return firstPart;
+    }
+
+    void setFirstPart(XaBranchPart part) {
+        firstPart = part;
+    }
+
+    /** Whether this part began the branch, and not another one with the same Xid. Recovery restores only the sessions. */
+    boolean beganWith(XaBranchPart part) {
+        return firstPart == null ? is(XaBranchState.PREPARED) && involves(part.producerId()) : firstPart.equals(part);
     }
 
     /** Whether the prepare record has room for this session. */

@@ -35,6 +35,7 @@ public final class XaBranchAssociations {
     private final HeapBudget heap;
     private final XaBranchStore store;
     private final XaReplayWindows windows;
+    private final EarlyXaStarts earlyStarts;
     private final BrokerEventLoop loop;
     private final RedeliveryHandler redelivery;
 
@@ -51,6 +52,7 @@ public final class XaBranchAssociations {
         this.heap = heap;
         this.store = store;
         this.windows = windows;
+        this.earlyStarts = new EarlyXaStarts(store, windows, effects);
         this.loop = loop;
         this.redelivery = redelivery;
     }
@@ -63,8 +65,13 @@ public final class XaBranchAssociations {
      */
     public record XaAssociation(BranchXid xid, XaBranch branch, XaBranch.XaBranchPart part, boolean isRepetition) {}
 
-    /** An XA start request. */
-    public record XaStartRequest(BranchXid xid, int part, BranchStart kind, long timeoutMs) {}
+    /**
+     * An XA start request.
+     *
+     * @param firstPart identifies a branch that was started early; otherwise null
+     */
+    public record XaStartRequest(
+            BranchXid xid, int part, BranchStart kind, long timeoutMs, XaBranch.XaBranchPart firstPart) {}
 
     /**
      * An XA end request.
@@ -88,6 +95,10 @@ public final class XaBranchAssociations {
         return windows;
     }
 
+    EarlyXaStarts earlyStarts() {
+        return earlyStarts;
+    }
+
     public XaBranchResult start(XaParticipantSession session, XaStartRequest start) {
         XaAssociation former = session.association();
         if (former != null) {
@@ -97,6 +108,9 @@ public final class XaBranchAssociations {
             }
         }
         XaBranch branch = store.find(start.xid());
+        if (start.firstPart() != null) {
+            return startEarly(session, start, branch);
+        }
         return switch (start.kind()) {
             case BEGIN -> begin(session, start, branch);
             case JOIN, RESUME -> join(session, start, branch);
@@ -105,6 +119,30 @@ public final class XaBranchAssociations {
                 throw new ProtocolViolationException(
                         ErrorCode.MALFORMED_FRAME, "unknown XA start kind: kind=" + start.kind());
         };
+    }
+
+    /**
+     * Whichever part of a branch that was started early arrives first creates it, so its parts may come in any order,
+     * and repeatedly. The client has usually not waited, so the work of a part that is not admitted is discarded.
+     */
+    private XaBranchResult startEarly(XaParticipantSession session, XaStartRequest start, XaBranch known) {
+        XaBranch.XaBranchPart part = part(session, start.part());
+        discard(session, start);
+        if (known != null && known.beganWith(start.firstPart())) {
+            return start.kind() == BranchStart.REPLAY ? replay(session, start, known) : join(session, start, known);
+        } else if (windows.isSpent(part) || earlyStarts.isOver(start.xid(), start.firstPart())) {
+            return XaBranchResult.UNKNOWN;
+        }
+        XaBranchResult result = begin(session, start, known);
+        if (result != XaBranchResult.OK) {
+            earlyStarts.reject(start.xid(), start.firstPart(), part, result.text());
+        }
+        return result;
+    }
+
+    /** Makes the next end discard the session's sends, and requeue its deliveries. */
+    private static void discard(XaParticipantSession session, XaStartRequest start) {
+        session.associate(new XaAssociation(start.xid(), null, part(session, start.part()), true));
     }
 
     private XaBranchResult begin(XaParticipantSession session, XaStartRequest start, XaBranch known) {
@@ -121,7 +159,7 @@ public final class XaBranchAssociations {
         } catch (RequestRejectedException e) {
             // A client may continue without awaiting this response. Its work is discarded, and the branch stays
             // unknown.
-            session.associate(new XaAssociation(start.xid(), null, part(session, start.part()), true));
+            discard(session, start);
             return new XaBranchResult(XAException.XAER_RMERR, e.code().label() + " " + e.getMessage());
         }
         enter(session, start, create(session, start));
@@ -145,7 +183,7 @@ public final class XaBranchAssociations {
     private XaBranchResult replay(XaParticipantSession session, XaStartRequest start, XaBranch known) {
         if (known == null
                 && (store.outcomes().find(start.xid()) != null || windows.isSpent(part(session, start.part())))) {
-            session.associate(new XaAssociation(start.xid(), null, part(session, start.part()), true));
+            discard(session, start);
         } else {
             enter(session, start, known == null ? create(session, start) : known);
         }
@@ -162,6 +200,7 @@ public final class XaBranchAssociations {
         XaBranchRecordEncoder.BranchOrigin origin =
                 new XaBranchRecordEncoder.BranchOrigin(sender.id(), sender.clientId(), store.nowMs());
         XaBranch branch = new XaBranch(start.xid(), origin, timeoutMs, store.newWork());
+        branch.setFirstPart(start.firstPart());
         branch.startTimer(loop.schedule(timeoutMs, () -> onTimeout(branch)));
         store.add(branch);
         return branch;

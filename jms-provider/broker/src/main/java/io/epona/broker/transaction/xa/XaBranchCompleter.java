@@ -24,7 +24,6 @@ import io.epona.protocol.shard.ShardSets;
 import io.epona.protocol.wire.BranchVerb;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import javax.transaction.xa.XAException;
 
@@ -68,11 +67,25 @@ public final class XaBranchCompleter {
         this.store = branches.store();
     }
 
-    /**
-     * @param parts how many parts the branch has according to the client
-     * @param shards the set of shards if the request belongs to the commit of a cross-shard transaction, otherwise 0
-     */
-    public XaBranchResult complete(BranchVerb verb, BranchXid xid, long parts, int shards) {
+    public XaBranchResult complete(XaCompleteRequest request) {
+        XaBranch branch = store.find(request.xid());
+        if (request.firstPart() != null) {
+            XaBranchResult absent = branches.earlyStarts().checkPresent(request, branch);
+            if (absent != null) {
+                return absent;
+            }
+        } else if (request.isFirstPhase() && isEarlyAndActive(branch)) {
+            // Only the client that started the branch knows whether all its parts have arrived.
+            return reject(branch, XAException.XA_RBCOMMFAIL, "branch was started early by another client");
+        }
+        return complete(request.verb(), request.xid(), request.parts(), request.shards());
+    }
+
+    private static boolean isEarlyAndActive(XaBranch branch) {
+        return branch != null && branch.firstPart() != null && branch.is(XaBranch.XaBranchState.ACTIVE);
+    }
+
+    XaBranchResult complete(BranchVerb verb, BranchXid xid, long parts, int shards) {
         XaBranch branch = store.find(xid);
         if (shards != 0 && (membership.map() == null || !ShardSets.contains(shards, membership.shard()))) {
             return XaBranchResult.protocol("broker is not a shard of this transaction: xid=" + xid);
@@ -102,11 +115,19 @@ public final class XaBranchCompleter {
         return branch.shards() != 0 && ShardSets.lowest(branch.shards()) == membership.shard();
     }
 
+    /** Whether the request has overtaken a part of a branch that was started early. */
+    public boolean shouldWaitForParts(XaCompleteRequest request) {
+        XaBranch branch = store.find(request.xid());
+        return request.isFirstPhase()
+                && isEarlyAndActive(branch)
+                && branch.firstPart().equals(request.firstPart())
+                && branch.partCount() < request.parts();
+    }
+
     /** Whether preparing the branch must wait for a destination that is paused or full. */
-    public boolean shouldWait(BranchVerb verb, BranchXid xid) {
-        XaBranch branch = store.find(xid);
-        boolean isToBePrepared = verb == BranchVerb.PREPARE || verb == BranchVerb.COMMIT_ONE_PHASE;
-        if (!isToBePrepared || branch == null || !branch.is(XaBranch.XaBranchState.ACTIVE)) {
+    public boolean shouldWaitForDestination(XaCompleteRequest request) {
+        XaBranch branch = store.find(request.xid());
+        if (!request.isFirstPhase() || branch == null || !branch.is(XaBranch.XaBranchState.ACTIVE)) {
             return false;
         }
         DestinationSendGate closed = branch.work().closedGate();
@@ -230,7 +251,7 @@ public final class XaBranchCompleter {
     /** Completes a branch without a journal record. The outcome is kept in memory in case the response is lost. */
     private void end(XaBranch branch, BranchOutcome outcome, boolean isReadOnly) {
         store.remove(branch);
-        store.outcomes().putVolatile(branch.xid(), outcome, isReadOnly, store.nowMs());
+        store.outcomes().putVolatile(branch, outcome, isReadOnly, store.nowMs());
     }
 
     private XaBranchResult commitOnePhase(XaBranch branch, long parts) {
@@ -272,10 +293,7 @@ public final class XaBranchCompleter {
                 .map(spilled -> largeCommitter.prepare(spilled.transaction(), spilled.sender()))
                 .toList();
         long firstNumber = router.lastNumber() + 1;
-        Iterator<SendDestination> each = targets.iterator();
-        branch.work()
-                .forEachSent(
-                        (message, send) -> router.publishSent(each.next(), message, send.sender(), null, false, false));
+        branch.work().publish(router, targets);
         larges.forEach(Runnable::run);
         branch.work().spilledSends().clear();
         branch.work().consumed().forEach(this::remove);

@@ -53,6 +53,8 @@ public final class XaOutcomeTable {
         private final long completedMs;
         private int shards;
         private long position;
+        /** That of the branch, if the outcome is not journaled. */
+        private XaBranch.XaBranchPart firstPart;
 
         private XaOutcomeEntry(
                 BranchXid xid, BranchOutcome outcome, boolean isReadOnly, long completedMs, long position) {
@@ -83,6 +85,11 @@ public final class XaOutcomeTable {
         /** The set of shards for which the outcome is pinned; 0 if it is not. */
         public int shards() {
             return shards;
+        }
+
+        /** Whether this is the unjournaled outcome of the branch that began early with this part. */
+        boolean isVolatileOf(XaBranch.XaBranchPart part) {
+            return part.equals(firstPart);
         }
 
         boolean isCommitted() {
@@ -116,10 +123,12 @@ public final class XaOutcomeTable {
      * Adds an outcome that is not journaled, and is lost on restart. It is for branches that have changed nothing: one
      * without work, or an unprepared one that its transaction manager rolled back.
      */
-    void putVolatile(BranchXid xid, BranchOutcome outcome, boolean isReadOnly, long nowMs) {
+    void putVolatile(XaBranch branch, BranchOutcome outcome, boolean isReadOnly, long nowMs) {
         // A rollback by the broker is journaled already.
-        if (find(xid) == null) {
-            put(new XaOutcomeEntry(xid, outcome, isReadOnly, nowMs, NOWHERE));
+        if (find(branch.xid()) == null) {
+            XaOutcomeEntry entry = new XaOutcomeEntry(branch.xid(), outcome, isReadOnly, nowMs, NOWHERE);
+            entry.firstPart = branch.firstPart();
+            put(entry);
         }
     }
 

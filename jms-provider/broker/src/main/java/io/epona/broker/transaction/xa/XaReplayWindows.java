@@ -40,6 +40,11 @@ public final class XaReplayWindows {
         effects.joinNext(() -> branch.startedParts().forEach(this::spend));
     }
 
+    /** As {@link #spend(XaBranch)}, for a part that has no branch. */
+    void spendAlone(XaBranchPart part) {
+        effects.joinNext(() -> spend(part));
+    }
+
     private void spend(XaBranchPart part) {
         long id = part.producerId() ^ ID_MASK;
         long window = with(duplicateDetector.lastSequence(id), Integer.toUnsignedLong(part.number()));

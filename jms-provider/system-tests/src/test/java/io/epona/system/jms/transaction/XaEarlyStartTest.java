@@ -1,0 +1,231 @@
+package io.epona.system.jms.transaction;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.epona.jms.EponaRuntime;
+import io.epona.jms.EponaXAConnectionFactory;
+import io.epona.protocol.Protocol;
+import io.epona.protocol.wire.BranchAnsweredDecoder;
+import io.epona.protocol.wire.CompleteBranchDecoder;
+import io.epona.protocol.wire.HelloDecoder;
+import io.epona.protocol.wire.StartBranchDecoder;
+import io.epona.system.proxy.FrameProxy;
+import jakarta.jms.JMSException;
+import jakarta.jms.MessageConsumer;
+import jakarta.jms.XAConnection;
+import jakarta.jms.XASession;
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import javax.transaction.xa.XAException;
+import javax.transaction.xa.XAResource;
+import javax.transaction.xa.Xid;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** XA branches that sessions start without waiting for a response, as in a Jakarta EE server. */
+class XaEarlyStartTest extends XaTest {
+    private final List<XAConnection> connections = new ArrayList<>();
+    private final Xid xid = newXid();
+    private FrameProxy proxy;
+    private EponaRuntime otherRuntime;
+    /** Shares nothing with the other sessions, as in another process. */
+    private XASession other;
+
+    @BeforeEach
+    void openProxy() throws Exception {
+        proxy = new FrameProxy(URI.create(uri()).getPort());
+        otherRuntime = new EponaRuntime();
+        other = open(new EponaXAConnectionFactory(uri()).with(otherRuntime));
+    }
+
+    @AfterEach
+    void close() throws Exception {
+        for (XAConnection connection : connections) {
+            connection.close();
+        }
+        otherRuntime.close();
+        proxy.close();
+    }
+
+    private XASession open() throws JMSException {
+        return open(new EponaXAConnectionFactory(
+                proxy.uri() + "?earlyBranchStarts=1&earlyBranchEnds=1&connectionsPerSocket=1"));
+    }
+
+    private XASession open(EponaXAConnectionFactory factory) throws JMSException {
+        XAConnection connection = factory.createXAConnection();
+        connections.add(connection);
+        connection.start();
+        return connection.createXASession();
+    }
+
+    private void sendIn(XASession session, int flags, String text) throws Exception {
+        session.getXAResource().start(xid, flags);
+        send(session, "out", text);
+        session.getXAResource().end(xid, XAResource.TMSUCCESS);
+    }
+
+    /** Cuts the connection at the first frame of this kind. */
+    private void cutOnceAt(int cutTemplate) {
+        AtomicBoolean isCut = new AtomicBoolean();
+        proxy.rule((isToBroker, template, frame) ->
+                template == cutTemplate && isCut.compareAndSet(false, true) ? 0 : frame.limit());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"prepare", "commit", "rollback", "commit with a lost response"})
+    void shouldLeaveAnotherBranchWithTheSameXidAlone(String call) throws Exception {
+        send(other, "in", "request");
+        sendIn(other, XAResource.TMNOFLAGS, "other");
+        XASession bean = open();
+        XAResource resource = bean.getXAResource();
+        MessageConsumer consumer = bean.createConsumer(bean.createQueue("in"));
+        resource.start(xid, XAResource.TMNOFLAGS);
+        receive(consumer, 1);
+        sendIn(open(), XAResource.TMJOIN, "duplicate");
+        resource.end(xid, XAResource.TMSUCCESS);
+        if (call.endsWith("lost response")) {
+            cutOnceAt(BranchAnsweredDecoder.TEMPLATE_ID);
+        }
+
+        if (call.equals("prepare")) {
+            assertCode(XAException.XA_RBPROTO, () -> resource.prepare(xid));
+        } else if (call.startsWith("commit")) {
+            assertCode(XAException.XA_RBPROTO, () -> resource.commit(xid, true));
+        }
+        resource.rollback(xid);
+
+        assertEquals(List.of("request"), receive(consumer, 1));
+        other.getXAResource().commit(xid, true);
+        assertEquals(List.of("other"), browse(other, "out"));
+    }
+
+    @Test
+    void shouldNotTakeTheOutcomeOfAnotherBranchForItsOwnAfterARestart() throws Exception {
+        sendIn(other, XAResource.TMNOFLAGS, "other");
+        XASession session = open();
+        sendIn(session, XAResource.TMNOFLAGS, "duplicate");
+        browse(session, "out");
+        other.getXAResource().commit(xid, true);
+        restartBroker();
+
+        assertCode(XAException.XA_RBPROTO, () -> session.getXAResource().commit(xid, true));
+
+        assertEquals(List.of("other"), browse(other, "out"));
+    }
+
+    @Test
+    void shouldAwaitTheStartAfterARejection() throws Exception {
+        sendIn(other, XAResource.TMNOFLAGS, "other");
+        XASession session = open();
+        sendIn(session, XAResource.TMNOFLAGS, "duplicate");
+        assertCode(XAException.XA_RBPROTO, () -> session.getXAResource().commit(xid, true));
+
+        assertCode(XAException.XAER_DUPID, () -> session.getXAResource().start(xid, XAResource.TMNOFLAGS));
+
+        other.getXAResource().rollback(xid);
+    }
+
+    @Test
+    void shouldRejectADuplicateOfThisProcessAtOnce() throws Exception {
+        XASession session = open();
+        sendIn(session, XAResource.TMNOFLAGS, "first");
+
+        assertCode(XAException.XAER_DUPID, () -> open().getXAResource().start(xid, XAResource.TMNOFLAGS));
+
+        session.getXAResource().commit(xid, true);
+        assertEquals(List.of("first"), browse(other, "out"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            ints = {StartBranchDecoder.TEMPLATE_ID, CompleteBranchDecoder.TEMPLATE_ID, BranchAnsweredDecoder.TEMPLATE_ID
+            })
+    void shouldCommitAReusedXidOnceWhereverTheConnectionIsLost(int template) throws Exception {
+        XASession session = open();
+        sendIn(session, XAResource.TMNOFLAGS, "first");
+        session.getXAResource().commit(xid, true);
+        cutOnceAt(template);
+
+        sendIn(session, XAResource.TMNOFLAGS, "second");
+        session.getXAResource().commit(xid, true);
+
+        assertEquals(List.of("first", "second"), browse(other, "out"));
+    }
+
+    @Test
+    void shouldCommitAllPartsIfTheJoinAndTheCommitOvertakeTheBegin() throws Exception {
+        XASession bean = open();
+        XASession pooled = open();
+        CompletableFuture<Void> commit = new CompletableFuture<Void>().orTimeout(TIMEOUT_MS, TimeUnit.MILLISECONDS);
+        proxy.rule((isToBroker, template, frame) -> {
+            int partAt = Protocol.LENGTH_PREFIX + Protocol.HEADER_LENGTH + StartBranchDecoder.partEncodingOffset();
+            if (template == CompleteBranchDecoder.TEMPLATE_ID) {
+                commit.complete(null);
+            } else if (template == StartBranchDecoder.TEMPLATE_ID && frame.getInt(partAt) == 2) {
+                commit.join();
+            }
+            return frame.limit();
+        });
+        sendIn(bean, XAResource.TMNOFLAGS, "first part of the session");
+        bean.getXAResource().rollback(xid);
+
+        sendIn(bean, XAResource.TMNOFLAGS, "begun");
+        sendIn(pooled, XAResource.TMJOIN, "joined");
+        pooled.getXAResource().commit(xid, true);
+
+        assertEquals(
+                List.of("begun", "joined"),
+                browse(other, "out").stream().sorted().toList());
+    }
+
+    @Test
+    void shouldNotCommitWhileAJoinedSessionIsAssociated() throws Exception {
+        XASession bean = open();
+        XASession pooled = open();
+        sendIn(bean, XAResource.TMNOFLAGS, "begun");
+        pooled.getXAResource().start(xid, XAResource.TMJOIN);
+
+        assertCode(XAException.XAER_PROTO, () -> bean.getXAResource().commit(xid, true));
+
+        pooled.getXAResource().end(xid, XAResource.TMSUCCESS);
+        bean.getXAResource().commit(xid, true);
+        assertEquals(List.of("begun"), browse(other, "out"));
+    }
+
+    @Test
+    void shouldNotLetAnotherProcessCommitThePartsThatHaveArrived() throws Exception {
+        XASession bean = open();
+        sendIn(bean, XAResource.TMNOFLAGS, "begun");
+        browse(bean, "out");
+        sendIn(open(), XAResource.TMJOIN, "still buffered");
+
+        assertCode(XAException.XA_RBCOMMFAIL, () -> other.getXAResource().commit(xid, true));
+
+        bean.getXAResource().rollback(xid);
+        assertEquals(List.of(), browse(other, "out"));
+    }
+
+    @Test
+    void shouldAwaitTheStartOnAnOlderBroker() throws Exception {
+        sendIn(other, XAResource.TMNOFLAGS, "other");
+        proxy.rule((isToBroker, template, frame) -> {
+            if (template == HelloDecoder.TEMPLATE_ID) {
+                int at = Protocol.LENGTH_PREFIX + Protocol.HEADER_LENGTH + HelloDecoder.protocolVersionEncodingOffset();
+                frame.putShort(at, (short) (Protocol.EARLY_START_VERSION - 1));
+            }
+            return frame.limit();
+        });
+
+        assertCode(XAException.XAER_DUPID, () -> open().getXAResource().start(xid, XAResource.TMNOFLAGS));
+
+        other.getXAResource().rollback(xid);
+    }
+}
