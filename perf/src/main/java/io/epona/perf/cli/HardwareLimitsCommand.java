@@ -55,6 +55,9 @@ final class HardwareLimitsCommand implements Callable<Integer> {
                     + " 0: back to back (default: ${DEFAULT-VALUE}).")
     private double ratePerS;
 
+    @Option(names = "--busy-poll", description = "Also measure a loopback round trip in which both sides poll.")
+    private boolean hasBusyPoll;
+
     @Option(names = "--json", paramLabel = "FILE", description = "Also write the figures to this JSON file.")
     private Path json;
 
@@ -73,6 +76,9 @@ final class HardwareLimitsCommand implements Callable<Integer> {
         add(table, found, "loopback round trip of 1 KiB", limits.loopback());
         add(table, found, "the same, answered when durable", limits.durableLoopback());
         add(table, found, "pipe round trip of 1 KiB", limits.pipe());
+        if (hasBusyPoll) {
+            add(table, found, "polled round trip of 1 KiB", limits.polledLoopback());
+        }
         double bytesPerS = limits.sequentialBytesPerS();
         found.put("sequentialBytesPerS", bytesPerS);
         spec.commandLine().getOut().print(table.text());

@@ -6,11 +6,17 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.Pipe;
+import java.nio.channels.ReadableByteChannel;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.nio.channels.WritableByteChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -120,28 +126,56 @@ public final class HardwareLimitsBenchmark {
         }
     }
 
+    /** As {@link #loopback}, but both sides spin on non-blocking reads, so that neither thread has to wake up. */
+    public Histogram polledLoopback() throws IOException {
+        try (ServerSocketChannel server =
+                        ServerSocketChannel.open().bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+                SocketChannel near = SocketChannel.open(server.getLocalAddress());
+                SocketChannel far = server.accept()) {
+            near.setOption(StandardSocketOptions.TCP_NODELAY, true).configureBlocking(false);
+            far.setOption(StandardSocketOptions.TCP_NODELAY, true).configureBlocking(false);
+            Thread echo = new Thread(() -> echo(far, far), "perf-echo");
+            echo.setDaemon(true);
+            echo.start();
+            Histogram histogram = roundTrips(near, near);
+            near.shutdownOutput();
+            join(echo);
+            return histogram;
+        }
+    }
+
     /** As {@link #loopback}, over two pipes: the cost of the two thread wake-ups alone. */
     public Histogram pipe() throws IOException {
         Pipe there = Pipe.open();
         Pipe back = Pipe.open();
         try (Pipe.SinkChannel out = there.sink();
                 Pipe.SourceChannel in = back.source()) {
-            Thread echo = new Thread(() -> echo(there, back), "perf-echo");
+            Thread echo = new Thread(() -> echo(there.source(), back.sink()), "perf-echo");
             echo.setDaemon(true);
             echo.start();
-            ByteBuffer message = ByteBuffer.allocateDirect(MESSAGE_LENGTH);
-            Histogram histogram = measure(() -> {
-                out.write(message.clear());
-                message.clear();
-                while (message.hasRemaining()) {
-                    if (in.read(message) < 0) {
-                        throw new EOFException("echo ended");
-                    }
-                }
-            });
+            Histogram histogram = roundTrips(in, out);
             there.sink().close();
             join(echo);
             return histogram;
+        }
+    }
+
+    private Histogram roundTrips(ReadableByteChannel in, WritableByteChannel out) throws IOException {
+        ByteBuffer message = ByteBuffer.allocateDirect(MESSAGE_LENGTH);
+        return measure(() -> {
+            writeFully(out, message.clear());
+            message.clear();
+            while (message.hasRemaining()) {
+                if (in.read(message) < 0) {
+                    throw new EOFException("echo ended");
+                }
+            }
+        });
+    }
+
+    private static void writeFully(WritableByteChannel out, ByteBuffer message) throws IOException {
+        while (message.hasRemaining()) {
+            out.write(message);
         }
     }
 
@@ -189,18 +223,18 @@ public final class HardwareLimitsBenchmark {
         return thread;
     }
 
-    private static void echo(Pipe there, Pipe back) {
-        try (Pipe.SourceChannel in = there.source();
-                Pipe.SinkChannel out = back.sink()) {
+    private static void echo(ReadableByteChannel in, WritableByteChannel out) {
+        try (in;
+                out) {
             ByteBuffer message = ByteBuffer.allocateDirect(MESSAGE_LENGTH);
             while (in.read(message) >= 0) {
                 if (!message.hasRemaining()) {
-                    out.write(message.flip());
+                    writeFully(out, message.flip());
                     message.clear();
                 }
             }
         } catch (IOException e) {
-            // The measuring thread sees the closed pipe and reports it.
+            // The measuring thread sees the closed channel and reports it.
         }
     }
 

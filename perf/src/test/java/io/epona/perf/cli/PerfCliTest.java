@@ -1,6 +1,7 @@
 package io.epona.perf.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.EponaBroker;
@@ -240,7 +241,15 @@ class PerfCliTest {
                 err.toString());
         assertTrue(out.toString().contains("the same in a new file"), out.toString());
         assertTrue(out.toString().contains("loopback round trip of 1 KiB"), out.toString());
+        assertFalse(out.toString().contains("polled"), out.toString());
         assertTrue(Files.exists(json));
+    }
+
+    @Test
+    void shouldMeasureAPolledRoundTripOnRequest() {
+        assertEquals(
+                0, perf("limits", "--busy-poll", "--duration", "0.02", "--data", directory.toString()), err.toString());
+        assertTrue(out.toString().contains("polled round trip of 1 KiB"), out.toString());
     }
 
     @Test
