@@ -67,6 +67,7 @@ public final class BrokerBuilder {
     private Budgets budgets;
     private long queueCache;
     private int resumeGraceMs = CoreSettings.DEFAULT_GRACE_MS;
+    private int busyPollUs;
     private Path users;
     private Path rights;
     private DirectoryAuthenticator directoryLogins;
@@ -192,6 +193,9 @@ public final class BrokerBuilder {
         if (resumeGraceMs < 0) {
             throw invalid("resume grace must not be negative: resumeGraceMs=" + resumeGraceMs);
         }
+        if (busyPollUs < 0 || busyPollUs > Protocol.MAX_BUSY_POLL_US) {
+            throw invalid("value not allowed: busyPollUs=" + busyPollUs + " allowed=0.." + Protocol.MAX_BUSY_POLL_US);
+        }
         if (xa.timeoutMs() <= 0 || xa.outcomeRetentionMs() <= 0) {
             throw invalid("transaction timeout and outcome retention must be positive: timeoutMs=" + xa.timeoutMs()
                     + " outcomeRetentionMs=" + xa.outcomeRetentionMs());
@@ -308,6 +312,19 @@ public final class BrokerBuilder {
     public BrokerBuilder resumeGraceMs(int graceMs) {
         resumeGraceMs = graceMs;
         return this;
+    }
+
+    /**
+     * Sets how many microseconds the event loop keeps polling after each event before it blocks, at most a minute.
+     * Polling lowers latency, and occupies a core meanwhile. The default is 0.
+     */
+    public BrokerBuilder busyPollUs(int durationUs) {
+        busyPollUs = durationUs;
+        return this;
+    }
+
+    int busyPollUs() {
+        return busyPollUs;
     }
 
     Limits limits() {

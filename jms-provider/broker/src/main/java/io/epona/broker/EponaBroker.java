@@ -87,7 +87,8 @@ public final class EponaBroker implements AutoCloseable {
                 brokerBuilder.gatewayPorts().size(),
                 brokerBuilder.tls().isPresent());
         this.pageFile = brokerBuilder.isDurable() ? new TemporaryScratchFile(brokerBuilder.directory()) : null;
-        this.transport = new BrokerTransport(shares.core(), brokerBuilder.tls().isPresent(), this::onFailed);
+        this.transport = new BrokerTransport(
+                shares.core(), brokerBuilder.tls().isPresent(), brokerBuilder.busyPollUs(), this::onFailed);
         this.gateways = new BrokerGateways(transport::endpoint, this::users);
     }
 

@@ -106,7 +106,7 @@ class ContainmentTest {
     @Test
     void shouldReportAnErrorOnTheEventLoopAsTheBrokersFailure() throws Exception {
         CompletableFuture<Throwable> failure = new CompletableFuture<>();
-        BrokerTransport transport = new BrokerTransport(Budgets.UNLIMITED, false, failure::complete);
+        BrokerTransport transport = new BrokerTransport(Budgets.UNLIMITED, false, 0, failure::complete);
         Error planted = new OutOfMemoryError("planted");
         try {
             transport.schedule(0, () -> {

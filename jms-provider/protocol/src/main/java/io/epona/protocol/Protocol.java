@@ -105,6 +105,9 @@ public final class Protocol {
     /** The default port of brokers and clients. */
     public static final int DEFAULT_PORT = 7667;
 
+    /** The highest {@code busyPollUs} of a client or a broker. */
+    public static final int MAX_BUSY_POLL_US = 60_000_000;
+
     private Protocol() {}
 
     /** The maximum frame length under a message limit: a message with its fields, or a long list of deliveries. */

@@ -6,6 +6,13 @@ import java.util.stream.Stream;
 
 /** The options of a connection URI: the one place that knows their names, defaults, ranges and units. */
 public enum UriOption {
+    /** How long the event loop polls after each event. */
+    BUSY_POLL_US(
+            "busyPollUs",
+            0,
+            0,
+            Protocol.MAX_BUSY_POLL_US,
+            "microseconds of [busy polling](#busy-polling) after each event, which trades a core for latency"),
     /** How many connections share a socket. */
     CONNECTIONS_PER_SOCKET(
             "connectionsPerSocket",

@@ -33,6 +33,11 @@ public record BrokerSetup(long seed, Set<ModelTestFeature> features, Map<String,
         return (has(ModelTestFeature.MAXIMUM_BODIES) && !isCompressing() ? 19 : 16) * 1024 * 1024;
     }
 
+    /** How long the event loops of a real broker and its clients poll. This changes nothing in the model. */
+    public int busyPollUs() {
+        return seed % 2 == 0 ? 0 : 100;
+    }
+
     /** Whether clients compress bodies. This changes nothing in the model, except the sizes that byte limits count. */
     public boolean isCompressing() {
         return seed % 3 == 0 && !has(ModelTestFeature.BYTE_LIMITS);

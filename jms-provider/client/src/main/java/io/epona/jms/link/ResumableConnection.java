@@ -60,6 +60,7 @@ public final class ResumableConnection implements XaSessionTransport {
         this.resources = resources;
         this.uri = target.uri();
         this.loop = lease.loop();
+        loop.busyPoll().add(uri.option(UriOption.BUSY_POLL_US));
         this.onFailure = onFailure;
         random = resources.platform().newRandom();
         writer = new FrameWriter(loop);
@@ -272,6 +273,7 @@ public final class ResumableConnection implements XaSessionTransport {
 
     private void end() {
         if (isClosed.compareAndSet(false, true)) {
+            loop.busyPoll().remove(uri.option(UriOption.BUSY_POLL_US));
             CompletableFuture<Void> said = resources.platform().newFuture();
             loop.execute(() -> lifecycle.close(() -> said.complete(null)));
             if (loop.inEventLoop()) {

@@ -4,6 +4,7 @@ import io.epona.shaded.io.netty.channel.IoHandlerContext;
 import io.epona.shaded.io.netty.channel.SingleThreadIoEventLoop;
 import io.epona.shaded.io.netty.channel.nio.NioIoHandler;
 import io.epona.shaded.io.netty.util.concurrent.DefaultThreadFactory;
+import java.nio.channels.spi.SelectorProvider;
 import java.util.List;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
@@ -49,14 +50,16 @@ public final class ClientEventLoop extends SingleThreadIoEventLoop implements Cl
     private volatile int callCount;
 
     private final OwnThread own;
+    private final BusyPoll busyPoll;
     private final FrameBufferPool frameMemory = new FrameBufferPool();
 
     ClientEventLoop(String threadName) {
-        this(new OwnThread(new DefaultThreadFactory(threadName, true)));
+        this(new OwnThread(new DefaultThreadFactory(threadName, true)), new BusyPoll());
     }
 
-    private ClientEventLoop(OwnThread own) {
-        super(null, own, NioIoHandler.newFactory());
+    private ClientEventLoop(OwnThread own, BusyPoll busyPoll) {
+        super(null, own, NioIoHandler.newFactory(SelectorProvider.provider(), () -> busyPoll));
+        this.busyPoll = busyPoll;
         this.own = own;
     }
 
@@ -80,6 +83,12 @@ public final class ClientEventLoop extends SingleThreadIoEventLoop implements Cl
     @Override
     public FrameBufferPool frameMemory() {
         return frameMemory;
+    }
+
+    /** Decides whether the thread that runs the loop, its own or a borrower, polls instead of blocking. */
+    @Override
+    public BusyPoll busyPoll() {
+        return busyPoll;
     }
 
     /**

@@ -18,6 +18,9 @@ public interface ClientLoop extends EventLoop {
     /** Has the loop run its queued tasks. Any thread. */
     void wakeUp();
 
+    /** See {@link ClientEventLoop#busyPoll}. */
+    BusyPoll busyPoll();
+
     /** See {@link ClientEventLoop#tryBorrow}. */
     boolean tryBorrow();
 

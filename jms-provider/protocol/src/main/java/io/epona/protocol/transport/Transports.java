@@ -1,5 +1,6 @@
 package io.epona.protocol.transport;
 
+import io.epona.protocol.loop.BusyPoll;
 import io.epona.protocol.loop.NettyDefaults;
 import io.epona.protocol.loop.SharedDaemonThreadFactory;
 import io.epona.shaded.io.netty.bootstrap.Bootstrap;
@@ -29,6 +30,7 @@ import java.lang.reflect.Method;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
+import java.nio.channels.spi.SelectorProvider;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.Function;
@@ -84,7 +86,16 @@ public final class Transports {
 
     /** Creates a server event loop with a daemon thread of this name. The caller shuts it down. */
     public static EventLoopGroup newServerLoop(String threadName) {
-        IoHandlerFactory handlers = Listening.USES_EPOLL ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
+        return newServerLoop(threadName, 0);
+    }
+
+    /** Likewise, for a loop that {@linkplain BusyPoll polls} for this long after each event. */
+    public static EventLoopGroup newServerLoop(String threadName, int busyPollUs) {
+        BusyPoll busyPoll = new BusyPoll();
+        busyPoll.add(busyPollUs);
+        IoHandlerFactory handlers = Listening.USES_EPOLL
+                ? EpollIoHandler.newFactory(0, () -> busyPoll)
+                : NioIoHandler.newFactory(SelectorProvider.provider(), () -> busyPoll);
         return new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory(threadName, true), handlers);
     }
 

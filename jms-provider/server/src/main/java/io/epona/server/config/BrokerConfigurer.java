@@ -31,6 +31,7 @@ public final class BrokerConfigurer {
                 .durability(Durability.named(configuration.text(ConfigKey.DURABILITY))
                         .orElseThrow())
                 .resumeGraceMs(configuration.integer(ConfigKey.RESUME_GRACE_MS))
+                .busyPollUs(configuration.integer(ConfigKey.BUSY_POLL_US))
                 .limits(limits(configuration))
                 .queueCache(configuration.number(ConfigKey.QUEUE_CACHE))
                 .transactionTimeout(Duration.ofMillis(configuration.number(ConfigKey.TRANSACTION_TIMEOUT_MS)))

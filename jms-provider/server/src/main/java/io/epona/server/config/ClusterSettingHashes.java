@@ -51,6 +51,7 @@ final class ClusterSettingHashes implements Supplier<Map<String, Integer>> {
     /** Older releases lack these. They are left out at their defaults, or every rolling upgrade would log a difference. */
     private static final Set<ConfigKey> ADDED = EnumSet.of(
             ConfigKey.STOMP_ORIGINS,
+            ConfigKey.BUSY_POLL_US,
             ConfigKey.MAX_HEAP,
             ConfigKey.QUEUE_CACHE,
             ConfigKey.MAX_MESSAGE_SIZE,

@@ -220,6 +220,12 @@ public enum ConfigKey {
             "5000",
             ConfigValueRule.number(0, 3_600_000, "ms"),
             "grace period for which a disconnected client's unacknowledged messages stay reserved"),
+    /** Busy polling. */
+    BUSY_POLL_US(
+            "busyPollUs",
+            "0",
+            ConfigValueRule.number(0, Protocol.MAX_BUSY_POLL_US, ""),
+            "microseconds of [busy polling](connection-uri.md#busy-polling) after each event, which trades a core for latency"),
     /** Connections. */
     MAX_CONNECTIONS(
             "limits.connections",

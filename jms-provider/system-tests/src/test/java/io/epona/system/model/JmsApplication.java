@@ -39,16 +39,16 @@ final class JmsApplication implements AutoCloseable {
     private int branchCount;
     private boolean isInBranch;
 
-    JmsApplication(List<Integer> brokerPorts, String name, String clientId, boolean isCompressing)
+    JmsApplication(List<Integer> brokerPorts, String name, String clientId, boolean isCompressing, int busyPollUs)
             throws JMSException, IOException {
         this.name = name;
         for (int port : brokerPorts) {
             proxies.add(new FrameProxy(port));
         }
         String uri = ModelBroker.uri(proxies.stream().map(FrameProxy::port).toList());
-        connection = new EponaXAConnectionFactory(
-                        uri + "?prefetchMessages=0&sendTimeoutMs=100&connectionName=" + name + "&earlyBranchStarts="
-                                + (isCompressing ? 1 : 0) + "&compression=" + (isCompressing ? "lz4" : "none"))
+        connection = new EponaXAConnectionFactory(uri + "?prefetchMessages=0&sendTimeoutMs=100&connectionName=" + name
+                        + "&earlyBranchStarts=" + (isCompressing ? 1 : 0) + "&compression="
+                        + (isCompressing ? "lz4" : "none") + "&busyPollUs=" + busyPollUs)
                 .createXAConnection();
         if (!clientId.isEmpty()) {
             connection.setClientID(clientId);

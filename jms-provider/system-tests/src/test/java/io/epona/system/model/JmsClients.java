@@ -59,18 +59,19 @@ final class JmsClients implements ClientDriver {
 
     private record Open(ModelSessionId session, MessageConsumer consumer) {}
 
-    JmsClients(ModelBroker broker, JmsMessages messages, ModelClock clock, boolean isCompressing) {
+    JmsClients(ModelBroker broker, JmsMessages messages, ModelClock clock, boolean isCompressing, int busyPollUs) {
         this.broker = broker;
         this.messages = messages;
         this.clock = clock;
         this.isCompressing = isCompressing;
-        operator = JmsCall.get(() -> new JmsApplication(broker.ports(), "operator", "", false));
+        // The clients share its event loop, and so poll if it does.
+        operator = JmsCall.get(() -> new JmsApplication(broker.ports(), "operator", "", false, busyPollUs));
         IntStream.range(0, ModelSessionId.CLIENTS).forEach(this::start);
     }
 
     private void start(int client) {
         applications[client] = JmsCall.get(() -> new JmsApplication(
-                broker.ports(), namePrefix + ++applicationCount, ModelSessionId.clientId(client), isCompressing));
+                broker.ports(), namePrefix + ++applicationCount, ModelSessionId.clientId(client), isCompressing, 0));
     }
 
     JmsApplication application(int client) {

@@ -44,6 +44,7 @@ final class ProcessBroker implements ModelBroker {
                 "journal.segmentLength=" + SEGMENT_LENGTH,
                 "limits.transaction=2000",
                 "resumeGraceMs=60000",
+                "busyPollUs=" + setup.busyPollUs(),
                 "destinations.autoCreate=" + !setup.has(ModelTestFeature.NO_AUTO_CREATE)));
         setup.patternSettings().forEach((key, value) -> lines.add("destinations.#." + key + "=" + value));
         JmsCall.run(() -> Files.write(config, lines));

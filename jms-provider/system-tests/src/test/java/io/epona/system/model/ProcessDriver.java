@@ -56,16 +56,21 @@ public final class ProcessDriver implements BrokerDriver, FaultDriver {
     ProcessDriver(BrokerSetup setup, Path parent) {
         this(
                 new ProcessBroker(setup, JmsCall.get(() -> Files.createTempDirectory(parent, "run"))),
-                setup.isCompressing());
+                setup.isCompressing(),
+                setup.busyPollUs());
     }
 
     /** @param broker is closed with this driver */
     public ProcessDriver(ModelBroker broker, boolean isCompressing) {
+        this(broker, isCompressing, 0);
+    }
+
+    private ProcessDriver(ModelBroker broker, boolean isCompressing, int busyPollUs) {
         this.broker = broker;
         clock = new ModelClock();
         JmsMessages messages = new JmsMessages();
         connection = JmsCall.get(() -> EponaAdmin.connect(broker.uri()));
-        clients = new JmsClients(broker, messages, clock, isCompressing);
+        clients = new JmsClients(broker, messages, clock, isCompressing, busyPollUs);
         admin = new JmsAdmin(connection, clients.operator().connection, messages, clock);
     }
 

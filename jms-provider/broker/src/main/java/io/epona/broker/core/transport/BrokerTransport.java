@@ -73,8 +73,8 @@ public final class BrokerTransport implements BrokerEventLoop, DurabilityListene
      *
      * @param onFailed receives the fatal error, on the event loop or the journal's thread
      */
-    public BrokerTransport(Budgets budgets, boolean hasTls, Consumer<Throwable> onFailed) {
-        this(Transports.newServerLoop("epona-broker"), budgets, hasTls, onFailed);
+    public BrokerTransport(Budgets budgets, boolean hasTls, int busyPollUs, Consumer<Throwable> onFailed) {
+        this(Transports.newServerLoop("epona-broker", busyPollUs), budgets, hasTls, onFailed);
     }
 
     /** Runs on the one event loop of a group, which may be simulated, and takes ownership of it. */

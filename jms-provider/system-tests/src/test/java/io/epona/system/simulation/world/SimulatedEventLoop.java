@@ -1,5 +1,6 @@
 package io.epona.system.simulation.world;
 
+import io.epona.protocol.loop.BusyPoll;
 import io.epona.protocol.loop.ClientLoop;
 import io.epona.protocol.loop.FrameBufferPool;
 import io.epona.shaded.io.netty.channel.Channel;
@@ -279,6 +280,12 @@ final class SimulatedEventLoop extends AbstractScheduledEventExecutor implements
     @Override
     public FrameBufferPool frameMemory() {
         return frameMemory;
+    }
+
+    /** Has no effect, since this loop has no selector. */
+    @Override
+    public BusyPoll busyPoll() {
+        return new BusyPoll();
     }
 
     @Override
