@@ -156,12 +156,18 @@ final class BrokerImportTarget implements MessageImportTarget {
         }
         previous = message;
         DestinationUri to = DestinationUri.of(headers);
-        session.send(
-                new EncodedMessageSlice(message.encoded(), 0, message.encoded().length),
-                headers.isPersistent(),
-                true,
-                to.isQueue() ? new EponaQueue(to.name()) : EponaTopic.named(to.name()),
-                groupOf(message));
+        String group = groupOf(message);
+        session.lock().lock();
+        try {
+            session.send(
+                    new EncodedMessageSlice(message.encoded(), 0, message.encoded().length),
+                    headers.isPersistent(),
+                    true,
+                    to.isQueue() ? new EponaQueue(to.name()) : EponaTopic.named(to.name()),
+                    group);
+        } finally {
+            session.lock().unlock();
+        }
         batchCount++;
         batchLength += message.encoded().length;
         if (batchCount == BATCH_COUNT || batchLength >= BATCH_LENGTH) {
