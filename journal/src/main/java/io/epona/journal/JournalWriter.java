@@ -29,9 +29,9 @@ import java.util.concurrent.locks.ReentrantLock;
  * synchronize only through {@link JournalWriteBuffer#next()} and the published position.
  */
 final class JournalWriter implements Runnable {
-    /** An fsync up to this duration is done inline rather than by waking the writer thread. */
     private static final int PAGE_LENGTH = 4096;
 
+    /** An fsync up to this duration is done inline rather than by waking the writer thread. */
     private static final long QUICK_NS = 300_000;
 
     /** An fsync of more than a segment divided by this takes long. */
