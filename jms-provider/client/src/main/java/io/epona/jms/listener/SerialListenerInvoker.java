@@ -53,8 +53,8 @@ final class SerialListenerInvoker {
     private void requestThread() {
         try {
             threads.execute(turn);
-        } catch (OutOfMemoryError e) {
-            // The system is out of threads; the next arrival tries again.
+        } catch (OutOfMemoryError | RuntimeException e) {
+            // No thread could be created; the next arrival tries again.
             lock.lock();
             isScheduled = false;
             lock.unlock();
