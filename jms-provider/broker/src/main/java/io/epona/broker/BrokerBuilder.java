@@ -38,18 +38,6 @@ public final class BrokerBuilder {
     /** Any other text would never match what a browser sends. */
     private static final String ORIGIN = "\\*|\\p{Alpha}[\\w+.-]*://[^\\s/?#@*,]+";
 
-    /** How many messages of the maximum size the heap and the direct memory must each hold, for the console and clients in this JVM. */
-    private static final long MESSAGES_IN_MEMORY = 6;
-
-    /** The same for a broker that has no journal to stream them to. */
-    private static final long MESSAGES_WITHOUT_JOURNAL = 14;
-
-    /** A gateway holds a message as received and as translated. */
-    private static final long MESSAGES_PER_GATEWAY = 2;
-
-    /** Some collectors keep a part of {@code -Xmx} to themselves. */
-    private static final long ADVISED_EXTRA_MESSAGES = 2;
-
     private Path directory;
     private boolean isInMemory;
     private String host = "127.0.0.1";
@@ -230,19 +218,8 @@ public final class BrokerBuilder {
         }
     }
 
-    /** Running out of memory would stop the broker, whenever a few clients send messages of the allowed size. */
     void checkMemory() throws BrokerStartException {
-        int size = limits.messageSize();
-        long heap = Runtime.getRuntime().maxMemory();
-        long direct = budgets().directMemory();
-        long count = (isInMemory ? MESSAGES_WITHOUT_JOURNAL : MESSAGES_IN_MEMORY)
-                + MESSAGES_PER_GATEWAY * gatewayPorts.size();
-        if (size > Protocol.MAX_MESSAGE_LENGTH && Math.min(heap, direct) < count * size) {
-            long advisedMib = (count + ADVISED_EXTRA_MESSAGES) * size >> 20;
-            throw invalid("too little memory for limits.messageSize, lower it or start the JVM with -Xmx" + advisedMib
-                    + "m and no lower -XX:MaxDirectMemorySize: messageSize=" + size + " heap=" + heap + " directMemory="
-                    + direct + " requiredEach=" + count * size);
-        }
+        MessageMemoryCheck.require(limits.messageSize(), budgets(), isInMemory, gatewayPorts.size());
     }
 
     private static BrokerStartException invalid(String message) {
