@@ -151,6 +151,21 @@ class AeronAgreementTest {
         await(() -> !follower.isStalled(500), "stall has ended");
     }
 
+    @Test
+    void shouldNotifyTheLeaderOfCommitsWithoutWaitingForThemToBeApplied() {
+        CompletableFuture<Void> release = new CompletableFuture<>();
+        witnesses[leader].burden = release::join;
+        try {
+            propose(3, SMALL);
+
+            await(() -> witnesses[leader].committed.sequence() == 3, "commits are reported");
+            assertEquals(List.of(), witnesses[leader].numbers());
+        } finally {
+            release.complete(null);
+        }
+        assertAllHeard();
+    }
+
     /** Scenario 5: Aeron silently drops messages for a closed session. */
     @Test
     void shouldReproposeUnconfirmedBatchesAfterALeaderPause() {

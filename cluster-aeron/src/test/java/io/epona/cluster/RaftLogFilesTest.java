@@ -9,11 +9,13 @@ import io.epona.broker.replica.NodeResyncRequiredException;
 import io.epona.broker.replica.Place;
 import io.epona.cluster.LocalCluster.Spot;
 import io.epona.cluster.files.NodeDataDirectories;
+import io.epona.cluster.log.RaftLogPreallocator;
 import io.epona.cluster.log.RaftLogStartupRepair;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -37,6 +39,7 @@ class RaftLogFilesTest {
     @BeforeEach
     void takeLog() throws IOException {
         try (LocalCluster cluster = new LocalCluster(directory)) {
+            cluster.setNetwork(new NetworkSettings(8_192, "", null, true));
             cluster.start(0, 1, 2);
             cluster.send("early", "x".repeat(LocalCluster.MIB - 30_000), "marker" + "y".repeat(40_000));
             int follower = (cluster.awaitHealthy() + 1) % 3;
@@ -77,6 +80,33 @@ class RaftLogFilesTest {
                 assertThrows(NodeResyncRequiredException.class, () -> recover(journalEnd))
                         .reason());
         fresh();
+    }
+
+    /** Marks the space behind the log, reports steps that lead to its end, and returns how many zeros follow it. */
+    private int zeroedAfterSteps(int count, int length, int firstMark) throws IOException {
+        fresh();
+        byte[] marks = new byte[LocalCluster.MIB];
+        Arrays.fill(marks, firstMark, marks.length, (byte) 1);
+        try (RandomAccessFile file = new RandomAccessFile(last.file().toFile(), "rw")) {
+            file.seek(end);
+            file.write(marks);
+            RaftLogPreallocator preallocator = new RaftLogPreallocator(files);
+            for (int left = count; left >= 0; left--) {
+                preallocator.onRecorded(0, end - (long) left * length);
+            }
+            file.seek(end);
+            file.readFully(marks);
+        }
+        return Arrays.mismatch(marks, new byte[marks.length]);
+    }
+
+    @Test
+    void shouldPreallocateOnlyBehindALogThatGrowsInSmallSteps() throws IOException {
+        assertEquals(4, zeroedAfterSteps(31, 8_192, 4));
+        assertEquals(4, zeroedAfterSteps(32, 8_193, 4));
+        assertEquals(0, zeroedAfterSteps(32, 8_192, 0));
+        assertEquals(256 * 1024, zeroedAfterSteps(32, 8_192, 4));
+        assertEquals(end, new RaftLogStartupRepair(files).scrub(end, length -> {}));
     }
 
     @Test

@@ -17,6 +17,7 @@ class RecordingNode implements Agreement.Member {
 
     volatile long ledTerm = -1;
     volatile long snapshot;
+    volatile Place committed = Place.START;
     volatile int commonEffectsVersion = EffectsSchemaVersions.BASELINE;
     volatile Throwable failure;
     /** Runs for each batch, to stall the consensus thread. */
@@ -41,6 +42,11 @@ class RecordingNode implements Agreement.Member {
     @Override
     public void onTerm(long term, boolean isLeader) {
         ledTerm = isLeader ? term : -1;
+    }
+
+    @Override
+    public void onCommitted(Place place) {
+        committed = place;
     }
 
     @Override

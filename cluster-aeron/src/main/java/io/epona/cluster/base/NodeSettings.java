@@ -1,6 +1,9 @@
 package io.epona.cluster.base;
 
 import io.epona.protocol.tls.TlsFiles;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -26,8 +29,14 @@ public record NodeSettings(
     public static final int LOG_TERM_LENGTH = 16 << 20;
     public static final int SOCKET_BUFFER_LENGTH = 2 << 20;
 
+    /** The limit for all streams but the log, whose term buffers are too short for more. */
+    public static final int MAX_CONTROL_MTU = 8_192;
+
+    /** Fits a loopback interface of 64 KiB, as Linux has it, with encryption and IPv6. */
+    public static final int MAX_LOG_MTU = 65_408;
+
     private static final int NETWORK_MTU = 1_408;
-    private static final int LOOPBACK_MTU = 8_192;
+    private static final int LARGE_INTERFACE_MTU = 65_536;
     private static final int MAX_LOG_FILE_LENGTH = 64 << 20;
     private static final int LOG_FILES = 8;
 
@@ -50,7 +59,16 @@ public record NodeSettings(
     public static int mtu(int configured, List<MemberEndpoints> members) {
         return configured != 0
                 ? configured
-                : members.stream().allMatch(MemberEndpoints::isLoopback) ? LOOPBACK_MTU : NETWORK_MTU;
+                : members.stream().allMatch(MemberEndpoints::isLoopback) ? loopbackMtu() : NETWORK_MTU;
+    }
+
+    private static int loopbackMtu() {
+        try {
+            NetworkInterface loopback = NetworkInterface.getByInetAddress(InetAddress.getLoopbackAddress());
+            return loopback != null && loopback.getMTU() >= LARGE_INTERFACE_MTU ? MAX_LOG_MTU : MAX_CONTROL_MTU;
+        } catch (SocketException e) {
+            return MAX_CONTROL_MTU;
+        }
     }
 
     /** A power of two, and no shorter than a term buffer. */

@@ -39,6 +39,8 @@ import org.slf4j.LoggerFactory;
 public final class ClusterMembershipRunner implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(ClusterMembershipRunner.class);
     private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final int JOINED_LENGTH = 2 << 20;
+    private static final long APPLY_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final long RESTART_PAUSE_NS = TimeUnit.SECONDS.toNanos(1);
 
     /** How long a node that has stepped down waits for the others to elect one of them. */
@@ -55,10 +57,12 @@ public final class ClusterMembershipRunner implements AutoCloseable {
     private final ReplicaCorruptionScanner scanner;
     private final Thread thread = new Thread(this::run, "epona-agreement");
     private final ChangedConditionLogger failureLogger = new ChangedConditionLogger();
+    private final byte[] joined = new byte[JOINED_LENGTH];
     private RaftSnapshotPolicy snapshotPolicy;
     private long leadingTerm = AeronNodeLifecycle.NOT_LEADER;
     private long syncedLogPosition;
     private boolean hasStarted;
+    private boolean hasApplied;
 
     /** Null while Aeron is not running. */
     private volatile AeronNodeLifecycle node;
@@ -273,8 +277,8 @@ public final class ClusterMembershipRunner implements AutoCloseable {
             }
             lastLog = log.extent();
             snapshotPolicy = new RaftSnapshotPolicy(settings.logLength(), settings.logFileLength(), log.snapshots());
-            AeronNodeLifecycle next =
-                    new AeronNodeLifecycle(settings, sockets, errors, counters, peers::answersProbes, log, this::wake);
+            AeronNodeLifecycle next = new AeronNodeLifecycle(
+                    settings, sockets, errors, counters, peers::answersProbes, log, this::wake, member::onCommitted);
             next.start();
             node = next;
             hasStarted = true;
@@ -338,19 +342,30 @@ public final class ClusterMembershipRunner implements AutoCloseable {
         RaftCommittedEventQueue.Event event = current.events().poll();
         if (event instanceof RaftCommittedEventQueue.Batch batch) {
             apply(current, batch);
+            hasApplied = true;
         } else if (event instanceof RaftCommittedEventQueue.Term term) {
             begin(current, term);
         } else if (event instanceof RaftCommittedEventQueue.Snapshot snapshot) {
             purge(current, snapshot.logPosition());
         } else {
-            // The Raft thread reads this flag after each change, so one of both threads sees the other.
-            isParked = true;
-            boolean isDeposed = leadingTerm != AeronNodeLifecycle.NOT_LEADER && leadingTerm != current.leaderTerm();
-            if (current.events().isEmpty() && !isDeposed && !current.hasEnded()) {
-                LockSupport.parkNanos(RESTART_PAUSE_NS);
-            }
-            isParked = false;
+            awaitEvents(current);
         }
+    }
+
+    /**
+     * No client waits for a batch to be applied. So while batches keep coming they are applied in bursts, which saves waking this
+     * thread and the journal's writer for each.
+     */
+    private void awaitEvents(AeronNodeLifecycle current) {
+        current.events().setDeferring(hasApplied);
+        // The Raft thread reads these flags after each change, so one of both threads sees the other.
+        isParked = true;
+        boolean isDeposed = leadingTerm != AeronNodeLifecycle.NOT_LEADER && leadingTerm != current.leaderTerm();
+        if (current.events().isEmpty() && !isDeposed && !current.hasEnded()) {
+            LockSupport.parkNanos(hasApplied ? APPLY_INTERVAL_NS : RESTART_PAUSE_NS);
+        }
+        isParked = false;
+        hasApplied = false;
     }
 
     private void begin(AeronNodeLifecycle current, RaftCommittedEventQueue.Term term) {
@@ -363,7 +378,7 @@ public final class ClusterMembershipRunner implements AutoCloseable {
     }
 
     private void apply(AeronNodeLifecycle current, RaftCommittedEventQueue.Batch batch) {
-        member.onBatch(batch.place(), batch.fragments().join(), 0, batch.length(), batch.logPosition());
+        member.onBatch(batch.place(), batch.fragments().join(joined), 0, batch.length(), batch.logPosition());
         // After a restart of Aeron the log is replayed from a snapshot.
         logPosition = Math.max(logPosition, batch.logPosition());
         if (leadingTerm != AeronNodeLifecycle.NOT_LEADER && snapshotPolicy.takeDue(logPosition)) {

@@ -29,7 +29,7 @@ import org.agrona.concurrent.NoOpLock;
 
 /** Configures, launches and closes Aeron's agents for an {@link AeronAgentLoop}. Confined to the Raft thread. */
 final class AeronAgentLauncher {
-    static final String INGRESS_CHANNEL = "aeron:ipc?term-length=16m";
+    static final String INGRESS_CHANNEL = "aeron:ipc?term-length=16m|mtu=" + NodeSettings.MAX_LOG_MTU;
     static final int CLUSTER_ID = 0;
 
     private static final String LOCAL_CHANNEL = "aeron:ipc?term-length=64k";
@@ -123,7 +123,7 @@ final class AeronAgentLauncher {
                 .dirDeleteOnShutdown(true)
                 .threadingMode(ThreadingMode.INVOKER)
                 .asyncExecutorEnabled(false)
-                .mtuLength(settings.mtu())
+                .mtuLength(Math.min(settings.mtu(), NodeSettings.MAX_CONTROL_MTU))
                 .initialWindowLength(NodeSettings.SOCKET_BUFFER_LENGTH)
                 .socketRcvbufLength(NodeSettings.SOCKET_BUFFER_LENGTH)
                 .socketSndbufLength(NodeSettings.SOCKET_BUFFER_LENGTH)
@@ -226,7 +226,7 @@ final class AeronAgentLauncher {
                 // Shares a socket, which lets no ingress through.
                 .ingressChannel(udp(settings.own().archive()) + "|term-length=16m")
                 .isIpcIngressAllowed(true)
-                .logChannel("aeron:udp?term-length=16m")
+                .logChannel("aeron:udp?term-length=16m|mtu=" + settings.mtu())
                 .consensusChannel("aeron:udp?term-length=64k")
                 .replicationChannel(udp(settings.own().text()))
                 .fileSyncLevel(1)

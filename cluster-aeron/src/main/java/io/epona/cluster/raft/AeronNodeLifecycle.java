@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.function.IntSupplier;
 import org.agrona.CloseHelper;
@@ -50,6 +51,7 @@ public final class AeronNodeLifecycle implements AutoCloseable {
     private final IntPredicate answersProbes;
     private final RaftCommittedEventQueue events;
     private final Runnable onChange;
+    private final Consumer<Place> onCommitted;
     private final AeronUdpSocketSelector sockets;
     private final AeronAgentLoop loop;
     private final AeronAgentLauncher agents;
@@ -72,7 +74,12 @@ public final class AeronNodeLifecycle implements AutoCloseable {
     private volatile Throwable fault;
     private volatile boolean isStopping;
 
-    /** @param onChange called on the Raft thread after an event was added, the leadership has changed, or the run has ended */
+    /**
+     * Opens the sockets' selector.
+     *
+     * @param onChange called on the Raft thread after an event was added, the leadership has changed, or the run has ended
+     * @param onCommitted called on the Raft thread for each batch, before it is added to the {@link #events}
+     */
     public AeronNodeLifecycle(
             NodeSettings settings,
             ClusterSocketFactory clusterSocketFactory,
@@ -80,7 +87,8 @@ public final class AeronNodeLifecycle implements AutoCloseable {
             ClusterNodeCounters counters,
             IntPredicate answersProbes,
             RaftLogStartupRepair.Recovered log,
-            Runnable onChange)
+            Runnable onChange,
+            Consumer<Place> onCommitted)
             throws IOException {
         this.settings = settings;
         this.clusterSocketFactory = clusterSocketFactory;
@@ -88,6 +96,7 @@ public final class AeronNodeLifecycle implements AutoCloseable {
         this.counters = counters;
         this.answersProbes = answersProbes;
         this.onChange = onChange;
+        this.onCommitted = onCommitted;
         events = new RaftCommittedEventQueue(onChange);
         sockets = clusterSocketFactory.openSockets();
         loop = new AeronAgentLoop(sockets);
@@ -96,7 +105,9 @@ public final class AeronNodeLifecycle implements AutoCloseable {
         tasks = new RaftTaskQueue(loop::wake);
         status = RaftStatus.starting(log.extent());
         int mtu = log.mtu() == 0 ? settings.mtu() : log.mtu();
-        datagramLength = clusterSocketFactory.datagramLength(mtu);
+        // Loopback needs no proof, and its full-size probes would cost an idle node CPU time.
+        datagramLength = clusterSocketFactory.datagramLength(
+                settings.isOnOneMachine() ? Math.min(mtu, NodeSettings.MAX_CONTROL_MTU) : mtu);
     }
 
     /** Blocks until the agents are launched. */
@@ -133,7 +144,9 @@ public final class AeronNodeLifecycle implements AutoCloseable {
     private void launch() throws IOException {
         MediaDriver.Context driver =
                 sockets.install(new MediaDriver.Context()).nameResolver(clusterSocketFactory.dnsCache());
-        agents.launch(driver, new RaftCommitReceiver(events, proposals::onCommitted, cause -> fault = cause));
+        agents.launch(
+                driver,
+                new RaftCommitReceiver(events, onCommitted.andThen(proposals::onCommitted), cause -> fault = cause));
         client = agents.connect();
         archive = new RaftLogArchive(settings, agents, client, status.log());
         List<String> endpoints =
@@ -160,6 +173,9 @@ public final class AeronNodeLifecycle implements AutoCloseable {
             publishStatus();
         }
         if (!hasMoved) {
+            if (election == ElectionState.CLOSED && !agents.hasEnded()) {
+                archive.preallocate();
+            }
             boolean isUrgent = election != ElectionState.CLOSED || isOfferPending;
             loop.await(isUrgent ? ELECTION_TICK_MS : isLogMoving ? BUSY_TICK_MS : IDLE_TICK_MS);
         }

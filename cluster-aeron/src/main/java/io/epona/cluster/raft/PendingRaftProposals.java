@@ -4,7 +4,10 @@ import io.aeron.Aeron;
 import io.aeron.Publication;
 import io.aeron.cluster.client.AeronCluster;
 import io.aeron.exceptions.AeronException;
+import io.aeron.logbuffer.BufferClaim;
+import io.aeron.protocol.DataHeaderFlyweight;
 import io.epona.broker.replica.Place;
+import io.epona.cluster.base.NodeSettings;
 import io.epona.cluster.log.RaftProposalFragment;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -23,15 +26,19 @@ import org.slf4j.LoggerFactory;
 final class PendingRaftProposals {
     private static final Logger LOGGER = LoggerFactory.getLogger(PendingRaftProposals.class);
 
-    /** An eighth of a term of the log is the most that Aeron takes at once, its own headers included. */
-    private static final int MAX_CONTENT = 1 << 20;
+    /** Fills one frame of the ingress, so that a fragment is written in place and Aeron need not reassemble it. */
+    private static final int MAX_CONTENT = NodeSettings.MAX_LOG_MTU
+            - DataHeaderFlyweight.HEADER_LENGTH
+            - AeronCluster.SESSION_HEADER_LENGTH
+            - RaftProposalFragment.HEADER_LENGTH;
 
     private static final long KEEP_ALIVE_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final Queue<Proposal> incoming = new ConcurrentLinkedQueue<>();
     private final ArrayDeque<Proposal> offered = new ArrayDeque<>();
     private final ArrayDeque<Proposal> waiting = new ArrayDeque<>();
-    private final UnsafeBuffer frame = new UnsafeBuffer(new byte[RaftProposalFragment.HEADER_LENGTH + MAX_CONTENT]);
+    private final BufferClaim claim = new BufferClaim();
+    private final UnsafeBuffer frame = new UnsafeBuffer();
     private final IdleStrategy idle;
     private AeronCluster.AsyncConnect connecting;
     private AeronCluster session;
@@ -145,12 +152,15 @@ final class PendingRaftProposals {
         while (true) {
             int length = Math.min(MAX_CONTENT, proposal.batch.length - proposal.start);
             boolean isLast = proposal.start + length == proposal.batch.length;
-            RaftProposalFragment.writeHeader(frame, proposal.place, proposal.part, isLast);
-            frame.putBytes(RaftProposalFragment.HEADER_LENGTH, proposal.batch, proposal.start, length);
-            long result = session.offer(frame, 0, RaftProposalFragment.HEADER_LENGTH + length);
+            int fragmentLength = RaftProposalFragment.HEADER_LENGTH + length;
+            long result = session.tryClaim(fragmentLength, claim);
             if (result < 0) {
                 return result;
             }
+            frame.wrap(claim.buffer(), claim.offset() + AeronCluster.SESSION_HEADER_LENGTH, fragmentLength);
+            RaftProposalFragment.writeHeader(frame, proposal.place, proposal.part, isLast);
+            frame.putBytes(RaftProposalFragment.HEADER_LENGTH, proposal.batch, proposal.start, length);
+            claim.commit();
             proposal.part++;
             proposal.start += length;
             if (isLast) {

@@ -10,9 +10,13 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class RaftCommittedEventQueue {
     private static final long MAX_LENGTH = 64L << 20;
 
+    /** Batches that are this long together are worth waking a thread for. */
+    private static final long DEFERRED_LENGTH = 256 * 1024;
+
     private final Queue<Event> queue = new ConcurrentLinkedQueue<>();
     private final AtomicLong length = new AtomicLong();
     private final Runnable onAdded;
+    private volatile boolean isDeferring;
 
     /** @param onAdded called when there is something to take, on the thread that added it */
     RaftCommittedEventQueue(Runnable onAdded) {
@@ -47,9 +51,16 @@ public final class RaftCommittedEventQueue {
     }
 
     void add(Event event) {
-        length.addAndGet(event.length());
+        long queued = length.addAndGet(event.length());
         queue.add(event);
-        onAdded.run();
+        if (!isDeferring || queued >= DEFERRED_LENGTH || !(event instanceof Batch)) {
+            onAdded.run();
+        }
+    }
+
+    /** While this is set, a few small batches are added without a notification, so the consumer must poll again soon. */
+    public void setDeferring(boolean isToDefer) {
+        isDeferring = isToDefer;
     }
 
     public boolean isEmpty() {

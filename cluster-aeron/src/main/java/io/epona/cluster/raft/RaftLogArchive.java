@@ -12,6 +12,7 @@ import io.epona.cluster.files.ResyncPinnedFiles;
 import io.epona.cluster.files.ResyncedNodeFile;
 import io.epona.cluster.log.PurgedRaftSegments;
 import io.epona.cluster.log.RaftLogExtent;
+import io.epona.cluster.log.RaftLogPreallocator;
 import io.epona.cluster.log.RaftLogStartupRepair;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -39,6 +40,9 @@ final class RaftLogArchive {
     private final AtomicInteger pinCount = new AtomicInteger();
     private final Set<Long> purgedSnapshots = new HashSet<>();
     private NavigableMap<Long, Long> termBases = new TreeMap<>();
+    private final RaftLogPreallocator preallocator;
+    private long recording = Aeron.NULL_VALUE;
+    private int positionCounter = CountersReader.NULL_COUNTER_ID;
     private long start;
     private long end;
 
@@ -47,6 +51,7 @@ final class RaftLogArchive {
         this.settings = settings;
         this.agents = agents;
         this.client = client;
+        preallocator = new RaftLogPreallocator(settings.directory());
         start = recovered.start();
         end = recovered.end();
     }
@@ -61,11 +66,20 @@ final class RaftLogArchive {
             return RaftLogExtent.EMPTY;
         }
         CountersReader counters = client.countersReader();
-        int recorded = RecordingPos.findCounterIdByRecording(counters, last.recordingId, agents.archiveId());
-        end = recorded >= 0
-                ? counters.getCounterValue(recorded)
+        recording = last.recordingId;
+        positionCounter = RecordingPos.findCounterIdByRecording(counters, last.recordingId, agents.archiveId());
+        end = positionCounter >= 0
+                ? counters.getCounterValue(positionCounter)
                 : Math.max(end, agents.module().commitPositionCounter().get());
         return new RaftLogExtent(last.leadershipTermId, start, end);
+    }
+
+    /** Between duty cycles, and not during an election, which may truncate the log. */
+    void preallocate() {
+        CountersReader counters = client.countersReader();
+        if (positionCounter >= 0 && RecordingPos.isActive(counters, positionCounter, recording)) {
+            preallocator.onRecorded(recording, counters.getCounterValue(positionCounter));
+        }
     }
 
     /** Never changed afterwards. */

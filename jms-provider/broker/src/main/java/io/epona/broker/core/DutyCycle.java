@@ -13,7 +13,9 @@ import io.epona.broker.session.outbound.GroupCommitDelay;
 import io.epona.broker.session.outbound.ResponsesAwaitingDurability;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.producer.DuplicateSendDetector;
+import io.epona.journal.DurabilityLevel;
 import io.epona.journal.Journal;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
@@ -49,6 +51,12 @@ final class DutyCycle {
     private final JournalMaintenance maintenance;
     private final GroupCommitDelay groupCommit;
     private boolean isWriteScheduled;
+    private long flushedPosition;
+
+    /** Whether lazy effects are unflushed, and since when. */
+    private boolean isDeferring;
+
+    private long deferredNs;
 
     DutyCycle(
             BrokerEventLoop loop,
@@ -96,9 +104,9 @@ final class DutyCycle {
         if (deliveries.hasManyScheduled()) {
             loop.flush();
         }
-        if (awaitingDurability.count() > FEW_WAITING) {
+        if (awaitingDurability.count() > FEW_WAITING && !areEffectsLazy()) {
             // Let the disk work during the dispatch.
-            journal.flush(effects.takeRequiredLevel());
+            flush();
         }
         long deliveredBefore = deliveries.deliveredCount();
         boolean hasEarlyResponse = awaitingDurability.takeEarlyResponse();
@@ -109,8 +117,8 @@ final class DutyCycle {
                 || waitingCount > FEW_WAITING;
         boolean mayWait = mayDelayFlush(isBusy);
         if (isBusy && !mayWait) {
-            journal.flush(effects.takeRequiredLevel());
-        } else if (!mayWait && journal.flushInline(effects.takeRequiredLevel())) {
+            flush();
+        } else if (!mayWait && journal.flushInline(beginFlush())) {
             deliveries.onDurable();
         }
         confirm();
@@ -122,7 +130,7 @@ final class DutyCycle {
         maintenance.step();
         if (!mayWait) {
             // Dispatch may have removed expired messages, and compaction may have copied some.
-            journal.flush(effects.takeRequiredLevel());
+            flush();
         }
         dueMessages.arm();
     }
@@ -135,10 +143,13 @@ final class DutyCycle {
 
     /** Whether the flush may be delayed, so that the pending effects share an fsync with later ones. */
     private boolean mayDelayFlush(boolean isBusy) {
-        if (effects.areAllDeferrable() && awaitingDurability.count() == 0) {
+        if (areEffectsLazy()) {
+            if (!isDeferring) {
+                isDeferring = true;
+                deferredNs = loop.nanoTime();
+            }
             if (!isWriteScheduled) {
-                isWriteScheduled = true;
-                loop.schedule(LAZY_FLUSH_DELAY_MS, this::flushLazyEffects);
+                scheduleLazyFlush(LAZY_FLUSH_DELAY_MS);
             }
             return true;
         }
@@ -150,9 +161,40 @@ final class DutyCycle {
         return false;
     }
 
-    private void flushLazyEffects() {
-        isWriteScheduled = false;
-        journal.flush(effects.takeRequiredLevel());
+    /**
+     * Whether there are unflushed effects, and nobody waits for them. In a cluster that also holds while responses wait for earlier
+     * batches: a flush would cost a round of Raft, behind which the next send would queue.
+     */
+    private boolean areEffectsLazy() {
+        return effects.areAllDeferrable()
+                && (journal.isReplicated()
+                        ? awaitingDurability.areAllBefore(flushedPosition)
+                        : awaitingDurability.count() == 0);
+    }
+
+    private void scheduleLazyFlush(long delayMs) {
+        isWriteScheduled = true;
+        long scheduledAtPosition = flushedPosition;
+        loop.schedule(delayMs, () -> {
+            isWriteScheduled = false;
+            long leftMs = LAZY_FLUSH_DELAY_MS - TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - deferredNs);
+            if (isDeferring && flushedPosition != scheduledAtPosition && leftMs > 0) {
+                // The effects that set this timer went with another flush, and the present ones may do so too.
+                scheduleLazyFlush(leftMs);
+            } else {
+                flush();
+            }
+        });
+    }
+
+    private void flush() {
+        journal.flush(beginFlush());
+    }
+
+    private DurabilityLevel beginFlush() {
+        isDeferring = false;
+        flushedPosition = journal.appendPosition();
+        return effects.takeRequiredLevel();
     }
 
     /** Expires the sequences of producers whose clients were lost too long ago to resume. */

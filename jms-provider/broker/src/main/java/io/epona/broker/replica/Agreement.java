@@ -105,6 +105,14 @@ public interface Agreement extends AutoCloseable {
         void onTerm(long term, boolean isLeader);
 
         /**
+         * An early notice that a batch is committed, so that a leader can confirm it without a further thread handoff. It is
+         * optional, and {@link #onBatch} follows. Any thread; never blocks.
+         */
+        default void onCommitted(Place place) {
+            // A member without clients can wait for the batch itself.
+        }
+
+        /**
          * The next batch is committed.
          *
          * @param batch valid until this method returns

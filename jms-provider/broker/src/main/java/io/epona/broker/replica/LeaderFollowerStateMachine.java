@@ -293,6 +293,14 @@ public final class LeaderFollowerStateMachine implements Agreement.Member, AutoC
     }
 
     @Override
+    public void onCommitted(Place committed) {
+        ReplicatingLeaderJournal journal = leaderJournal;
+        if (journal != null) {
+            journal.confirm(committed);
+        }
+    }
+
+    @Override
     public synchronized void onBatch(Place newBatchId, DirectBuffer batch, int offset, int length, long logPosition) {
         if (!awaitOpenJournal()) {
             return;

@@ -40,6 +40,10 @@ final class ReplicatingLeaderJournal implements Journal {
     private final IncrementalJournalSync backgroundSync;
     private final ReplicationBatchEncoder batch = new ReplicationBatchEncoder();
     private final Queue<ProposedBatch> proposed = new ConcurrentLinkedQueue<>();
+
+    /** Those of {@link #proposed} that are not known to be committed. Its monitor guards the removal. */
+    private final Queue<ProposedBatch> unconfirmed = new ConcurrentLinkedQueue<>();
+
     private long sequence;
     private long lastCheckNs;
     /** The batch that must be committed before deliveries may continue. */
@@ -53,6 +57,9 @@ final class ReplicatingLeaderJournal implements Journal {
     private int claimedLength;
     private MutableDirectBuffer claimed;
     private volatile long durablePosition;
+    /** The end of what was passed to the journal's writer, which may trail {@link #durablePosition}. */
+    private long appliedPosition;
+
     private volatile long logPosition;
     private volatile long recordedLogPosition;
     private volatile boolean isDeposed;
@@ -85,6 +92,7 @@ final class ReplicatingLeaderJournal implements Journal {
         backgroundSync = new IncrementalJournalSync(journal);
         sealedPosition = journal.appendPosition();
         durablePosition = sealedPosition;
+        appliedPosition = sealedPosition;
         logPosition = progress.logPosition();
         recordedLogPosition = logPosition;
     }
@@ -161,7 +169,9 @@ final class ReplicatingLeaderJournal implements Journal {
                         header == null ? 0 : header.clusterId(),
                         header == null ? 0 : header.hash()));
         sealedPosition = journal.seal();
-        proposed.add(new ProposedBatch(batchId.sequence(), sealedPosition, progress.logPosition()));
+        ProposedBatch proposal = new ProposedBatch(batchId.sequence(), sealedPosition, progress.logPosition());
+        proposed.add(proposal);
+        unconfirmed.add(proposal);
         consensus.propose(batchId, content.bytes());
     }
 
@@ -202,7 +212,22 @@ final class ReplicatingLeaderJournal implements Journal {
         return batch.isEmpty() && durablePosition == sealedPosition;
     }
 
-    /** The next proposed batch is committed. Not called once the journal is closing. */
+    /** Reports a committed batch and all earlier ones as durable, unless it is of another term. Any thread. */
+    void confirm(Place batchId) {
+        synchronized (unconfirmed) {
+            if (batchId.term() != term || batchId.sequence() <= committedSequence) {
+                return;
+            }
+            while (committedSequence < batchId.sequence()) {
+                ProposedBatch next = unconfirmed.remove();
+                durablePosition = next.end();
+                committedSequence = next.sequence();
+            }
+            listener.onDurable(durablePosition);
+        }
+    }
+
+    /** The next proposed batch is committed, and may be written. Not called once the journal is closing. */
     void onCommitted(Place batchId, long newLogPosition) {
         ProposedBatch agreed = proposed.remove();
         if (batchId.term() != term || batchId.sequence() != agreed.sequence()) {
@@ -212,19 +237,17 @@ final class ReplicatingLeaderJournal implements Journal {
         logPosition = newLogPosition;
         recordedLogPosition = agreed.logPosition();
         journal.writeTo(agreed.end(), DurabilityLevel.OS);
-        durablePosition = agreed.end();
-        committedSequence = agreed.sequence();
-        listener.onDurable(agreed.end());
+        appliedPosition = agreed.end();
+        confirm(batchId);
         backgroundSync.onBatch();
     }
 
     /**
-     * Requests an fsync of all committed records and returns their end position. On the thread of {@link #onCommitted}.
+     * Requests an fsync of all applied batches and returns their end position. On the thread of {@link #onCommitted}.
      */
     long sync() {
-        long position = durablePosition;
-        journal.writeTo(position, DurabilityLevel.FSYNC);
-        return position;
+        journal.writeTo(appliedPosition, DurabilityLevel.FSYNC);
+        return appliedPosition;
     }
 
     /** From where a restart would replay the Raft log, once all that is committed is synced. */

@@ -92,6 +92,18 @@ public final class ReplicationBatchAssembler {
             return batch;
         }
 
+        /** Like {@link #join()}, but uses the start of the given array if the batch fits. */
+        public DirectBuffer join(byte[] reused) {
+            int length = length();
+            if (contents.size() == 1 || length > reused.length) {
+                return join();
+            }
+            contents.forEach(ByteBuffer.wrap(reused)::put);
+            NioBuffer batch = new NioBuffer();
+            batch.wrap(reused, 0, length);
+            return batch;
+        }
+
         private byte[] joinAt(int offset) {
             ByteBuffer joined = ByteBuffer.allocate(offset + length()).position(offset);
             contents.forEach(joined::put);

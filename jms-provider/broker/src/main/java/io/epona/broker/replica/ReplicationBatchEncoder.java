@@ -23,7 +23,7 @@ final class ReplicationBatchEncoder {
     static final int ENDS_GROUP = 0x8000;
 
     /** A longer body stays in the journal's buffer until {@link #take}, which saves allocating and copying it once more. */
-    private static final int MAX_COPIED_LENGTH = 1024 * 1024;
+    private static final int MAX_COPIED_LENGTH = 4 * 1024;
 
     /** A body that belongs at an offset of {@link #records}. */
     private record LongBody(int at, DirectBuffer buffer, int offset, int length) {}

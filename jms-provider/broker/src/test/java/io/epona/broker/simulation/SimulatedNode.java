@@ -67,6 +67,7 @@ final class SimulatedNode implements DurabilityListener {
     private long mostBufferedBytes;
     private int socketCount;
     private boolean isDurableDue;
+    private boolean areCommitsHeld;
     private boolean isDiskFull;
     private int eventsUntilCrash = UNARMED;
 
@@ -252,7 +253,7 @@ final class SimulatedNode implements DurabilityListener {
                         case 0 -> carryFrames();
                         case 1 -> runLoop();
                         case 2 -> store.pollWriter();
-                        case 3 -> cluster != null && cluster.commitNext();
+                        case 3 -> cluster != null && !areCommitsHeld && cluster.commitNext();
                         default -> deliverFrames();
                     };
             if (hasWorked) {
@@ -325,6 +326,15 @@ final class SimulatedNode implements DurabilityListener {
     @Override
     public void onFailed(Throwable cause) {
         throw new AssertionError("journal has failed: " + cause, cause);
+    }
+
+    /** Keeps a cluster's proposals uncommitted, as a slow quorum does. */
+    void holdCommits(boolean isToHold) {
+        areCommitsHeld = isToHold;
+    }
+
+    int replicatedBatchCount() {
+        return cluster.batchCount();
     }
 
     void reseed(long seed) {

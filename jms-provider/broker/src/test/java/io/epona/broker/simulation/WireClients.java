@@ -40,7 +40,7 @@ final class WireClients implements ClientDriver {
         this.simulation = simulation;
     }
 
-    private WireSession session(ModelSessionId id) {
+    WireSession session(ModelSessionId id) {
         return simulation.client(id.client()).session(id.mode());
     }
 

@@ -255,18 +255,26 @@ final class WireSession {
     /** Acknowledges as the automatic modes do, and asks for the confirmation. */
     BrokerResponse acknowledge(List<ObservedDelivery> consumed) {
         long sequence = ++lastAcknowledgement;
-        for (List<Range> each : List.of(ranges(consumed), List.<Range>of())) {
-            AcknowledgeEncoder frame = new AcknowledgeEncoder()
-                    .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
-                    .session(number())
-                    .sequence(sequence);
-            AcknowledgeEncoder.RangesEncoder ranges = frame.rangesCount(each.size());
-            each.forEach(range ->
-                    ranges.next().consumer(range.consumer()).from(range.from()).to(range.to()));
-            wire.write(frame.limit());
-        }
+        writeAcknowledge(sequence, ranges(consumed));
+        writeAcknowledge(sequence, List.of());
         wire.await(() -> confirmedAcknowledgement >= sequence, "acknowledgement");
         return BrokerResponse.ACCEPTED;
+    }
+
+    /** As with {@code AUTO_ACKNOWLEDGE}. */
+    void acknowledgeWithoutWaiting(ObservedDelivery consumed) {
+        writeAcknowledge(++lastAcknowledgement, ranges(List.of(consumed)));
+    }
+
+    private void writeAcknowledge(long sequence, List<Range> acknowledged) {
+        AcknowledgeEncoder frame = new AcknowledgeEncoder()
+                .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
+                .session(number())
+                .sequence(sequence);
+        AcknowledgeEncoder.RangesEncoder ranges = frame.rangesCount(acknowledged.size());
+        acknowledged.forEach(range ->
+                ranges.next().consumer(range.consumer()).from(range.from()).to(range.to()));
+        wire.write(frame.limit());
     }
 
     void recover(List<ObservedDelivery> seen) {

@@ -338,7 +338,7 @@ public enum ConfigKey {
             "cluster.mtu",
             "0",
             ConfigValueRule.multiple(0, 8_192, 32, "bytes"),
-            "maximum frame size between nodes, fixed when the cluster is created; 0: 1408, or 8192 on loopback"),
+            "maximum frame size between nodes, fixed when the cluster is created; 0: 1408, or up to 65408 on loopback"),
     /** Source ports. */
     CLUSTER_SOURCE_PORTS(
             "cluster.sourcePorts",

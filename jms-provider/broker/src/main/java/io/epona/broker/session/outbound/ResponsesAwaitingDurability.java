@@ -56,6 +56,7 @@ public final class ResponsesAwaitingDurability {
     private Object lastRecipient;
 
     private Object previousRecipient;
+    private long maxPosition = -1;
     private int head;
     private int size;
 
@@ -119,6 +120,11 @@ public final class ResponsesAwaitingDurability {
         return size + batchedCount;
     }
 
+    /** Whether all pending responses are due once the journal is durable up to this position. */
+    public boolean areAllBefore(long position) {
+        return size == 0 || maxPosition < position;
+    }
+
     /** Returns the listener or task of the oldest pending response; null if there is none. */
     Object first() {
         return subjects.peek();
@@ -136,6 +142,7 @@ public final class ResponsesAwaitingDurability {
         }
         int at = head + size++ & positions.length - 1;
         positions[at] = position;
+        maxPosition = Math.max(maxPosition, position);
         kinds[at] = (byte) kind.ordinal();
         subjects.add(subject);
         sequences[at] = sequence;
