@@ -7,6 +7,7 @@ import io.epona.journal.Journal;
 import io.epona.journal.JournalCursor;
 import io.epona.journal.JournalRecordView;
 import io.epona.journal.timing.DurationHistogram;
+import io.epona.protocol.wire.BranchVerb;
 import io.epona.testing.driver.ModelDestinationName;
 import io.epona.testing.driver.ModelMessage;
 import io.epona.testing.driver.ModelMessageProperties;
@@ -144,6 +145,25 @@ class BatchCostTest {
                 deliveries,
                 client.deliveryFrameCount,
                 recordsFrom(start) / consumers);
+    }
+
+    /** The other records are the outcome and, unless the prepare has written it, the spent part. */
+    @ParameterizedTest
+    @CsvSource({"COMMIT_ONE_PHASE, 3", "COMMIT, 2"})
+    void shouldCommitTheSendsOfAnXaBranchAsOneRecord(BranchVerb verb, int records) throws IOException {
+        client = new MeteredClient(simulation.broker);
+        client.send(WireBatches.of(List.of(message(QUEUE, 0)), false), 1);
+        client.sendInBranch(batch(QUEUE, true), BATCH_SIZE);
+        client.settle();
+        if (verb == BranchVerb.COMMIT) {
+            client.completeBranch(BranchVerb.PREPARE);
+        }
+        long start = simulation.broker.journal().appendPosition();
+
+        client.completeBranch(verb);
+
+        assertEquals(records, recordsFrom(start));
+        assertEquals(1 + BATCH_SIZE, admin.destinations().get(QUEUE).messages());
     }
 
     private long recordsFrom(long position) {

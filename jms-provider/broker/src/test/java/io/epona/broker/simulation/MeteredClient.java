@@ -6,14 +6,20 @@ import io.epona.broker.session.outbound.ClientSocket;
 import io.epona.buffer.NioBuffer;
 import io.epona.protocol.MessageBatch;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.wire.BranchEnd;
+import io.epona.protocol.wire.BranchStart;
+import io.epona.protocol.wire.BranchVerb;
 import io.epona.protocol.wire.CommitEncoder;
+import io.epona.protocol.wire.CompleteBranchEncoder;
 import io.epona.protocol.wire.DeliveryDecoder;
+import io.epona.protocol.wire.EndBranchEncoder;
 import io.epona.protocol.wire.MessageHeaderDecoder;
 import io.epona.protocol.wire.OpenConsumerEncoder;
 import io.epona.protocol.wire.ProducerCreditDecoder;
 import io.epona.protocol.wire.SendConfirmedDecoder;
 import io.epona.protocol.wire.SendEncoder;
 import io.epona.protocol.wire.SessionOpenedDecoder;
+import io.epona.protocol.wire.StartBranchEncoder;
 import io.epona.testing.AllocationMeter;
 import io.epona.testing.driver.ModelDestinationName;
 import io.epona.testing.driver.ModelSelector;
@@ -30,6 +36,7 @@ import org.agrona.MutableDirectBuffer;
 final class MeteredClient implements ClientSocket {
     private static final int ID = 1_000_000;
     private static final int HEARTBEAT_MS = 600_000;
+    private static final String BRANCH = "metered";
 
     final AllocationMeter allocation = new AllocationMeter();
     final WireClient wire = new WireClient(() -> {}, new Frames(), InputStream.nullInputStream());
@@ -85,6 +92,45 @@ final class MeteredClient implements ClientSocket {
                 .sendCount(count);
         commit.rangesCount(0);
         write(WireMessages.wrap(WireMessages.bytes(buffer, commit.limit())));
+    }
+
+    /** Sends a batch frame of this many transacted messages as the only part of an XA branch. */
+    void sendInBranch(byte[] batch, int count) {
+        NioBuffer buffer = NioBuffer.allocate(MessageBatch.MAX_LENGTH);
+        StartBranchEncoder start = new StartBranchEncoder()
+                .wrapAndApplyHeader(buffer, 0, WireConnection.HEADER)
+                .session(1)
+                .part(1)
+                .start(BranchStart.BEGIN)
+                .globalId(BRANCH)
+                .qualifier("");
+        write(WireMessages.wrap(WireMessages.bytes(buffer, start.limit())));
+        send(batch, 1, count);
+        buffer = NioBuffer.allocate(MessageBatch.MAX_LENGTH);
+        EndBranchEncoder end = new EndBranchEncoder()
+                .wrapAndApplyHeader(buffer, 0, WireConnection.HEADER)
+                .session(1)
+                .part(1)
+                .end(BranchEnd.SUCCESS)
+                .sendCount(count);
+        end.rangesCount(0);
+        end.globalId(BRANCH).qualifier("");
+        write(WireMessages.wrap(WireMessages.bytes(buffer, end.limit())));
+    }
+
+    /** Prepares or completes that branch. */
+    void completeBranch(BranchVerb verb) {
+        NioBuffer buffer = NioBuffer.allocate(MessageBatch.MAX_LENGTH);
+        CompleteBranchEncoder complete = new CompleteBranchEncoder()
+                .wrapAndApplyHeader(buffer, 0, WireConnection.HEADER)
+                .request(1)
+                .session(1)
+                .verb(verb)
+                .parts(1)
+                .globalId(BRANCH)
+                .qualifier("");
+        write(WireMessages.wrap(WireMessages.bytes(buffer, complete.limit())));
+        settle();
     }
 
     boolean isAllConfirmed() {
