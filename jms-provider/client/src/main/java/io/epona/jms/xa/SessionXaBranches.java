@@ -321,7 +321,9 @@ public final class SessionXaBranches {
      * @return {@link XAResource#XA_OK} or {@link XAResource#XA_RDONLY}
      */
     public int complete(BranchVerb verb, BranchXid xid) throws JMSException, XAException {
-        if (verb == BranchVerb.ROLLBACK && xid.equals(rejected)) {
+        if (verb == BranchVerb.ROLLBACK
+                && xid.equals(rejected)
+                && participants.of(xid).isEmpty()) {
             // Some transaction managers roll back after a failed prepare, and the Xid may be another branch's.
             return XAResource.XA_OK;
         }
@@ -477,6 +479,8 @@ public final class SessionXaBranches {
 
     /** Lists the in-doubt and heuristically completed branches, or all branches. Blocks. */
     public List<XaBranchInfo> list(boolean isAll) throws JMSException {
+        // A rollback that follows a recovery scan means the listed branch.
+        rejected = null;
         return requestSender.list(isAll);
     }
 

@@ -134,7 +134,8 @@ public final class XaBranchAssociations {
             return XaBranchResult.UNKNOWN;
         }
         XaBranchResult result = begin(session, start, known);
-        if (result != XaBranchResult.OK) {
+        // A client that awaits the response does not count the part, so its branch may still commit.
+        if (result != XaBranchResult.OK && start.kind() == BranchStart.REPLAY) {
             earlyStarts.reject(start.xid(), start.firstPart(), part, result.text());
         }
         return result;
@@ -282,7 +283,10 @@ public final class XaBranchAssociations {
         } else if (branch.is(XaBranch.XaBranchState.ROLLED_BACK)) {
             return XaBranchResult.rolledBack(branch);
         } else if (end.kind() == BranchEnd.FAIL && !branch.is(XaBranch.XaBranchState.PREPARED)) {
-            undo(branch, XAException.XA_RBROLLBACK, "ended with TMFAIL");
+            // After a rejected early start, the Xid is another branch's.
+            if (branch.involves(session.producerId())) {
+                undo(branch, XAException.XA_RBROLLBACK, "ended with TMFAIL");
+            }
             return XaBranchResult.OK;
         }
         return branch.hasPart(part(session, end.part()))

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
@@ -131,6 +132,62 @@ class XaEarlyStartTest extends XaTest {
         assertCode(XAException.XAER_DUPID, () -> session.getXAResource().start(xid, XAResource.TMNOFLAGS));
 
         other.getXAResource().rollback(xid);
+    }
+
+    @Test
+    void shouldReportACommitAfterARejectedJoinIfTheResponseIsLost() throws Exception {
+        sendIn(other, XAResource.TMNOFLAGS, "other");
+        XASession bean = open();
+        XASession awaiting = open(new EponaXAConnectionFactory(proxy.uri() + "?connectionsPerSocket=1"));
+        sendIn(bean, XAResource.TMNOFLAGS, "still buffered");
+        assertCode(XAException.XAER_DUPID, () -> awaiting.getXAResource().start(xid, XAResource.TMJOIN));
+        other.getXAResource().rollback(xid);
+        AtomicInteger responses = new AtomicInteger();
+        proxy.rule((isToBroker, template, frame) -> {
+            // The first response is that to the end.
+            boolean isLost = template == BranchAnsweredDecoder.TEMPLATE_ID && responses.incrementAndGet() == 2;
+            return isLost ? 0 : frame.limit();
+        });
+
+        bean.getXAResource().commit(xid, true);
+
+        assertEquals(List.of("still buffered"), browse(other, "out"));
+    }
+
+    @Test
+    void shouldLeaveAnotherBranchAloneIfASuspendedDuplicateFails() throws Exception {
+        sendIn(other, XAResource.TMNOFLAGS, "other");
+        XAResource resource = open().getXAResource();
+        resource.start(xid, XAResource.TMNOFLAGS);
+        resource.end(xid, XAResource.TMSUSPEND);
+
+        resource.end(xid, XAResource.TMFAIL);
+        resource.rollback(xid);
+
+        other.getXAResource().commit(xid, true);
+        assertEquals(List.of("other"), browse(other, "out"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldRollBackALaterBranchWithARejectedXid(boolean isRecovered) throws Exception {
+        sendIn(other, XAResource.TMNOFLAGS, "other");
+        XASession session = open();
+        sendIn(session, XAResource.TMNOFLAGS, "duplicate");
+        assertCode(XAException.XA_RBPROTO, () -> session.getXAResource().prepare(xid));
+        other.getXAResource().rollback(xid);
+        XASession later = isRecovered ? other : open();
+        sendIn(later, XAResource.TMNOFLAGS, "later");
+        later.getXAResource().prepare(xid);
+        if (isRecovered) {
+            assertEquals(List.of(xid), recover(session));
+        }
+
+        session.getXAResource().rollback(xid);
+
+        List<Xid> inDoubt = recover(other);
+        later.getXAResource().rollback(xid);
+        assertEquals(List.of(), inDoubt);
     }
 
     @Test
