@@ -35,6 +35,14 @@ class ClusterSettingsTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"127.0.0.1, 65408, false", "192.0.2.1, 65408, true", "192.0.2.1, 8192, false", "192.0.2.1, 0, false"})
+    void shouldNoticeALogWithLoopbackFramesOnANetwork(String host, int logMtu, boolean isMoved) {
+        ClusterSettings settings = settings(0, "127.0.0.1:10,127.0.0.1:20," + host + ":30");
+
+        assertEquals(isMoved, settings.forNode().isLogMovedOffLoopback(logMtu));
+    }
+
+    @ParameterizedTest
     @CsvSource(
             delimiter = '|',
             value = {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.replica.ClusterView;
+import io.epona.cluster.base.NodeSettings;
 import io.epona.cluster.files.NodeDataDirectories;
 import io.epona.cluster.net.ClusterSocketFactory;
 import io.epona.cluster.net.InterNodeTls;
@@ -53,7 +54,8 @@ class EncryptedClusterTest {
         for (int node = 0; node < 3; node++) {
             cluster.stop(node);
             cluster.start(node);
-            cluster.send("required=" + network.isTlsRequired());
+            // Fills a frame of the Raft log, which encryption makes longer still.
+            cluster.send("required=" + network.isTlsRequired() + "x".repeat(NodeSettings.MAX_LOG_MTU));
             cluster.awaitHealthy();
         }
     }

@@ -71,6 +71,11 @@ public record NodeSettings(
         }
     }
 
+    /** Whether a Raft log has frames that only loopback carries whole, though the members are on a network now. */
+    public boolean isLogMovedOffLoopback(int logMtu) {
+        return logMtu > MAX_CONTROL_MTU && !isOnOneMachine();
+    }
+
     /** A power of two, and no shorter than a term buffer. */
     public int logFileLength() {
         return (int)

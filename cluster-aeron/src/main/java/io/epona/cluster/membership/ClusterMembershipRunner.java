@@ -269,7 +269,12 @@ public final class ClusterMembershipRunner implements AutoCloseable {
         try {
             RaftLogStartupRepair.Recovered log =
                     new RaftLogStartupRepair(settings.directory()).recover(lastCommitted.batchId(), logPosition);
-            if (!hasStarted && log.mtu() != 0 && settings.configuredMtu() != 0 && log.mtu() != settings.mtu()) {
+            if (!hasStarted && settings.isLogMovedOffLoopback(log.mtu())) {
+                LOGGER.warn(
+                        "Raft log was created on loopback, and packet loss on a network can stall it; start a new"
+                                + " cluster from one node: mtu={}",
+                        log.mtu());
+            } else if (!hasStarted && log.mtu() != 0 && settings.configuredMtu() != 0 && log.mtu() != settings.mtu()) {
                 LOGGER.warn(
                         "Raft log keeps the MTU that it was created with: mtu={} cluster.mtu={}",
                         log.mtu(),
