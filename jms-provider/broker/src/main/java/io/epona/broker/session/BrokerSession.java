@@ -7,6 +7,7 @@ import io.epona.broker.session.outbound.ClientSocket;
 import io.epona.broker.transaction.DeliveryIdRange;
 import io.epona.broker.transaction.TransactionSendBuffer;
 import io.epona.broker.transaction.XaBranchWork;
+import io.epona.broker.transaction.xa.XaAssociation;
 import io.epona.broker.transaction.xa.XaBranchAssociations;
 import io.epona.broker.transaction.xa.XaParticipantSession;
 import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
@@ -31,7 +32,7 @@ public final class BrokerSession implements XaParticipantSession {
     private final SendPipeline sendPipeline;
     private final LocalTransactionCommitter committer;
 
-    private XaBranchAssociations.XaAssociation association;
+    private XaAssociation association;
 
     private int generation;
 
@@ -94,12 +95,12 @@ public final class BrokerSession implements XaParticipantSession {
     }
 
     @Override
-    public XaBranchAssociations.XaAssociation association() {
+    public XaAssociation association() {
         return association;
     }
 
     @Override
-    public void associate(XaBranchAssociations.XaAssociation newAssociation) {
+    public void associate(XaAssociation newAssociation) {
         association = newAssociation;
     }
 

@@ -16,10 +16,10 @@ public interface XaParticipantSession {
     TransactionSendBuffer transaction();
 
     /** The current association, or null. */
-    XaBranchAssociations.XaAssociation association();
+    XaAssociation association();
 
     /** Replaces the association; null for none. */
-    void associate(XaBranchAssociations.XaAssociation association);
+    void associate(XaAssociation association);
 
     /** Transfers in-flight messages to a branch. */
     void transferTo(DeliveryIdRange range, XaBranchWork work);
