@@ -121,6 +121,11 @@ class CoreSimulationTest {
     }
 
     @Test
+    void shouldKeepAPurgeThatWasSyncedInTheBackground() {
+        check.run(1_069_099_093_581_767_100L);
+    }
+
+    @Test
     void shouldBoundTheLogAfterARetentionLimitWasRaised() {
         check.run(911_264);
     }
