@@ -6,6 +6,7 @@ import io.epona.jms.session.SessionLock;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.UriOption;
 import io.epona.protocol.wire.BranchEnd;
+import jakarta.jms.JMSException;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -36,14 +37,25 @@ final class XaEndRequestTracker {
 
     /** Registers an end request; the caller writes its frame. */
     RequestsAwaitingResponse.Request begin(boolean isEarly) {
-        if (!isEarly) {
-            return requests.addFrameless(() -> {});
-        }
         int[] number = new int[1];
         RequestsAwaitingResponse.Request request = requests.addFrameless(() -> open.remove(number[0]));
         number[0] = request.number();
-        open.add(number[0]);
+        if (isEarly) {
+            open.add(number[0]);
+        }
         return request;
+    }
+
+    /** Blocks until an end is answered. If that fails it counts as early, so that a rollback does not overtake it. */
+    void await(SessionXaBranchPart part) throws JMSException {
+        RequestsAwaitingResponse.Request request = part.endRequest();
+        try {
+            requests.awaitUninterruptibly(request, "end branch xid=" + part.xid());
+        } finally {
+            if (!request.isComplete()) {
+                open.add(request.number());
+            }
+        }
     }
 
     boolean isOpen(int request) {

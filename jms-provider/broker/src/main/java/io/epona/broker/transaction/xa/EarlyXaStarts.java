@@ -8,6 +8,7 @@ import io.epona.protocol.BranchXid;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.wire.BranchVerb;
 import java.nio.ByteBuffer;
+import java.util.List;
 import javax.transaction.xa.XAException;
 
 /**
@@ -37,11 +38,11 @@ final class EarlyXaStarts {
 
     /**
      * Journals that a branch is rolled back because this part of it was not admitted. The part's deliveries will be
-     * requeued, so a replay must not succeed later.
+     * requeued, so a replay must not succeed later. Nor may a part that is still on its way create the branch.
      */
     void reject(BranchXid xid, XaBranchPart firstPart, XaBranchPart part, String reason) {
         LOGGER.warn("start of a transaction rejected: xid={} reason={}", xid, reason);
-        windows.spendAlone(part);
+        windows.spend(List.of(firstPart, part));
         store.recordOutcome(rejectionId(firstPart), BranchOutcome.ROLLED_BACK, effects);
     }
 

@@ -36,7 +36,7 @@ public final class XaBranch {
     private final XaBranchWork work;
     /** The parts whose work the branch has. */
     private final Set<XaBranchPart> parts = new HashSet<>();
-    /** Those, and the parts that are in progress or were rejected. */
+    /** Those, the first part, and the parts that are in progress or were rejected. */
     private final Set<XaBranchPart> startedParts = new LinkedHashSet<>();
 
     private final Set<Long> producers = new LinkedHashSet<>();
@@ -114,6 +114,10 @@ public final class XaBranch {
 
     void setFirstPart(XaBranchPart part) {
         firstPart = part;
+        if (part != null) {
+            // Spent with the branch even if it has not arrived, or it would create a rolled-back branch again.
+            startedParts.add(part);
+        }
     }
 
     /** Whether this part began the branch, and not another one with the same Xid. Recovery restores only the sessions. */

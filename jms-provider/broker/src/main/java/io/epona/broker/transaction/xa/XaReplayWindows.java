@@ -3,6 +3,7 @@ package io.epona.broker.transaction.xa;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.producer.DuplicateSendDetector;
 import io.epona.broker.transaction.xa.XaBranch.XaBranchPart;
+import java.util.Collection;
 
 /**
  * An anti-replay window for each session: which of its parts are spent, because their branch was prepared, committed,
@@ -37,12 +38,12 @@ public final class XaReplayWindows {
 
     /** Journals that a branch's parts are spent. The next effect must end the group, and be the reason. */
     void spend(XaBranch branch) {
-        effects.joinNext(() -> branch.startedParts().forEach(this::spend));
+        spend(branch.startedParts());
     }
 
-    /** As {@link #spend(XaBranch)}, for a part that has no branch. */
-    void spendAlone(XaBranchPart part) {
-        effects.joinNext(() -> spend(part));
+    /** As {@link #spend(XaBranch)}, for parts that may have no branch. */
+    void spend(Collection<XaBranchPart> parts) {
+        effects.joinNext(() -> parts.forEach(this::spend));
     }
 
     private void spend(XaBranchPart part) {

@@ -7,6 +7,7 @@ import io.epona.jms.EponaXAConnectionFactory;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.BranchAnsweredDecoder;
 import io.epona.protocol.wire.CompleteBranchDecoder;
+import io.epona.protocol.wire.EndBranchDecoder;
 import io.epona.protocol.wire.HelloDecoder;
 import io.epona.protocol.wire.StartBranchDecoder;
 import io.epona.system.proxy.FrameProxy;
@@ -265,6 +266,58 @@ class XaEarlyStartTest extends XaTest {
         sendIn(open(), XAResource.TMJOIN, "still buffered");
 
         assertCode(XAException.XA_RBCOMMFAIL, () -> other.getXAResource().commit(xid, true));
+
+        bean.getXAResource().rollback(xid);
+        assertEquals(List.of(), browse(other, "out"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldNotReviveARolledBackBranchWhenItsFirstPartArrives(boolean isJoinRejected) throws Exception {
+        XASession bean = open();
+        XASession pooled = open();
+        if (isJoinRejected) {
+            sendIn(other, XAResource.TMNOFLAGS, "other");
+        }
+        sendIn(bean, XAResource.TMNOFLAGS, "still buffered");
+        sendIn(pooled, XAResource.TMJOIN, "joined");
+        browse(pooled, "out");
+        if (isJoinRejected) {
+            other.getXAResource().rollback(xid);
+        } else {
+            assertCode(XAException.XA_RBCOMMFAIL, () -> other.getXAResource().prepare(xid));
+        }
+
+        browse(bean, "out");
+
+        // An active branch would give XA_RBCOMMFAIL.
+        assertCode(XAException.XA_RBROLLBACK, () -> other.getXAResource().prepare(xid));
+        bean.getXAResource().rollback(xid);
+        assertEquals(List.of(), browse(other, "out"));
+    }
+
+    @Test
+    void shouldNotLetARollbackOvertakeAnEndThatHasTimedOut() throws Exception {
+        XASession bean = open();
+        XASession slow =
+                open(new EponaXAConnectionFactory(proxy.uri() + "?connectionsPerSocket=1&requestTimeoutMs=1000"));
+        sendIn(bean, XAResource.TMNOFLAGS, "begun");
+        browse(bean, "out");
+        slow.getXAResource().start(xid, XAResource.TMJOIN);
+        CompletableFuture<Void> release = new CompletableFuture<>();
+        proxy.rule((isToBroker, template, frame) -> {
+            if (template == EndBranchDecoder.TEMPLATE_ID) {
+                release.join();
+            }
+            return frame.limit();
+        });
+        try {
+            assertCode(XAException.XAER_RMFAIL, () -> slow.getXAResource().end(xid, XAResource.TMSUCCESS));
+
+            assertCode(XAException.XAER_RMFAIL, () -> bean.getXAResource().rollback(xid));
+        } finally {
+            release.complete(null);
+        }
 
         bean.getXAResource().rollback(xid);
         assertEquals(List.of(), browse(other, "out"));
