@@ -79,15 +79,19 @@ final class Observer {
         boolean isUnknown = code == ErrorCode.OUTCOME_UNKNOWN || code == ErrorCode.INTERRUPTED;
         if (!EXPLICABLE.contains(code) && !(code == ErrorCode.WRONG_SHARD && scenario.has(Feature.SHARD_MOVES))) {
             fail("unexpected exception: call=" + call + " " + e.getMessage(), e);
-        } else if (scenario.isHealthy() && (isUnknown || !mayBeRejected) && !hasMissedFence(code)) {
+        } else if (scenario.isHealthy() && (isUnknown || !mayBeRejected) && !hasMissedFence(e)) {
             fail("call failed without a fault: call=" + call + " " + e.getMessage(), e);
         }
         return isUnknown ? Outcome.UNKNOWN : Outcome.REJECTED;
     }
 
-    /** A slow link may take longer for a large message than a move waits at its fence. */
-    private boolean hasMissedFence(ErrorCode code) {
-        return code == ErrorCode.WRONG_SHARD
+    /** A slow link may take longer for a large message than a move waits at its fence. A transacted send fails at its commit. */
+    private boolean hasMissedFence(JMSException e) {
+        ErrorCode code = codeOf(e);
+        boolean isRolledBack =
+                code == ErrorCode.TRANSACTION_ROLLED_BACK && e.getMessage().contains("key has moved to another shard");
+        return (code == ErrorCode.WRONG_SHARD || isRolledBack)
+                && scenario.has(Feature.SHARD_MOVES)
                 && scenario.has(Feature.SLOW_MACHINE)
                 && scenario.has(Feature.LARGE_MESSAGES);
     }
