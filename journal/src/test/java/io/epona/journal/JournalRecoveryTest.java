@@ -302,6 +302,11 @@ class JournalRecoveryTest {
         killed.appendGroup(1_000);
         killed.appendGroup(1_000);
         killed.flushAndAwait();
+        // Its pipeline outlives the kill, and must have nothing left to do.
+        Await.await(
+                () -> killed.journal().maintenance().spareCount() == DiskFullSegmentReserve.COUNT
+                        && disk.list().contains(SECOND),
+                "reserve and next segment");
         disk.takeImageAt(Long.MAX_VALUE / 2, new NothingSurvives(), () -> {});
 
         TestJournal.recover(disk);
