@@ -53,6 +53,7 @@ public final class SimulatedBroker {
     private boolean isWriterDue;
     private boolean isPipelineDue;
     private long diskStalledUntilNs;
+    private long diskOperationCount;
     private int operationsUntilCrash;
     /** Null unless a crash waits for a disk operation. */
     private Runnable crash;
@@ -192,6 +193,7 @@ public final class SimulatedBroker {
     }
 
     private void onDiskOperation() {
+        diskOperationCount++;
         scheduler.pass(diskLatencyNs);
         if (crash != null && operationsUntilCrash-- == 0) {
             crash.run();
@@ -224,11 +226,21 @@ public final class SimulatedBroker {
             isPipelineDue = true;
             process.after(scheduler.random().nextLong(MAX_PIPELINE_DELAY_NS), () -> {
                 isPipelineDue = false;
-                if (store().pollPipeline()) {
+                if (pollPipeline()) {
                     wakeWriter();
                 }
             });
         }
+    }
+
+    /** Steps without a disk operation take no time. A large message can leave a hundred of them ahead of an fsync. */
+    private boolean pollPipeline() {
+        long before = diskOperationCount;
+        boolean isMoreDue = store().pollPipeline();
+        while (isMoreDue && diskOperationCount == before) {
+            isMoreDue = store().pollPipeline();
+        }
+        return isMoreDue;
     }
 
     public void pause(long durationNs) {
