@@ -41,6 +41,7 @@ public final class SessionLock {
     private boolean isReachable;
     private boolean hasBeenOnLink;
     private boolean isSharded;
+    private boolean isRemoved;
     /** Why the shard has been unreachable for longer than the resume timeout; usually null. */
     private String outage;
 
@@ -233,15 +234,22 @@ public final class SessionLock {
 
     public void setReachable(boolean reachable) {
         hasBeenOnLink |= reachable;
-        outage = reachable ? null : outage;
+        outage = reachable && !isRemoved ? null : outage;
         isReachable = reachable;
         reachableSinceNs = loop.nowNs();
         answered.signalAll();
         signalArrival();
     }
 
+    /** Ends all waits for a shard that has left the map. It stays overdue, so that its asynchronous sends complete too. */
+    public void setRemoved(int shard) {
+        fail(new ErrorCodeAndText(ErrorCode.CLOSED, "shard was removed: shard=" + shard));
+        isRemoved = true;
+        setOverdue("shard=" + shard + " reason=shard was removed");
+    }
+
     public void fail(ErrorCodeAndText reason) {
-        failure = reason;
+        failure = isRemoved ? failure : reason;
         answered.signalAll();
         signalArrival();
     }

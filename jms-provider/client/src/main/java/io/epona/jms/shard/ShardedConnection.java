@@ -179,8 +179,7 @@ public final class ShardedConnection {
                 .filter(link -> !former.contains(link))
                 .forEach(link -> link.connection.connectInBackground(clientId));
         if (hasLostWork) {
-            fail(new ErrorCodeAndText(
-                    ErrorCode.WRONG_SHARD, "a shard was removed before this connection had settled its work there"));
+            fail(ShardedSession.LOST_WORK);
         }
         for (Link link : former) {
             if (!links.contains(link)) {

@@ -8,6 +8,7 @@ import io.epona.jms.link.SessionSender;
 import io.epona.jms.link.SharedClientResources;
 import io.epona.jms.session.CloseDeadline;
 import io.epona.jms.session.EncodedMessageSlice;
+import io.epona.jms.session.ErrorCodeAndText;
 import io.epona.jms.session.SessionLock;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.ErrorCode;
@@ -20,6 +21,9 @@ import java.util.function.Supplier;
 
 /** The protocol side of a JMS session, across all shards. Any thread; blocking methods are marked, and take the session lock themselves. */
 public final class ShardedSession {
+    static final ErrorCodeAndText LOST_WORK = new ErrorCodeAndText(
+            ErrorCode.WRONG_SHARD, "a shard was removed before this connection had settled its work there");
+
     private final SessionShards shards;
     private final SessionLock lock;
     private final SendRouter router;
@@ -53,7 +57,7 @@ public final class ShardedSession {
     /**
      * Follows the connection's topology, which is read under the lock so that no older one replaces a newer.
      *
-     * @return false if a shard is gone on which the session has unsettled work
+     * @return false if a shard is gone on which the session has unsettled work; the session has then failed
      */
     boolean apply(Supplier<Topology> topology) {
         lock.lock();
@@ -61,10 +65,16 @@ public final class ShardedSession {
             List<ClientSession> removed = shards.apply(topology.get());
             consumers.follow();
             lock.signalResponse();
-            return removed.stream()
+            boolean isSettled = removed.stream()
                     .noneMatch(session -> transactions.isUndecided()
                             || session.transactions().hasWork()
                             || session.transactions().hasUnsettledCommit());
+            removed.forEach(session -> session.lock().setRemoved(session.shard()));
+            if (!isSettled) {
+                // Before the lock is released, or a commit could go on without the removed shard's part.
+                shards.all().forEach(session -> session.lock().fail(LOST_WORK));
+            }
+            return isSettled;
         } finally {
             lock.unlock();
         }
@@ -143,9 +153,9 @@ public final class ShardedSession {
             try {
                 session.sender().awaitRoom(message, isAwaited, destination);
             } catch (JMSException e) {
-                // A shard that was removed meanwhile has closed its link. Nothing was sent, so another takes the
-                // message.
-                if (shards.all().contains(session) || !ErrorCode.CLOSED.label().equals(e.getErrorCode())) {
+                // Nothing was sent, so another shard takes the message if this one was removed meanwhile.
+                if (shards.all().contains(session)
+                        || ErrorCode.INTERRUPTED.label().equals(e.getErrorCode())) {
                     throw e;
                 }
             }

@@ -85,12 +85,17 @@ final class Observer {
         return isUnknown ? Outcome.UNKNOWN : Outcome.REJECTED;
     }
 
-    /** A slow link may take longer for a large message than a move waits at its fence. A transacted send fails at its commit. */
+    /**
+     * A slow link may take longer for a large message than a move waits at its fence. A transacted send fails at its commit. If the
+     * shard is removed before it responds, the outcome is unknown.
+     */
     private boolean hasMissedFence(JMSException e) {
         ErrorCode code = codeOf(e);
         boolean isRolledBack =
                 code == ErrorCode.TRANSACTION_ROLLED_BACK && e.getMessage().contains("key has moved to another shard");
-        return (code == ErrorCode.WRONG_SHARD || isRolledBack)
+        boolean isUnanswered =
+                code == ErrorCode.OUTCOME_UNKNOWN && e.getMessage().contains("shard was removed");
+        return (code == ErrorCode.WRONG_SHARD || isRolledBack || isUnanswered)
                 && scenario.has(Feature.SHARD_MOVES)
                 && scenario.has(Feature.SLOW_MACHINE)
                 && scenario.has(Feature.LARGE_MESSAGES);

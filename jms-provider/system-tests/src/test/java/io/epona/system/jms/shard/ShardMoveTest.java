@@ -1,6 +1,7 @@
 package io.epona.system.jms.shard;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -14,7 +15,9 @@ import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.HeartbeatDecoder;
 import io.epona.protocol.wire.LookDecoder;
 import io.epona.protocol.wire.ProducerCreditDecoder;
+import io.epona.protocol.wire.SendConfirmedDecoder;
 import io.epona.system.proxy.FrameProxy;
+import jakarta.jms.CompletionListener;
 import jakarta.jms.Connection;
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSException;
@@ -29,6 +32,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -142,6 +146,59 @@ class ShardMoveTest extends ShardedJmsTest {
 
             sends.get(TIMEOUT_MS, TimeUnit.MILLISECONDS);
             assertTrue(received.await(TIMEOUT_MS, TimeUnit.MILLISECONDS));
+        }
+    }
+
+    @Test
+    void shouldReportUnconfirmedSendsToARemovedShardAsUnknown() throws Exception {
+        try (FrameProxy proxy = new FrameProxy(port(2))) {
+            admin.shards().add(proxy.uri(), MoveOptions.DEFAULT);
+            place("queue://orders", 2);
+            Connection connection = connect(uri(0));
+            Session blocking = connection.createSession();
+            Session async = connection.createSession();
+            MessageConsumer consumer = early.createConsumer(ORDERS);
+            proxy.rule((isToBroker, template, frame) -> {
+                if (template == SendConfirmedDecoder.TEMPLATE_ID) {
+                    frame.putShort(Protocol.LENGTH_PREFIX + Short.BYTES, (short) HeartbeatDecoder.TEMPLATE_ID);
+                }
+                return frame.limit();
+            });
+            Completion completion = new Completion(new CompletableFuture<>());
+            async.createProducer(ORDERS).send(async.createTextMessage("async"), completion);
+            assertEquals(List.of("async"), receive(consumer, 1));
+            FutureTask<Void> send = new FutureTask<>(
+                    () -> assertFails(
+                            ErrorCode.OUTCOME_UNKNOWN,
+                            "shard was removed",
+                            () -> send(blocking, ORDERS, null, "blocking")),
+                    null);
+            new Thread(send).start();
+            assertEquals(List.of("blocking"), receive(consumer, 1));
+
+            admin.shards().drain(2, MoveOptions.DEFAULT);
+
+            Exception failure = completion.failure().get(TIMEOUT_MS, TimeUnit.MILLISECONDS);
+            assertNotNull(failure);
+            assertFails(ErrorCode.OUTCOME_UNKNOWN, "shard was removed", () -> {
+                throw failure;
+            });
+            send.get(TIMEOUT_MS, TimeUnit.MILLISECONDS);
+            send(blocking, ORDERS, null, "next");
+            assertEquals(List.of("next"), receive(consumer, 1));
+        }
+    }
+
+    /** @param failure completed with null on success */
+    private record Completion(CompletableFuture<Exception> failure) implements CompletionListener {
+        @Override
+        public void onCompletion(Message message) {
+            failure.complete(null);
+        }
+
+        @Override
+        public void onException(Message message, Exception exception) {
+            failure.complete(exception);
         }
     }
 
