@@ -20,7 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * What small messages cost a client. It treats all destinations alike. Only what does not depend on the scheduling of threads is
+ * The client's costs for small messages, which are the same for all destinations. Only those that do not depend on thread scheduling are
  * counted: the application thread's allocations, and the frames of messages that the client writes together.
  */
 class MessageCostTest implements CompletionListener {
@@ -77,7 +77,7 @@ class MessageCostTest implements CompletionListener {
         long bytes = send(connection.createSession(Session.SESSION_TRANSACTED));
 
         assertBatched();
-        assertTrue(bytes <= 1_100, "bytesPerMessage=" + bytes);
+        assertTrue(bytes <= 700, "bytesPerMessage=" + bytes);
     }
 
     @Test
@@ -91,7 +91,7 @@ class MessageCostTest implements CompletionListener {
         broker.awaitCount("Send ", 2 * COUNT);
 
         assertBatched();
-        assertTrue(bytes <= 1_500, "bytesPerMessage=" + bytes);
+        assertTrue(bytes <= 1_000, "bytesPerMessage=" + bytes);
     }
 
     @Test

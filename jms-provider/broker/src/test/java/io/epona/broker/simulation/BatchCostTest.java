@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What a batch of small messages costs the broker, from the send to the acknowledgement. One thread, so the counts are exact. */
+/** The broker's costs for a batch of small messages, from the send to the acknowledgement. One thread, so the counts are exact. */
 class BatchCostTest {
     private static final ModelDestinationName QUEUE = ModelDestinationName.queue("orders");
     private static final ModelDestinationName TOPIC = new ModelDestinationName("prices", true);

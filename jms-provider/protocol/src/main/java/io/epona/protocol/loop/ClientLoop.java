@@ -15,7 +15,7 @@ public interface ClientLoop extends EventLoop {
     /** Like {@link #execute}, but the task may not run before {@link #wakeUp} is called. Any thread. */
     void lazyExecute(Runnable task);
 
-    /** Has the loop run its queued tasks. Any thread. */
+    /** Wakes the loop, so that it runs its queued tasks. Any thread. */
     void wakeUp();
 
     /** See {@link ClientEventLoop#busyPoll}. */

@@ -108,7 +108,7 @@ class TransactionCostTest extends XaTest {
         return count[0];
     }
 
-    /** Has several attempts, because background work may add an fsync, or a flush split a batch. */
+    /** Makes several attempts, because background work may add an fsync, or a flush split a batch. */
     private void assertCost(Map<String, Integer> expected, Transaction transaction) throws Exception {
         Map<String, Integer> cost = Map.of();
         for (int i = 0; i < ATTEMPTS && !cost.equals(expected); i++) {
