@@ -11,6 +11,7 @@ import io.epona.broker.BrokerStartException;
 import io.epona.broker.EponaBroker;
 import io.epona.demo.ConditionPoller;
 import io.epona.jms.EponaConnectionFactory;
+import io.epona.jms.EponaRuntime;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.protocol.Durability;
 import io.epona.protocol.ErrorCode;
@@ -28,10 +29,12 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,6 +50,16 @@ class BusyPollTest {
     @TempDir
     private Path directory;
 
+    /** Its event loop ends with this test's connections. That of the default runtime serves the whole JVM. */
+    private final EponaRuntime runtime = new EponaRuntime();
+
+    private final Set<Thread> earlierThreads = Thread.getAllStackTraces().keySet();
+
+    @AfterEach
+    void closeRuntime() throws JMSException {
+        runtime.close();
+    }
+
     private BrokerBuilder broker(int busyPollUs) {
         return EponaBroker.builder()
                 .dataDirectory(directory.resolve("data"))
@@ -55,8 +68,8 @@ class BusyPollTest {
                 .busyPollUs(busyPollUs);
     }
 
-    private static EponaConnectionFactory factory(EponaBroker broker, int busyPollUs) {
-        return new EponaConnectionFactory(broker.uri() + "?busyPollUs=" + busyPollUs);
+    private EponaConnectionFactory factory(EponaBroker broker, int busyPollUs) {
+        return new EponaConnectionFactory(broker.uri() + "?busyPollUs=" + busyPollUs).with(runtime);
     }
 
     private static void await(BooleanSupplier condition, String what) {
@@ -80,8 +93,9 @@ class BusyPollTest {
         }
     }
 
-    private static Thread loop(String side) {
+    private Thread loop(String side) {
         List<Thread> loops = Thread.getAllStackTraces().keySet().stream()
+                .filter(thread -> !earlierThreads.contains(thread))
                 .filter(thread -> thread.getName().matches("epona-" + side + "-\\d+-\\d+"))
                 .toList();
         assertEquals(1, loops.size(), loops::toString);
