@@ -132,7 +132,7 @@ public final class CheckedTransactions implements AutoCloseable {
                 }
             }
             isPrepareRequested = true;
-            boolean isEmpty = resource.prepare(xid) == XAResource.XA_RDONLY;
+            boolean isEmpty = prepareOrRollBack(resource, xid) == XAResource.XA_RDONLY;
             isPrepared = true;
             return new CheckedTransaction(this, isEmpty ? null : xid, id);
         } catch (XAException e) {
@@ -148,6 +148,22 @@ public final class CheckedTransactions implements AutoCloseable {
                     e);
         } finally {
             release(session, isPrepared);
+        }
+    }
+
+    /** A denied prepare leaves the branch open, which holds its messages and keeps the connection from closing. */
+    private static int prepareOrRollBack(XAResource resource, BranchXid xid) throws XAException {
+        try {
+            return resource.prepare(xid);
+        } catch (XAException e) {
+            if (e.errorCode == XAException.XAER_PROTO) {
+                try {
+                    resource.rollback(xid);
+                } catch (XAException rollbackFailure) {
+                    e.addSuppressed(rollbackFailure);
+                }
+            }
+            throw e;
         }
     }
 

@@ -19,12 +19,14 @@ import io.epona.jms.admin.Schedule;
 import io.epona.jms.check.CheckSettings;
 import io.epona.jms.check.CheckedTransaction;
 import io.epona.jms.check.CheckedTransactions;
+import io.epona.server.cli.CliRun;
 import io.epona.server.http.HttpBrokerFixture;
 import jakarta.jms.JMSContext;
 import jakarta.jms.JMSException;
 import jakarta.jms.JMSSecurityException;
 import jakarta.jms.JMSSecurityRuntimeException;
 import jakarta.jms.TextMessage;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -206,7 +208,16 @@ class IndirectPermissionsTest {
 
             assertTrue(e.getMessage().contains("right=receive destination=queue://CHECK.billing"), e.getMessage());
             assertEquals(1, admin.queue("orders").messages());
+            assertEquals(List.of(), openBranches());
         }
+    }
+
+    private List<String> openBranches() throws IOException {
+        Path password = Files.writeString(directory.resolve("password"), HttpBrokerFixture.PASSWORD);
+        CliRun list = CliRun.run(
+                "", "tx", "list", "--url", rig.broker().uri(), "--user", "admin", "--password-file", "" + password);
+        assertEquals(0, list.exitCode(), list.err()::toString);
+        return list.out();
     }
 
     private CheckedTransactions checked(String user) throws JMSException {
