@@ -117,10 +117,12 @@ public final class CheckedTransactions implements AutoCloseable {
                 settings.group().getBytes(StandardCharsets.UTF_8));
         XASession session = take();
         XAResource resource = session.getXAResource();
+        boolean isStarted = false;
         boolean isPrepareRequested = false;
         boolean isPrepared = false;
         try {
             resource.start(xid, XAResource.TMNOFLAGS);
+            isStarted = true;
             boolean isSent = false;
             try {
                 sending.send(session.getSession());
@@ -132,7 +134,7 @@ public final class CheckedTransactions implements AutoCloseable {
                 }
             }
             isPrepareRequested = true;
-            boolean isEmpty = prepareOrRollBack(resource, xid) == XAResource.XA_RDONLY;
+            boolean isEmpty = resource.prepare(xid) == XAResource.XA_RDONLY;
             isPrepared = true;
             return new CheckedTransaction(this, isEmpty ? null : xid, id);
         } catch (XAException e) {
@@ -141,6 +143,12 @@ public final class CheckedTransactions implements AutoCloseable {
                         ErrorCode.OUTCOME_UNKNOWN,
                         "messages may be prepared: id=" + id + " reason=" + e.getMessage(),
                         e);
+            }
+            // A prepare that reports a rollback completes the branch. A denied one does not, nor does an end.
+            if (isPrepareRequested
+                    ? e.errorCode == XAException.XAER_PROTO
+                    : isStarted && e.errorCode >= XAException.XA_RBBASE) {
+                rollBackAfter(e, resource, xid);
             }
             throw JmsExceptionFactory.of(
                     ErrorCode.TRANSACTION_ROLLED_BACK,
@@ -151,19 +159,12 @@ public final class CheckedTransactions implements AutoCloseable {
         }
     }
 
-    /** A denied prepare leaves the branch open, which holds its messages and keeps the connection from closing. */
-    private static int prepareOrRollBack(XAResource resource, BranchXid xid) throws XAException {
+    /** A branch that stayed open would hold its messages until it times out, and keep the connection from closing. */
+    private static void rollBackAfter(XAException failure, XAResource resource, BranchXid xid) {
         try {
-            return resource.prepare(xid);
+            resource.rollback(xid);
         } catch (XAException e) {
-            if (e.errorCode == XAException.XAER_PROTO) {
-                try {
-                    resource.rollback(xid);
-                } catch (XAException rollbackFailure) {
-                    e.addSuppressed(rollbackFailure);
-                }
-            }
-            throw e;
+            failure.addSuppressed(e);
         }
     }
 

@@ -203,6 +203,9 @@ class IndirectPermissionsTest {
         try (CheckedTransactions member = checked("billing");
                 CheckedTransactions stranger = checked("desk")) {
             JMSException e = assertThrows(JMSException.class, () -> stranger.prepare("1", order));
+            CheckedTransactions.Sending forbidden = session ->
+                    session.createProducer(null).send(session.createQueue("payroll"), session.createMessage());
+            assertThrows(JMSException.class, () -> member.prepare("3", forbidden));
             CheckedTransaction prepared = member.prepare("2", order);
             prepared.commit();
 
