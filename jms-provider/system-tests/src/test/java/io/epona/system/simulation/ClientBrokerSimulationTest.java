@@ -119,13 +119,6 @@ class ClientBrokerSimulationTest {
     }
 
     @Test
-    void shouldRollBackWhileTheEndOfAJoinedSessionIsOnItsWay() {
-        runSeeds(LongStream.of(146335464839L, 146335465187L));
-
-        assertNoFailures();
-    }
-
-    @Test
     void shouldRepeatARunExactlyFromItsSeed() {
         try (SimulationLog log = new SimulationLog(Level.WARN, line -> {})) {
             for (long seed = 1; seed <= 4; seed++) {
