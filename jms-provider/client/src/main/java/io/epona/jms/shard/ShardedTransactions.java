@@ -80,6 +80,10 @@ public final class ShardedTransactions {
             shards.checkOpen();
             checkLastCommit();
             List<ClientSession> working = shards.all().size() == 1 ? shards.all() : awaitWorking();
+            if (shards.map() != null) {
+                // Work on a removed shard has failed the session, and the other shards know nothing of that work.
+                lock.checkAlive();
+            }
             if (forgottenCommit != null
                     && working.stream()
                             .noneMatch(session -> session.transactions().hasWork())) {

@@ -16,6 +16,7 @@ import io.epona.protocol.wire.HeartbeatDecoder;
 import io.epona.protocol.wire.LookDecoder;
 import io.epona.protocol.wire.ProducerCreditDecoder;
 import io.epona.protocol.wire.SendConfirmedDecoder;
+import io.epona.protocol.wire.SendDecoder;
 import io.epona.system.proxy.FrameProxy;
 import jakarta.jms.CompletionListener;
 import jakarta.jms.Connection;
@@ -186,6 +187,31 @@ class ShardMoveTest extends ShardedJmsTest {
             send.get(TIMEOUT_MS, TimeUnit.MILLISECONDS);
             send(blocking, ORDERS, null, "next");
             assertEquals(List.of("next"), receive(consumer, 1));
+        }
+    }
+
+    @Test
+    void shouldNotCommitOnTheLastShardWithoutTheWorkOnARemovedOne() throws Exception {
+        try (FrameProxy proxy = new FrameProxy(port(2))) {
+            admin.shards().add(proxy.uri(), MoveOptions.DEFAULT);
+            admin.shards().drain(1, MoveOptions.DEFAULT);
+            place("queue://orders", 2);
+            Connection connection = connect(uri(0));
+            CompletableFuture<JMSException> failure = new CompletableFuture<>();
+            connection.setExceptionListener(failure::complete);
+            Session session = connection.createSession(Session.SESSION_TRANSACTED);
+            proxy.rule((isToBroker, template, frame) -> {
+                if (template == SendDecoder.TEMPLATE_ID) {
+                    frame.putShort(Protocol.LENGTH_PREFIX + Short.BYTES, (short) HeartbeatDecoder.TEMPLATE_ID);
+                }
+                return frame.limit();
+            });
+            send(session, ORDERS, null, "still in transit");
+
+            admin.shards().drain(2, MoveOptions.DEFAULT);
+
+            failure.get(TIMEOUT_MS, TimeUnit.MILLISECONDS);
+            assertFails(ErrorCode.WRONG_SHARD, "a shard was removed", session::commit);
         }
     }
 
