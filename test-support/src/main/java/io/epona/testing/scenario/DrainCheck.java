@@ -41,7 +41,9 @@ final class DrainCheck {
             run.verify();
         }
         if (run.has(ModelTestFeature.VIRTUAL_TIME)) {
-            FaultSteps.passTime(run, WAIT_SECONDS);
+            // A clock that was set back has lengthened the delays.
+            long behindMs = Math.max(0, Collections.max(run.ticksMs) - run.faults.nowMs());
+            FaultSteps.passTime(run, WAIT_SECONDS + (int) ((behindMs + 999) / 1_000));
             run.verify();
         }
         FaultSteps.restart(run, RestartKind.POWER_LOSS, Set.of());

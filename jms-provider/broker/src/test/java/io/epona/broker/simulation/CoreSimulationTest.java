@@ -126,6 +126,11 @@ class CoreSimulationTest {
     }
 
     @Test
+    void shouldDrainADelayedMessageAfterTheClockWasSetBack() {
+        check.run(4_129_942_914_651_723_856L);
+    }
+
+    @Test
     void shouldBoundTheLogAfterARetentionLimitWasRaised() {
         check.run(911_264);
     }
