@@ -91,6 +91,9 @@ final class ShardedBranchCompleter {
         MultiShardBranch branch = new MultiShardBranch(xid, sessions);
         if (placement.isPreparedAcrossShards()) {
             return continueCommit(verb, placement, sessions);
+        } else if (placement.isCommitRequested() && sessions.isEmpty()) {
+            // The shard was removed without a response, and may have committed.
+            XaResponse.hazard(xid).check();
         } else if (placement.isAssociated() && isFirstPhase) {
             throw XaResponse.failure(
                     XAException.XAER_PROTO, "a session is still associated with the branch: xid=" + xid);
@@ -102,6 +105,9 @@ final class ShardedBranchCompleter {
         if (sessions.isEmpty()) {
             return verb == BranchVerb.PREPARE ? XAResource.XA_RDONLY : XAResource.XA_OK;
         } else if (sessions.size() == 1) {
+            if (verb == BranchVerb.COMMIT_ONE_PHASE) {
+                placement.onCommitRequested();
+            }
             return sessions.get(sessions.firstKey()).complete(verb, xid);
         } else if (verb == BranchVerb.PREPARE) {
             placement.retain(branch.prepareForManager());

@@ -65,11 +65,11 @@ public final class ShardedSession {
             List<ClientSession> removed = shards.apply(topology.get());
             consumers.follow();
             lock.signalResponse();
-            boolean isSettled = removed.stream()
-                    .noneMatch(session -> transactions.isUndecided()
-                            || session.transactions().hasWork()
-                            || session.transactions().hasUnsettledCommit());
-            removed.forEach(session -> session.lock().setRemoved(session.shard()));
+            boolean isSettled = true;
+            for (ClientSession session : removed) {
+                isSettled &= transactions.onRemoved(session);
+                session.lock().setRemoved(session.shard());
+            }
             if (!isSettled) {
                 // Before the lock is released, or a commit could go on without the removed shard's part.
                 shards.all().forEach(session -> session.lock().fail(LOST_WORK));

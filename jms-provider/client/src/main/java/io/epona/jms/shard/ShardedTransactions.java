@@ -39,6 +39,9 @@ public final class ShardedTransactions {
     /** Set while the application may still ask for the outcome of a commit that is forgotten. */
     private ErrorCodeAndText forgottenCommit;
 
+    /** Set for good once a shard is removed before it has answered a commit. */
+    private ErrorCodeAndText unansweredCommit;
+
     ShardedTransactions(SessionShards shards, ClientPlatform platform) {
         this.shards = shards;
         this.lock = shards.lock();
@@ -54,7 +57,9 @@ public final class ShardedTransactions {
 
     /** Waits for a commit whose caller was interrupted or timed out. If it has failed, so does the work done since. Lock held. */
     private void checkLastCommit() throws JMSException {
-        if (undecided != null) {
+        if (unansweredCommit != null) {
+            throw unansweredCommit.toException();
+        } else if (undecided != null) {
             decide(takeUndecided());
         }
         List<ClientSession> sessions = shards.all();
@@ -204,9 +209,20 @@ public final class ShardedTransactions {
         }
     }
 
-    /** Lock held. */
-    boolean isUndecided() {
-        return undecided != null;
+    /**
+     * Notes that a shard was removed. Lock held.
+     *
+     * @return whether all work on it was settled
+     */
+    boolean onRemoved(ClientSession session) {
+        if (session.transactions().hasUnsettledCommit()) {
+            unansweredCommit = new ErrorCodeAndText(
+                    ErrorCode.OUTCOME_UNKNOWN,
+                    "outcome of the commit is unknown: shard was removed: shard=" + session.shard());
+        }
+        return undecided == null
+                && unansweredCommit == null
+                && !session.transactions().hasWork();
     }
 
     private MultiShardBranch takeUndecided() {

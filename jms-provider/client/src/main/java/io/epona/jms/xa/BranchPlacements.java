@@ -20,6 +20,7 @@ public final class BranchPlacements {
         private int associations;
         private volatile String rollbackReason;
         private volatile boolean isPreparedAcrossShards;
+        private volatile boolean isCommitRequested;
         private volatile boolean isOver;
 
         private Placement(BranchXid xid) {
@@ -69,6 +70,15 @@ public final class BranchPlacements {
 
         public void onPreparedAcrossShards() {
             isPreparedAcrossShards = true;
+        }
+
+        /** Whether its only shard was asked to commit it in one phase. */
+        public boolean isCommitRequested() {
+            return isCommitRequested;
+        }
+
+        public void onCommitRequested() {
+            isCommitRequested = true;
         }
 
         public boolean isOver() {
