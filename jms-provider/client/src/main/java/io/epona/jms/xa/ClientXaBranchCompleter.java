@@ -2,6 +2,7 @@ package io.epona.jms.xa;
 
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.BranchXid;
+import io.epona.protocol.ErrorCode;
 import io.epona.protocol.wire.BranchVerb;
 import jakarta.jms.JMSException;
 import java.util.ArrayList;
@@ -167,6 +168,13 @@ final class ClientXaBranchCompleter {
         XaResponse response = null;
         for (SessionXaBranches each : speakers.isEmpty() ? List.of(branches) : speakers) {
             response = each.requests().request(BranchVerb.ROLLBACK, xid, 0, shards);
+        }
+        if (response.code() == XAException.XAER_PROTO && xaParticipantRegistry.hasUnansweredJoin(xid)) {
+            // The caller has made no mistake, and a transaction manager retries after this code.
+            return new XaResponse(
+                    XAException.XAER_RMFAIL,
+                    ErrorCode.OUTCOME_UNKNOWN.label() + " a session whose join has failed is still associated: xid="
+                            + xid);
         }
         return response.code() == XAException.XAER_NOTA && !participants.isEmpty() ? queryOutcome(response) : response;
     }

@@ -206,6 +206,7 @@ public final class SessionXaBranches {
         // Nobody waits for either response, so one completed request serves as both.
         requests.complete(part.startRequest().number(), null);
         part.endWith(BranchEnd.FAIL, List.of(), part.startRequest());
+        participants.onUnansweredJoin(part.xid());
         if (!lock.isFailedOrClosed()) {
             writeEnd(part);
         }

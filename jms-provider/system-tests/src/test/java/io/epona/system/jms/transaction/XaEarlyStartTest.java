@@ -324,6 +324,38 @@ class XaEarlyStartTest extends XaTest {
     }
 
     @Test
+    void shouldLetARollbackBeRetriedAfterAJoinHasTimedOut() throws Exception {
+        XASession bean = open(new EponaXAConnectionFactory(uri()));
+        XASession slow =
+                open(new EponaXAConnectionFactory(proxy.uri() + "?connectionsPerSocket=1&requestTimeoutMs=1000"));
+        sendIn(bean, XAResource.TMNOFLAGS, "begun");
+        CompletableFuture<Void> isJoined = new CompletableFuture<>();
+        CompletableFuture<Void> release = new CompletableFuture<>();
+        proxy.rule((isToBroker, template, frame) -> {
+            if (template == BranchAnsweredDecoder.TEMPLATE_ID) {
+                isJoined.complete(null);
+            }
+            if (template == BranchAnsweredDecoder.TEMPLATE_ID || template == EndBranchDecoder.TEMPLATE_ID) {
+                release.join();
+            }
+            return frame.limit();
+        });
+        try {
+            assertCode(XAException.XAER_RMFAIL, () -> slow.getXAResource().start(xid, XAResource.TMJOIN));
+            isJoined.get(TIMEOUT_MS, TimeUnit.MILLISECONDS);
+
+            assertCode(XAException.XAER_RMFAIL, () -> bean.getXAResource().rollback(xid));
+        } finally {
+            release.complete(null);
+        }
+
+        // This round trip follows the end.
+        browse(slow, "out");
+        bean.getXAResource().rollback(xid);
+        assertEquals(List.of(), browse(other, "out"));
+    }
+
+    @Test
     void shouldAwaitTheStartOnAnOlderBroker() throws Exception {
         sendIn(other, XAResource.TMNOFLAGS, "other");
         proxy.rule((isToBroker, template, frame) -> {
