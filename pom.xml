@@ -44,6 +44,7 @@
         <module>jms-provider/amqp</module>
         <module>jms-provider/stomp</module>
         <module>jms-provider/bridge</module>
+        <module>consensus</module>
         <module>cluster-aeron</module>
         <module>jms-provider/demo</module>
         <module>jms-provider/server</module>
@@ -82,10 +83,12 @@
         <epona.test.gc />
         <epona.test.jvm>-ea -Xmx512m ${epona.test.jit} ${epona.test.gc} -XX:ReservedCodeCacheSize=240m -Djava.io.tmpdir=&quot;${project.build.directory}&quot; -Djunit.jupiter.execution.timeout.default=${epona.test.timeout} -Depona.test.forkTimeout=${epona.test.forkTimeout}</epona.test.jvm>
 
+        <!-- The corrections in consensus/ override internals of this version: see docs/internals/consensus.md. -->
         <aeron.version>1.51.0</aeron.version>
         <!-- Agrona must be the version that Aeron requires. -->
         <agrona.version>2.4.1</agrona.version>
         <archunit.version>1.5.0</archunit.version>
+        <asm.version>9.9.1</asm.version>
         <hdrhistogram.version>2.2.2</hdrhistogram.version>
         <jackson.version>2.22.3</jackson.version>
         <jms-api.version>3.1.0</jms-api.version>
@@ -178,6 +181,11 @@
             </dependency>
             <dependency>
                 <groupId>io.epona</groupId>
+                <artifactId>epona-consensus</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.epona</groupId>
                 <artifactId>epona-cluster</artifactId>
                 <version>${project.version}</version>
             </dependency>
@@ -194,7 +202,7 @@
             </dependency>
             <dependency>
                 <groupId>io.aeron</groupId>
-                <artifactId>aeron-cluster</artifactId>
+                <artifactId>aeron-archive</artifactId>
                 <version>${aeron.version}</version>
                 <exclusions>
                     <exclusion>
@@ -492,6 +500,7 @@
                     <java>
                         <includes>
                             <include>src/main/java/**/*.java</include>
+                            <include>src/build/java/**/*.java</include>
                             <include>src/test/java/**/*.java</include>
                             <include>src/fixtures/java/**/*.java</include>
                         </includes>
@@ -534,6 +543,7 @@
                     <testSourceDirectories>
                         <testSourceDirectory>${project.basedir}/src/test/java</testSourceDirectory>
                         <testSourceDirectory>${project.basedir}/src/fixtures/java</testSourceDirectory>
+                        <testSourceDirectory>${project.basedir}/src/build/java</testSourceDirectory>
                     </testSourceDirectories>
                 </configuration>
                 <executions>

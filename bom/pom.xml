@@ -103,6 +103,11 @@
             </dependency>
             <dependency>
                 <groupId>io.epona</groupId>
+                <artifactId>epona-consensus</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.epona</groupId>
                 <artifactId>epona-cluster</artifactId>
                 <version>${project.version}</version>
             </dependency>

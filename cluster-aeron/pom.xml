@@ -23,8 +23,8 @@
             <artifactId>epona-broker</artifactId>
         </dependency>
         <dependency>
-            <groupId>io.aeron</groupId>
-            <artifactId>aeron-cluster</artifactId>
+            <groupId>io.epona</groupId>
+            <artifactId>epona-consensus</artifactId>
         </dependency>
         <dependency>
             <groupId>org.slf4j</groupId>
@@ -47,10 +47,29 @@
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-surefire-plugin</artifactId>
                 <configuration>
-                    <!-- The root POM's options, plus the flag that Aeron needs. -->
-                    <argLine>${epona.test.jvm} --add-exports=java.base/jdk.internal.misc=ALL-UNNAMED --add-opens=java.base/java.util.zip=ALL-UNNAMED</argLine>
+                    <!-- The root POM's options, plus the flags that Aeron needs, and one for the simulated sockets. -->
+                    <argLine>${epona.test.jvm} --add-exports=java.base/jdk.internal.misc=ALL-UNNAMED --add-opens=java.base/java.util.zip=ALL-UNNAMED --add-exports=java.base/sun.nio.ch=ALL-UNNAMED</argLine>
                 </configuration>
             </plugin>
         </plugins>
     </build>
+
+    <profiles>
+        <profile>
+            <id>soak</id>
+            <build>
+                <plugins>
+                    <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-surefire-plugin</artifactId>
+                        <configuration>
+                            <systemPropertyVariables>
+                                <epona.minutes>60</epona.minutes>
+                            </systemPropertyVariables>
+                        </configuration>
+                    </plugin>
+                </plugins>
+            </build>
+        </profile>
+    </profiles>
 </project>

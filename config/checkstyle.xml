@@ -12,7 +12,7 @@
     <!-- A test shares its package, and so the package's documentation, with the code it tests. -->
     <module name="SuppressionSingleFilter">
         <property name="checks" value="JavadocPackage" />
-        <property name="files" value="[\\/]src[\\/](test|fixtures)[\\/]" />
+        <property name="files" value="[\\/]src[\\/](test|fixtures|build)[\\/]" />
     </module>
     <!-- Time is injected so that tests can control it. Only clock classes read the wall clock. -->
     <module name="SuppressionSingleFilter">

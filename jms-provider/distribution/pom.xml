@@ -162,7 +162,7 @@
                             <outputDirectory>${project.build.directory}/licenses</outputDirectory>
                             <thirdPartyFilename>README.txt</thirdPartyFilename>
                             <includedScopes>compile,runtime,provided</includedScopes>
-                            <excludedArtifacts>^epona-(?!shaded).*</excludedArtifacts>
+                            <excludedArtifacts>^epona-(?!shaded|consensus).*</excludedArtifacts>
                             <failOnMissing>true</failOnMissing>
                             <!-- Always regenerate, because the dependencies in other POMs may have changed. -->
                             <force>true</force>

@@ -97,11 +97,6 @@
         </file>
         <file>
             <source>${epona.root}/LICENSE</source>
-            <outputDirectory>licenses/aeron-cluster</outputDirectory>
-            <fileMode>0644</fileMode>
-        </file>
-        <file>
-            <source>${epona.root}/LICENSE</source>
             <outputDirectory>licenses/aeron-driver</outputDirectory>
             <fileMode>0644</fileMode>
         </file>
@@ -173,6 +168,23 @@
             <outputDirectory>licenses/epona-shaded</outputDirectory>
             <includes>
                 <include>io.epona:epona-shaded</include>
+            </includes>
+            <useProjectArtifact>false</useProjectArtifact>
+            <useStrictFiltering>true</useStrictFiltering>
+            <unpack>true</unpack>
+            <unpackOptions>
+                <includes>
+                    <include>META-INF/LICENSE</include>
+                    <include>META-INF/NOTICE</include>
+                </includes>
+            </unpackOptions>
+            <fileMode>0644</fileMode>
+            <directoryMode>0755</directoryMode>
+        </dependencySet>
+        <dependencySet>
+            <outputDirectory>licenses/epona-consensus</outputDirectory>
+            <includes>
+                <include>io.epona:epona-consensus</include>
             </includes>
             <useProjectArtifact>false</useProjectArtifact>
             <useStrictFiltering>true</useStrictFiltering>

@@ -1,6 +1,5 @@
 package io.epona.cluster;
 
-import io.aeron.cluster.service.Cluster;
 import io.epona.broker.replica.Agreement;
 import io.epona.broker.replica.ClusterView;
 import io.epona.broker.replica.ClusterView.Role;
@@ -30,6 +29,7 @@ import io.epona.cluster.peer.PeerStatusPoller;
 import io.epona.cluster.progress.ReplicationStatus;
 import io.epona.cluster.raft.AeronErrorLogger;
 import io.epona.cluster.raft.RaftStatus;
+import io.epona.shaded.io.aeron.cluster.service.Cluster;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;

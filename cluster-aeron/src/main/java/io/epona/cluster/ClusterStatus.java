@@ -1,12 +1,12 @@
 package io.epona.cluster;
 
-import io.aeron.cluster.ClusterMember;
-import io.aeron.cluster.ClusterMembership;
-import io.aeron.cluster.ClusterTool;
 import io.aeron.exceptions.AeronException;
 import io.epona.cluster.base.MemberEndpoints;
 import io.epona.cluster.peer.NodeFormatVersions;
 import io.epona.cluster.peer.PeerConnection;
+import io.epona.shaded.io.aeron.cluster.ClusterMember;
+import io.epona.shaded.io.aeron.cluster.ClusterMembership;
+import io.epona.shaded.io.aeron.cluster.ClusterTool;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;

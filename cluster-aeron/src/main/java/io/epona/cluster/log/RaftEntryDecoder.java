@@ -1,10 +1,10 @@
 package io.epona.cluster.log;
 
-import io.aeron.cluster.client.AeronCluster;
-import io.aeron.cluster.codecs.MessageHeaderDecoder;
-import io.aeron.cluster.codecs.NewLeadershipTermEventDecoder;
-import io.aeron.cluster.codecs.SessionMessageHeaderDecoder;
 import io.aeron.protocol.DataHeaderFlyweight;
+import io.epona.shaded.io.aeron.cluster.client.AeronCluster;
+import io.epona.shaded.io.aeron.cluster.codecs.MessageHeaderDecoder;
+import io.epona.shaded.io.aeron.cluster.codecs.NewLeadershipTermEventDecoder;
+import io.epona.shaded.io.aeron.cluster.codecs.SessionMessageHeaderDecoder;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 

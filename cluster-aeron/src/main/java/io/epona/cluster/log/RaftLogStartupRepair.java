@@ -1,12 +1,12 @@
 package io.epona.cluster.log;
 
-import io.aeron.cluster.ConsensusModule;
-import io.aeron.cluster.NodeStateFile;
-import io.aeron.cluster.RecordingLog;
-import io.aeron.cluster.client.ClusterException;
 import io.epona.broker.replica.NodeResyncReason;
 import io.epona.broker.replica.NodeResyncRequiredException;
 import io.epona.broker.replica.Place;
+import io.epona.shaded.io.aeron.cluster.ConsensusModule;
+import io.epona.shaded.io.aeron.cluster.NodeStateFile;
+import io.epona.shaded.io.aeron.cluster.RecordingLog;
+import io.epona.shaded.io.aeron.cluster.client.ClusterException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,8 +49,9 @@ public final class RaftLogStartupRepair {
      *
      * @param snapshots the positions of those that can be loaded, in ascending order
      * @param mtu that the log was created with, 0 if there is no log yet
+     * @param committed how far the journal shows the log to be committed
      */
-    public record Recovered(RaftLogExtent extent, List<Long> snapshots, int mtu) {}
+    public record Recovered(RaftLogExtent extent, List<Long> snapshots, int mtu, long committed) {}
 
     /** Reads the catalog, the terms and the vote in a node's cluster directory. */
     public RaftLogStartupRepair(Path directory) throws IOException {
@@ -103,6 +104,14 @@ public final class RaftLogStartupRepair {
                 .orElseThrow(() -> damage("catalog lacks the Raft log: recording=" + recording))
                 .layout()
                 .segmentLength();
+    }
+
+    /** Erases a stopped recording's files from a position on. Returns when that is durable. */
+    public static void cut(Path directory, long recording, long position) throws IOException {
+        new AeronArchiveCatalog(archive(directory))
+                .find(recording)
+                .orElseThrow(() -> new IOException("catalog lacks the Raft log: recording=" + recording))
+                .cutAt(position);
     }
 
     /** Where the log began when this was created. */
@@ -211,7 +220,7 @@ public final class RaftLogStartupRepair {
             throw damage("Raft log lacks a term that the journal has: term=" + lastBatch.term() + " lastTerm="
                     + lastTermId());
         }
-        Recovered recovered = new Recovered(RaftLogExtent.EMPTY, List.of(), 0);
+        Recovered recovered = new Recovered(RaftLogExtent.EMPTY, List.of(), 0, 0);
         if (log != null) {
             NavigableSet<Long> snapshots = usableSnapshots().headSet(journalEnd, true);
             if (snapshots.isEmpty() && log.start() > 0) {
@@ -222,7 +231,7 @@ public final class RaftLogStartupRepair {
             }
             long from = snapshots.isEmpty() ? 0 : snapshots.last();
             recovered = new Recovered(
-                    scan(from, journalEnd), List.copyOf(snapshots), log.layout().mtu());
+                    scan(from, journalEnd), List.copyOf(snapshots), log.layout().mtu(), journalEnd);
             invalidateSnapshotsAfter(from);
             log.cutAt(recovered.extent().end());
         }

@@ -1,9 +1,9 @@
 package io.epona.cluster.log;
 
-import io.aeron.cluster.NodeStateFile;
 import io.epona.broker.replica.NodeResyncReason;
 import io.epona.broker.replica.NodeResyncRequiredException;
 import io.epona.journal.disk.DurableFileOperations;
+import io.epona.shaded.io.aeron.cluster.NodeStateFile;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

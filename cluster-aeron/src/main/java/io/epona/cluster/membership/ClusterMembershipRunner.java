@@ -255,7 +255,9 @@ public final class ClusterMembershipRunner implements AutoCloseable {
                 LockSupport.parkNanos(RESTART_PAUSE_NS);
             }
         }
-        if (current.fault() != null) {
+        if (current.fault() instanceof NodeResyncRequiredException diverged) {
+            throw diverged;
+        } else if (current.fault() != null) {
             throw new IOException("Raft log cannot be applied: cause=" + current.fault(), current.fault());
         }
         awaitSuccessor();

@@ -168,8 +168,8 @@ final class Resync {
             } else if (!isConfirmed.join()) {
                 throw new IOException("leader has changed: node=" + leader.node() + " term=" + leader.term());
             }
-            // The node may have voted in this term or stood for the next, and does not know it any more.
-            accept(leader.term() + 1);
+            // The node may have voted in this term. A later one has no leader: its voters would have deposed this one.
+            accept(leader.term());
         });
     }
 

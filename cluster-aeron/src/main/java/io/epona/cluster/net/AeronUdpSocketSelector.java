@@ -1,7 +1,6 @@
 package io.epona.cluster.net;
 
 import io.aeron.CommonContext;
-import io.aeron.cluster.client.AeronCluster;
 import io.aeron.driver.DataPacketDispatcher;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.media.ImageConnection;
@@ -14,6 +13,7 @@ import io.aeron.driver.media.UdpChannelTransport;
 import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.NakFlyweight;
 import io.aeron.protocol.SetupFlyweight;
+import io.epona.shaded.io.aeron.cluster.client.AeronCluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.BindException;
@@ -28,6 +28,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToIntFunction;
+import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.AtomicCounter;
 
@@ -42,6 +43,7 @@ public final class AeronUdpSocketSelector implements PortManager, AutoCloseable 
     private final Selector selector = Selector.open();
     private final ClusterUdpSourcePorts sourcePorts;
     private final ToIntFunction<String> memberAt;
+    private final NanoClock clock;
     private final Set<Integer> takenPorts = new HashSet<>();
 
     /** The open sending sockets by the {@code HOST:PORT} to which they send. */
@@ -65,11 +67,15 @@ public final class AeronUdpSocketSelector implements PortManager, AutoCloseable 
      * @param memberAt the number of the member with a {@code HOST:PORT}, or {@link ClusterDatagramCipher#ANY_RECEIVER}
      */
     public AeronUdpSocketSelector(
-            ClusterUdpSourcePorts sourcePorts, ClusterDatagramCipher cipher, ToIntFunction<String> memberAt)
+            ClusterUdpSourcePorts sourcePorts,
+            ClusterDatagramCipher cipher,
+            ToIntFunction<String> memberAt,
+            NanoClock clock)
             throws IOException {
         this.sourcePorts = sourcePorts;
         this.cipher = cipher;
         this.memberAt = memberAt;
+        this.clock = clock;
     }
 
     /** Makes a driver use these sockets. */
@@ -172,7 +178,7 @@ public final class AeronUdpSocketSelector implements PortManager, AutoCloseable 
         private final String endpoint;
         private final int receiver;
         private OptionalLong echoNs = OptionalLong.empty();
-        private long quietUntilNs = System.nanoTime();
+        private long quietUntilNs = clock.nanoTime();
 
         Outbound(UdpChannel channel, AtomicCounter status, MediaDriver.Context driver) {
             super(channel, status, driver);
@@ -204,7 +210,7 @@ public final class AeronUdpSocketSelector implements PortManager, AutoCloseable 
             InetSocketAddress from = readiness.isReadable ? super.receive(buffer) : null;
             readiness.isReadable = from != null;
             if (from != null && UdpReachabilityProbe.isEcho(buffer)) {
-                echoNs = OptionalLong.of(System.nanoTime());
+                echoNs = OptionalLong.of(clock.nanoTime());
                 return null;
             }
             return from;
@@ -221,11 +227,11 @@ public final class AeronUdpSocketSelector implements PortManager, AutoCloseable 
          */
         @Override
         public void onNakMessage(NakFlyweight request, UnsafeBuffer buffer, int length, InetSocketAddress from) {
-            long startNs = System.nanoTime();
+            long startNs = clock.nanoTime();
             if (startNs - quietUntilNs >= 0) {
                 request.length(Math.min(request.length(), MAX_RETRANSMIT_LENGTH));
                 super.onNakMessage(request, buffer, length, from);
-                long endNs = System.nanoTime();
+                long endNs = clock.nanoTime();
                 quietUntilNs = endNs + Math.min(endNs - startNs, MAX_QUIET_NS);
             }
         }

@@ -12,6 +12,7 @@ import java.net.SocketTimeoutException;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import javax.net.ssl.SSLException;
+import org.agrona.concurrent.NanoClock;
 
 /** Opens a node's sockets, with or without encryption as configured. Thread-safe. */
 public final class ClusterSocketFactory {
@@ -69,8 +70,9 @@ public final class ClusterSocketFactory {
         return dnsCache;
     }
 
-    public AeronUdpSocketSelector openSockets() throws IOException {
-        return new AeronUdpSocketSelector(ClusterUdpSourcePorts.parse(settings.sourcePorts()), cipher, this::memberAt);
+    public AeronUdpSocketSelector openSockets(NanoClock clock) throws IOException {
+        return new AeronUdpSocketSelector(
+                ClusterUdpSourcePorts.parse(settings.sourcePorts()), cipher, this::memberAt, clock);
     }
 
     private int memberAt(String endpoint) {

@@ -2,18 +2,19 @@ package io.epona.cluster.progress;
 
 import io.aeron.Aeron;
 import io.aeron.Subscription;
-import io.aeron.cluster.ConsensusModule;
-import io.aeron.cluster.codecs.AppendPositionDecoder;
-import io.aeron.cluster.codecs.MessageHeaderDecoder;
 import io.aeron.logbuffer.FragmentHandler;
 import io.aeron.logbuffer.Header;
 import io.epona.cluster.net.AeronUdpSocketSelector;
+import io.epona.shaded.io.aeron.cluster.ConsensusModule;
+import io.epona.shaded.io.aeron.cluster.codecs.AppendPositionDecoder;
+import io.epona.shaded.io.aeron.cluster.codecs.MessageHeaderDecoder;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.NanoClock;
 
 /**
  * Collects the {@link PeerProgress} of the other members. Aeron does not expose the acknowledgements by which it commits, so this
@@ -33,8 +34,9 @@ public final class ReplicationMonitor {
     private final FragmentHandler handler = this::onFragment;
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final AppendPositionDecoder ack = new AppendPositionDecoder();
-    private final long unconfirmedNs = PeerProgress.unconfirmed(System.nanoTime());
-    private long probeDueNs = System.nanoTime();
+    private final long unconfirmedNs;
+    private final NanoClock clock;
+    private long probeDueNs;
 
     /**
      * Subscribes; the subscription ends with the client.
@@ -49,6 +51,9 @@ public final class ReplicationMonitor {
             AeronUdpSocketSelector sockets,
             int datagramLength,
             IntPredicate answersProbes) {
+        clock = client.context().nanoClock();
+        unconfirmedNs = PeerProgress.unconfirmed(clock.nanoTime());
+        probeDueNs = clock.nanoTime();
         node = module.clusterMemberId();
         this.endpoints = endpoints;
         this.sockets = sockets;
@@ -71,14 +76,14 @@ public final class ReplicationMonitor {
                 && header.templateId() == AppendPositionDecoder.TEMPLATE_ID) {
             int follower = ack.wrapAndApplyHeader(buffer, offset, header).followerMemberId();
             if (follower >= 0 && follower < followers.size()) {
-                followers.get(follower).onAck(ack.leadershipTermId(), ack.logPosition(), System.nanoTime());
+                followers.get(follower).onAck(ack.leadershipTermId(), ack.logPosition(), clock.nanoTime());
             }
         }
     }
 
     /** Sends the probes that are due, and returns the evidence so far. */
     public List<PeerProgress> update(long term, long logEnd) {
-        long nowNs = System.nanoTime();
+        long nowNs = clock.nanoTime();
         if (nowNs - probeDueNs >= 0) {
             probeDueNs = nowNs + PROBE_INTERVAL_NS;
             peers().filter(answersProbes).forEach(peer -> sockets.probe(endpoints.get(peer), datagramLength));

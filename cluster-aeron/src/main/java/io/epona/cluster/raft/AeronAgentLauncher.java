@@ -6,15 +6,16 @@ import io.aeron.archive.Archive;
 import io.aeron.archive.ArchiveThreadingMode;
 import io.aeron.archive.checksum.Checksums;
 import io.aeron.archive.client.AeronArchive;
-import io.aeron.cluster.ConsensusModule;
-import io.aeron.cluster.service.ClusteredServiceContainer;
-import io.aeron.cluster.service.RecoveryState;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.StaticDelayGenerator;
 import io.aeron.driver.ThreadingMode;
 import io.epona.cluster.base.NodeSettings;
 import io.epona.cluster.clock.SteadyClock;
 import io.epona.cluster.log.RaftLogStartupRepair;
+import io.epona.consensus.CorrectedContext;
+import io.epona.shaded.io.aeron.cluster.ConsensusModule;
+import io.epona.shaded.io.aeron.cluster.service.ClusteredServiceContainer;
+import io.epona.shaded.io.aeron.cluster.service.RecoveryState;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -38,11 +39,11 @@ final class AeronAgentLauncher {
     private static final int ERROR_COUNTER_TYPE = 1001;
 
     /** The minimum time for which a starting node waits for a missing one. */
-    private static final long MIN_CANVASS_MS = 5_000;
+    private static final long MIN_CANVASS_MS = 2_000;
 
     /**
-     * The agents share a thread, so none can miss another. But they watch each other by the wall clock, and neither a paused
-     * process nor a step of that clock must look as if they had.
+     * The agents share a thread, so none can miss another. But they watch each other by the clock, and a paused process must
+     * not look as if they had.
      */
     private static final Duration LIVENESS_TIMEOUT = Duration.ofDays(36_500);
 
@@ -59,7 +60,7 @@ final class AeronAgentLauncher {
     private final AeronAgentLoop loop;
     private final AeronErrorLogger errors;
     private final String memory;
-    private final SteadyClock clock = new SteadyClock();
+    private final SteadyClock clock;
     private final List<AgentInvoker> invokers = new ArrayList<>();
     private final List<Aeron> clients = new ArrayList<>();
     private MediaDriver driver;
@@ -67,7 +68,8 @@ final class AeronAgentLauncher {
     private AgentInvoker service;
     private ConsensusModule consensus;
 
-    AeronAgentLauncher(NodeSettings settings, AeronAgentLoop loop, AeronErrorLogger errors) {
+    AeronAgentLauncher(NodeSettings settings, AeronAgentLoop loop, AeronErrorLogger errors, SteadyClock clock) {
+        this.clock = clock;
         this.settings = settings;
         this.loop = loop;
         this.errors = errors;
@@ -75,14 +77,14 @@ final class AeronAgentLauncher {
     }
 
     /** The caller has locked the node's data. {@link #close} must follow, also after a failure. */
-    void launch(MediaDriver.Context network, RaftCommitReceiver log) throws IOException {
+    void launch(MediaDriver.Context network, RaftCommitReceiver log, CorrectedContext module) throws IOException {
         for (String mark : MARK_FILES) {
             Files.deleteIfExists(settings.directory().resolve(mark));
         }
         launchDriver(network);
         launchArchive();
         launchService(log);
-        launchConsensus();
+        launchConsensus(module);
     }
 
     private IntSupplier dutyCycle(AgentInvoker invoker) {
@@ -107,6 +109,8 @@ final class AeronAgentLauncher {
     Aeron connect() {
         Aeron client = Aeron.connect(new Aeron.Context()
                 .aeronDirectoryName(memory)
+                .epochClock(clock)
+                .nanoClock(clock)
                 .useConductorAgentInvoker(true)
                 .driverAgentInvoker(driver.sharedAgentInvoker())
                 .driverTimeoutMs(LIVENESS_TIMEOUT.toMillis())
@@ -119,6 +123,8 @@ final class AeronAgentLauncher {
 
     private void launchDriver(MediaDriver.Context network) {
         driver = MediaDriver.launch(network.aeronDirectoryName(memory)
+                .epochClock(clock)
+                .nanoClock(clock)
                 .dirDeleteOnStart(true)
                 .dirDeleteOnShutdown(true)
                 .threadingMode(ThreadingMode.INVOKER)
@@ -150,6 +156,7 @@ final class AeronAgentLauncher {
                 .aeronDirectoryName(memory)
                 .archiveDir(RaftLogStartupRepair.archive(settings.directory()).toFile())
                 .epochClock(clock)
+                .nanoClock(clock)
                 .recordingEventsEnabled(false)
                 .threadingMode(ArchiveThreadingMode.INVOKER)
                 .controlChannel(udp(settings.own().archive()))
@@ -195,6 +202,8 @@ final class AeronAgentLauncher {
                 .aeronDirectoryName(memory)
                 .clusterDir(RaftLogStartupRepair.agreement(settings.directory()).toFile())
                 .archiveContext(archiveClient())
+                .epochClock(clock)
+                .nanoClock(clock)
                 .clusteredService(log)
                 .idleStrategySupplier(() -> loop)
                 .errorHandler(errors));
@@ -209,14 +218,13 @@ final class AeronAgentLauncher {
         });
     }
 
-    private void launchConsensus() {
+    private void launchConsensus(CorrectedContext module) {
         long timeoutMs = settings.heartbeatTimeoutMs();
         Aeron client = connect();
-        consensus = ConsensusModule.launch(new ConsensusModule.Context()
-                .aeron(client)
+        module.aeron(client)
                 .ownsAeronClient(true)
                 .errorCounter(client.addCounter(ERROR_COUNTER_TYPE, "consensus errors"))
-                .useAgentInvoker(true)
+                .epochClock(clock)
                 .clusterClock(clock)
                 .aeronDirectoryName(memory)
                 .clusterDir(RaftLogStartupRepair.agreement(settings.directory()).toFile())
@@ -236,7 +244,8 @@ final class AeronAgentLauncher {
                 .electionStatusIntervalNs(TimeUnit.MILLISECONDS.toNanos(30))
                 .startupCanvassTimeoutNs(TimeUnit.MILLISECONDS.toNanos(Math.max(MIN_CANVASS_MS, 2 * timeoutMs)))
                 .idleStrategySupplier(() -> loop)
-                .errorHandler(errors));
+                .errorHandler(errors);
+        consensus = module.launch();
     }
 
     /** The duty cycle of the consensus module, which the caller puts into the loop. */
@@ -245,8 +254,8 @@ final class AeronAgentLauncher {
     }
 
     /** Its counters are valid until {@link #hasEnded}. */
-    ConsensusModule.Context module() {
-        return consensus.context();
+    CorrectedContext module() {
+        return (CorrectedContext) consensus.context();
     }
 
     long archiveId() {
@@ -260,8 +269,8 @@ final class AeronAgentLauncher {
         loop.abortAfter(CLOSE_LIMIT_NS);
         CloseHelper.close(errors, consensus);
         CloseHelper.close(errors, service);
-        long startNs = System.nanoTime();
-        while (consensus != null && System.nanoTime() - startNs < SHUTDOWN_LINGER_NS) {
+        long startNs = clock.nanoTime();
+        while (consensus != null && clock.nanoTime() - startNs < SHUTDOWN_LINGER_NS) {
             if (!loop.turn(false)) {
                 loop.await(1);
             }

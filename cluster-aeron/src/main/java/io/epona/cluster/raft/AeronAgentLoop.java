@@ -6,6 +6,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 import org.agrona.concurrent.AgentTerminationException;
 import org.agrona.concurrent.IdleStrategy;
+import org.agrona.concurrent.NanoClock;
 
 /**
  * Runs Aeron's driver, archive, consensus module and service in turn on one thread, which blocks in a selector when none has
@@ -28,6 +29,7 @@ final class AeronAgentLoop implements IdleStrategy {
     final Slot service = new Slot();
 
     private final AeronUdpSocketSelector sockets;
+    private final NanoClock clock;
     private int busyTurns;
     private int idleRounds;
     private volatile OptionalLong abortAtNs = OptionalLong.empty();
@@ -58,7 +60,8 @@ final class AeronAgentLoop implements IdleStrategy {
         }
     }
 
-    AeronAgentLoop(AeronUdpSocketSelector sockets) {
+    AeronAgentLoop(AeronUdpSocketSelector sockets, NanoClock clock) {
+        this.clock = clock;
         this.sockets = sockets;
     }
 
@@ -85,9 +88,9 @@ final class AeronAgentLoop implements IdleStrategy {
 
     /** Returns 0 once the driver has nothing left to do. */
     private int network() {
-        long startNs = System.nanoTime();
+        long startNs = clock.nanoTime();
         int work = driver.work();
-        while (work > 0 && System.nanoTime() - startNs < MAX_DRIVER_NS) {
+        while (work > 0 && clock.nanoTime() - startNs < MAX_DRIVER_NS) {
             work = driver.work();
         }
         return work;
@@ -115,7 +118,7 @@ final class AeronAgentLoop implements IdleStrategy {
 
     /** Ends every blocking call that still waits after this time. */
     void abortAfter(long delayNs) {
-        abortAtNs = OptionalLong.of(System.nanoTime() + delayNs);
+        abortAtNs = OptionalLong.of(clock.nanoTime() + delayNs);
     }
 
     @Override
@@ -128,7 +131,7 @@ final class AeronAgentLoop implements IdleStrategy {
     @Override
     public void idle() {
         OptionalLong limit = abortAtNs;
-        if (limit.isPresent() && System.nanoTime() - limit.getAsLong() > 0) {
+        if (limit.isPresent() && clock.nanoTime() - limit.getAsLong() > 0) {
             throw new AgentTerminationException("node is stopping");
         }
         idleRounds = driver.work() + archive.work() + service.work() > 0 ? 0 : idleRounds + 1;

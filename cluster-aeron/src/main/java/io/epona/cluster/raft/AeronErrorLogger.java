@@ -31,6 +31,7 @@ public final class AeronErrorLogger implements ErrorHandler {
 
     private final Runnable onUnreadableLog;
     private final LongSupplier nanoTime;
+    private final ErrorHandler observer;
     private final Map<String, Repeats> byKind = new HashMap<>();
 
     private static final class Repeats {
@@ -40,6 +41,12 @@ public final class AeronErrorLogger implements ErrorHandler {
 
     /** @param onUnreadableLog called when the archive fails to read a recording */
     public AeronErrorLogger(Runnable onUnreadableLog, LongSupplier nanoTime) {
+        this(onUnreadableLog, nanoTime, cause -> {});
+    }
+
+    /** @param observer is given every error, also those that are not logged */
+    AeronErrorLogger(Runnable onUnreadableLog, LongSupplier nanoTime, ErrorHandler observer) {
+        this.observer = observer;
         this.onUnreadableLog = onUnreadableLog;
         this.nanoTime = nanoTime;
     }
@@ -53,6 +60,7 @@ public final class AeronErrorLogger implements ErrorHandler {
 
     @Override
     public void onError(Throwable cause) {
+        observer.onError(cause);
         if (cause instanceof AeronException known && known.category() == AeronException.Category.WARN) {
             // Elections report their ordinary course this way.
             LOGGER.debug("replication: {}", cause.getMessage());

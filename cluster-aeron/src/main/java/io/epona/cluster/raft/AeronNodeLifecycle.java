@@ -1,10 +1,6 @@
 package io.epona.cluster.raft;
 
 import io.aeron.Aeron;
-import io.aeron.cluster.ClusterControl;
-import io.aeron.cluster.ConsensusModule;
-import io.aeron.cluster.ElectionState;
-import io.aeron.cluster.service.Cluster;
 import io.aeron.driver.MediaDriver;
 import io.epona.broker.replica.ClusterView.Role;
 import io.epona.broker.replica.Place;
@@ -18,6 +14,11 @@ import io.epona.cluster.log.RaftLogStartupRepair;
 import io.epona.cluster.net.AeronUdpSocketSelector;
 import io.epona.cluster.net.ClusterSocketFactory;
 import io.epona.cluster.progress.ReplicationMonitor;
+import io.epona.consensus.CorrectedContext;
+import io.epona.shaded.io.aeron.cluster.ClusterControl;
+import io.epona.shaded.io.aeron.cluster.ConsensusModule;
+import io.epona.shaded.io.aeron.cluster.ElectionState;
+import io.epona.shaded.io.aeron.cluster.service.Cluster;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -27,10 +28,11 @@ import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.function.IntSupplier;
 import org.agrona.CloseHelper;
+import org.agrona.concurrent.NanoClock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One run of Aeron, from its launch to its end, and the Raft thread on which all of it happens. Methods are for any thread. */
+/** One run of Aeron, from its launch to its end, and the Raft thread on which all of it happens. Public methods are for any thread; the simulation calls the others in place of the Raft thread. */
 public final class AeronNodeLifecycle implements AutoCloseable {
     public static final long NOT_LEADER = -1;
 
@@ -60,6 +62,8 @@ public final class AeronNodeLifecycle implements AutoCloseable {
     private final Thread thread = new Thread(this::run, "epona-raft");
     private final CompletableFuture<Void> launched = new CompletableFuture<>();
     private final int datagramLength;
+    private final NanoClock clock;
+    private final CorrectedContext module;
     private Aeron client;
     private ReplicationMonitor replication;
     private long electedNs;
@@ -68,7 +72,7 @@ public final class AeronNodeLifecycle implements AutoCloseable {
     private boolean isLogMoving;
 
     private volatile RaftStatus status;
-    private volatile long statusDueNs = System.nanoTime();
+    private volatile long statusDueNs;
     private volatile long leaderTerm = NOT_LEADER;
     private volatile long restartedElections;
     private volatile Throwable fault;
@@ -90,6 +94,36 @@ public final class AeronNodeLifecycle implements AutoCloseable {
             Runnable onChange,
             Consumer<Place> onCommitted)
             throws IOException {
+        this(
+                settings,
+                clusterSocketFactory,
+                errors,
+                counters,
+                answersProbes,
+                log,
+                onChange,
+                onCommitted,
+                RaftPlatform.system());
+    }
+
+    AeronNodeLifecycle(
+            NodeSettings settings,
+            ClusterSocketFactory clusterSocketFactory,
+            AeronErrorLogger errors,
+            ClusterNodeCounters counters,
+            IntPredicate answersProbes,
+            RaftLogStartupRepair.Recovered log,
+            Runnable onChange,
+            Consumer<Place> onCommitted,
+            RaftPlatform platform)
+            throws IOException {
+        clock = platform.clock();
+        statusDueNs = clock.nanoTime();
+        module = new CorrectedContext(
+                platform.corrections(),
+                log.committed(),
+                new RaftLogTruncations(settings.directory(), cause -> fault = cause));
+        module.random(platform.random());
         this.settings = settings;
         this.clusterSocketFactory = clusterSocketFactory;
         this.errors = errors;
@@ -98,10 +132,10 @@ public final class AeronNodeLifecycle implements AutoCloseable {
         this.onChange = onChange;
         this.onCommitted = onCommitted;
         events = new RaftCommittedEventQueue(onChange);
-        sockets = clusterSocketFactory.openSockets();
-        loop = new AeronAgentLoop(sockets);
-        agents = new AeronAgentLauncher(settings, loop, errors);
-        proposals = new PendingRaftProposals(loop);
+        sockets = clusterSocketFactory.openSockets(clock);
+        loop = new AeronAgentLoop(sockets, clock);
+        agents = new AeronAgentLauncher(settings, loop, errors, platform.clock());
+        proposals = new PendingRaftProposals(loop, clock);
         tasks = new RaftTaskQueue(loop::wake);
         status = RaftStatus.starting(log.extent());
         int mtu = log.mtu() == 0 ? settings.mtu() : log.mtu();
@@ -126,33 +160,53 @@ public final class AeronNodeLifecycle implements AutoCloseable {
         try {
             launch();
             launched.complete(null);
-            while (!isStopping && fault == null && !agents.hasEnded()) {
-                turn();
+            while (isRunning()) {
+                long idleMs = turn();
+                if (idleMs > 0) {
+                    loop.await(idleMs);
+                }
             }
         } catch (Throwable e) {
             if (!launched.completeExceptionally(e) && !isStopping) {
                 errors.onError(e);
             }
         } finally {
-            isStopping = true;
-            leaderTerm = NOT_LEADER;
-            onChange.run();
-            CloseHelper.closeAll(errors, proposals::disconnect, agents::close, sockets);
+            shutDown();
         }
     }
 
-    private void launch() throws IOException {
+    boolean isRunning() {
+        return !isStopping && fault == null && !agents.hasEnded();
+    }
+
+    void shutDown() {
+        isStopping = true;
+        leaderTerm = NOT_LEADER;
+        onChange.run();
+        CloseHelper.closeAll(errors, proposals::disconnect, agents::close, sockets);
+    }
+
+    /** Its counters are valid while the node {@link #isRunning}. */
+    ConsensusModule.Context module() {
+        return module;
+    }
+
+    AeronAgentLoop loop() {
+        return loop;
+    }
+
+    void launch() throws IOException {
         MediaDriver.Context driver =
                 sockets.install(new MediaDriver.Context()).nameResolver(clusterSocketFactory.dnsCache());
         agents.launch(
                 driver,
-                new RaftCommitReceiver(events, onCommitted.andThen(proposals::onCommitted), cause -> fault = cause));
+                new RaftCommitReceiver(events, onCommitted.andThen(proposals::onCommitted), cause -> fault = cause),
+                module);
         client = agents.connect();
         archive = new RaftLogArchive(settings, agents, client, status.log());
         List<String> endpoints =
                 settings.members().stream().map(MemberEndpoints::consensus).toList();
-        replication =
-                new ReplicationMonitor(client, agents.module(), endpoints, sockets, datagramLength, answersProbes);
+        replication = new ReplicationMonitor(client, module, endpoints, sockets, datagramLength, answersProbes);
         IntSupplier consensus = agents.consensusCycle();
         loop.consensus.set(() -> {
             int work = consensus.getAsInt();
@@ -163,27 +217,27 @@ public final class AeronNodeLifecycle implements AutoCloseable {
         });
     }
 
-    private void turn() {
+    /** One duty cycle. Returns how many milliseconds the next may wait for a datagram or a wake-up. */
+    long turn() {
         tasks.runWaiting();
         client.conductorAgentInvoker().invoke();
         boolean isOfferPending = proposals.offer(client, leaderTerm);
         boolean hasMoved = loop.turn(leaderTerm != NOT_LEADER);
         replication.poll();
-        if (System.nanoTime() - statusDueNs >= 0 && !agents.hasEnded()) {
+        if (clock.nanoTime() - statusDueNs >= 0 && !agents.hasEnded()) {
             publishStatus();
         }
-        if (!hasMoved) {
-            if (election == ElectionState.CLOSED && !agents.hasEnded()) {
-                archive.preallocate();
-            }
-            boolean isUrgent = election != ElectionState.CLOSED || isOfferPending;
-            loop.await(isUrgent ? ELECTION_TICK_MS : isLogMoving ? BUSY_TICK_MS : IDLE_TICK_MS);
+        if (hasMoved) {
+            return 0;
+        } else if (election == ElectionState.CLOSED && !agents.hasEnded()) {
+            archive.preallocate();
         }
+        boolean isUrgent = election != ElectionState.CLOSED || isOfferPending;
+        return isUrgent ? ELECTION_TICK_MS : isLogMoving ? BUSY_TICK_MS : IDLE_TICK_MS;
     }
 
     /** A leader that is cut off learns it here, long before anything comes through the log. */
     private void observeElection() {
-        ConsensusModule.Context module = agents.module();
         ElectionState next = ElectionState.get(module.electionStateCounter());
         if (next == election) {
             return;
@@ -195,7 +249,7 @@ public final class AeronNodeLifecycle implements AutoCloseable {
             restartedElections++;
         }
         election = next;
-        electedNs = System.nanoTime();
+        electedNs = clock.nanoTime();
         boolean isLeader = next == ElectionState.CLOSED
                 && Cluster.Role.get(module.clusterNodeRoleCounter()) == Cluster.Role.LEADER;
         leaderTerm = isLeader ? module.leadershipTermIdCounter().get() : NOT_LEADER;
@@ -204,7 +258,6 @@ public final class AeronNodeLifecycle implements AutoCloseable {
     }
 
     private void publishStatus() {
-        ConsensusModule.Context module = agents.module();
         Role role = election != ElectionState.CLOSED
                 ? Role.ELECTING
                 : leaderTerm == NOT_LEADER ? Role.FOLLOWER : Role.LEADER;
@@ -219,7 +272,7 @@ public final class AeronNodeLifecycle implements AutoCloseable {
                 archive.termBases(),
                 electedNs,
                 replication.update(term, log.end()));
-        statusDueNs = System.nanoTime() + STATUS_INTERVAL_NS;
+        statusDueNs = clock.nanoTime() + STATUS_INTERVAL_NS;
     }
 
     public RaftCommittedEventQueue events() {
@@ -233,7 +286,7 @@ public final class AeronNodeLifecycle implements AutoCloseable {
 
     /** Whether the Raft thread is overdue with its status by this much. */
     public boolean isStalled(long durationMs) {
-        return !isStopping && System.nanoTime() - statusDueNs > TimeUnit.MILLISECONDS.toNanos(durationMs);
+        return !isStopping && clock.nanoTime() - statusDueNs > TimeUnit.MILLISECONDS.toNanos(durationMs);
     }
 
     /** The term that this node leads, or {@link #NOT_LEADER}. */
@@ -249,7 +302,7 @@ public final class AeronNodeLifecycle implements AutoCloseable {
         return isStopping;
     }
 
-    /** The failure of the service, which a restart cannot fix, or null. */
+    /** A failure of the service or a divergence, which a restart cannot fix; or null. */
     public Throwable fault() {
         return fault;
     }
@@ -261,8 +314,7 @@ public final class AeronNodeLifecycle implements AutoCloseable {
 
     /** Makes all nodes take a snapshot, if this one is the leader and none is in progress. */
     public void takeSnapshot() {
-        tasks.submit(
-                () -> ClusterControl.ToggleState.SNAPSHOT.toggle(agents.module().controlToggleCounter()));
+        tasks.submit(() -> ClusterControl.ToggleState.SNAPSHOT.toggle(module.controlToggleCounter()));
     }
 
     /** Purges the log before a snapshot, unless it is pinned. */

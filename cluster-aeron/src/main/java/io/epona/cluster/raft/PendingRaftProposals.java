@@ -2,18 +2,19 @@ package io.epona.cluster.raft;
 
 import io.aeron.Aeron;
 import io.aeron.Publication;
-import io.aeron.cluster.client.AeronCluster;
 import io.aeron.exceptions.AeronException;
 import io.aeron.logbuffer.BufferClaim;
 import io.aeron.protocol.DataHeaderFlyweight;
 import io.epona.broker.replica.Place;
 import io.epona.cluster.base.NodeSettings;
 import io.epona.cluster.log.RaftProposalFragment;
+import io.epona.shaded.io.aeron.cluster.client.AeronCluster;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.IdleStrategy;
+import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,7 +28,7 @@ final class PendingRaftProposals {
     private static final Logger LOGGER = LoggerFactory.getLogger(PendingRaftProposals.class);
 
     /** Fills one frame of the ingress, so that a fragment is written in place and Aeron need not reassemble it. */
-    private static final int MAX_CONTENT = NodeSettings.MAX_LOG_MTU
+    static final int MAX_CONTENT = NodeSettings.MAX_LOG_MTU
             - DataHeaderFlyweight.HEADER_LENGTH
             - AeronCluster.SESSION_HEADER_LENGTH
             - RaftProposalFragment.HEADER_LENGTH;
@@ -40,6 +41,7 @@ final class PendingRaftProposals {
     private final BufferClaim claim = new BufferClaim();
     private final UnsafeBuffer frame = new UnsafeBuffer();
     private final IdleStrategy idle;
+    private final NanoClock clock;
     private AeronCluster.AsyncConnect connecting;
     private AeronCluster session;
     private long lastOfferNs;
@@ -57,8 +59,9 @@ final class PendingRaftProposals {
         }
     }
 
-    PendingRaftProposals(IdleStrategy idle) {
+    PendingRaftProposals(IdleStrategy idle, NanoClock clock) {
         this.idle = idle;
+        this.clock = clock;
     }
 
     /** Any thread. */
@@ -115,12 +118,12 @@ final class PendingRaftProposals {
                 } else if (result < 0) {
                     return true;
                 }
-                lastOfferNs = System.nanoTime();
+                lastOfferNs = clock.nanoTime();
             }
             if (session.isClosed()) {
                 reconnect();
-            } else if (System.nanoTime() - lastOfferNs > KEEP_ALIVE_NS && session.sendKeepAlive()) {
-                lastOfferNs = System.nanoTime();
+            } else if (clock.nanoTime() - lastOfferNs > KEEP_ALIVE_NS && session.sendKeepAlive()) {
+                lastOfferNs = clock.nanoTime();
             }
         } catch (AeronException e) {
             LOGGER.info("proposals are offered anew: cause={}", e.getMessage());
@@ -143,7 +146,7 @@ final class PendingRaftProposals {
         session = connecting.poll();
         if (session != null) {
             connecting = null;
-            lastOfferNs = System.nanoTime();
+            lastOfferNs = clock.nanoTime();
         }
         return session != null;
     }

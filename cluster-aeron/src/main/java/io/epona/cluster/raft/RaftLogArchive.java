@@ -4,7 +4,6 @@ import io.aeron.Aeron;
 import io.aeron.archive.client.AeronArchive;
 import io.aeron.archive.client.ArchiveException;
 import io.aeron.archive.status.RecordingPos;
-import io.aeron.cluster.RecordingLog;
 import io.aeron.exceptions.AeronException;
 import io.epona.broker.replica.NodeResyncRequiredException;
 import io.epona.cluster.base.NodeSettings;
@@ -14,6 +13,7 @@ import io.epona.cluster.log.PurgedRaftSegments;
 import io.epona.cluster.log.RaftLogExtent;
 import io.epona.cluster.log.RaftLogPreallocator;
 import io.epona.cluster.log.RaftLogStartupRepair;
+import io.epona.shaded.io.aeron.cluster.RecordingLog;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -70,7 +70,10 @@ final class RaftLogArchive {
         positionCounter = RecordingPos.findCounterIdByRecording(counters, last.recordingId, agents.archiveId());
         end = positionCounter >= 0
                 ? counters.getCounterValue(positionCounter)
-                : Math.max(end, agents.module().commitPositionCounter().get());
+                : agents.module()
+                        .logEndInElection()
+                        .orElse(Math.max(
+                                end, agents.module().commitPositionCounter().get()));
         return new RaftLogExtent(last.leadershipTermId, start, end);
     }
 

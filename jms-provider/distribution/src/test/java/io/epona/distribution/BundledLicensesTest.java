@@ -55,7 +55,8 @@ class BundledLicensesTest {
 
         assertEquals(List.of(), missing);
         assertTrue(
-                libraries.containsAll(List.of("logback-core", "protonj2", "slf4j-jdk14", "epona-shaded")),
+                libraries.containsAll(
+                        List.of("logback-core", "protonj2", "slf4j-jdk14", "epona-shaded", "epona-consensus")),
                 libraries::toString);
     }
 
@@ -72,7 +73,7 @@ class BundledLicensesTest {
         }
         Set<String> libraries = new TreeSet<>();
         for (String name : names) {
-            if (name.endsWith(".jar") && (!name.startsWith("epona-") || name.startsWith("epona-shaded-"))) {
+            if (name.endsWith(".jar") && (!name.startsWith("epona-") || name.matches("epona-(shaded|consensus)-.*"))) {
                 libraries.add(name.replaceFirst("-\\d.*", ""));
             }
         }

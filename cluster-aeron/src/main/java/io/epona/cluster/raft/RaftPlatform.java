@@ -1,0 +1,18 @@
+package io.epona.cluster.raft;
+
+import io.epona.cluster.clock.SteadyClock;
+import io.epona.consensus.Correction;
+import java.util.EnumSet;
+import java.util.Random;
+import java.util.Set;
+
+/**
+ * The parts of a Raft node that the simulation replaces, besides its sockets.
+ *
+ * @param random for the delay before a node stands for election
+ */
+record RaftPlatform(SteadyClock clock, Random random, Set<Correction> corrections) {
+    static RaftPlatform system() {
+        return new RaftPlatform(new SteadyClock(), new Random(), EnumSet.allOf(Correction.class));
+    }
+}

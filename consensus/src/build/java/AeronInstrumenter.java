@@ -1,0 +1,149 @@
+import java.io.IOException;
+import java.net.JarURLConnection;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.jar.JarEntry;
+import java.util.jar.JarFile;
+import org.objectweb.asm.ClassReader;
+import org.objectweb.asm.ClassVisitor;
+import org.objectweb.asm.ClassWriter;
+import org.objectweb.asm.FieldVisitor;
+import org.objectweb.asm.MethodVisitor;
+import org.objectweb.asm.Opcodes;
+import org.objectweb.asm.commons.ClassRemapper;
+import org.objectweb.asm.commons.Remapper;
+
+/**
+ * A build step that prepares Aeron Cluster's classes for the corrections, without changing any logic. It relocates them, so that
+ * no other Aeron on an application's class path can take their place. It opens a few for inheritance, and makes Aeron create
+ * Epona's subclasses of them.
+ */
+final class AeronInstrumenter extends ClassVisitor {
+    private static final String AERON = "io/aeron/cluster/";
+    private static final String SHADED = "io/epona/shaded/";
+
+    private static final Map<String, String> SUBCLASSES = Map.of(
+            AERON + "ConsensusModuleAgent", "io/epona/consensus/CorrectedAgent",
+            AERON + "Election", "io/epona/consensus/CorrectedElection",
+            AERON + "service/ClusteredServiceAgent", "io/epona/consensus/CorrectedServiceAgent");
+
+    /** These lose {@code final}, and they and their members become public. */
+    private static final Set<String> OPENED = Set.of(
+            AERON + "ConsensusModuleAgent",
+            AERON + "Election",
+            AERON + "ConsensusModule$Context",
+            AERON + "ConsensusPublisher",
+            AERON + "RecordingLog",
+            AERON + "RecordingLog$Entry",
+            AERON + "service/ClusteredServiceAgent",
+            AERON + "service/ConsensusModuleProxy");
+
+    private final Set<String> replaced;
+    private boolean isOpened;
+
+    private AeronInstrumenter(ClassVisitor next, Set<String> replaced) {
+        super(Opcodes.ASM9, next);
+        this.replaced = replaced;
+    }
+
+    /** Reads Aeron Cluster from the class path, and writes its classes into the directory that the argument names. */
+    public static void main(String[] arguments) throws IOException {
+        JarURLConnection source = (JarURLConnection)
+                ClassLoader.getSystemResource(AERON + "Election.class").openConnection();
+        Set<String> replaced = new HashSet<>();
+        try (JarFile jar = source.getJarFile()) {
+            for (JarEntry entry : jar.stream().toList()) {
+                if (entry.getName().startsWith(AERON) && entry.getName().endsWith(".class")) {
+                    ClassWriter writer = new ClassWriter(0);
+                    new ClassReader(jar.getInputStream(entry))
+                            .accept(new AeronInstrumenter(new ClassRemapper(writer, new Relocation()), replaced), 0);
+                    Path target = Path.of(arguments[0], SHADED + entry.getName());
+                    Files.createDirectories(target.getParent());
+                    Files.write(target, writer.toByteArray());
+                }
+            }
+        }
+        if (!replaced.equals(SUBCLASSES.keySet())) {
+            throw new IllegalStateException("Aeron does not create all corrected classes: created=" + replaced);
+        }
+    }
+
+    private static int asPublic(int access) {
+        return access & ~(Opcodes.ACC_PRIVATE | Opcodes.ACC_PROTECTED) | Opcodes.ACC_PUBLIC;
+    }
+
+    private static int classAccess(String name, int access) {
+        return OPENED.contains(name) ? asPublic(access) & ~Opcodes.ACC_FINAL : access;
+    }
+
+    private int memberAccess(int access) {
+        return isOpened && (access & Opcodes.ACC_SYNTHETIC) == 0 ? asPublic(access) : access;
+    }
+
+    @Override
+    public void visit(int version, int access, String name, String signature, String parent, String[] interfaces) {
+        isOpened = OPENED.contains(name);
+        super.visit(version, classAccess(name, access), name, signature, parent, interfaces);
+    }
+
+    @Override
+    public void visitInnerClass(String name, String outerName, String innerName, int access) {
+        super.visitInnerClass(name, outerName, innerName, classAccess(name, access));
+    }
+
+    @Override
+    public FieldVisitor visitField(int access, String name, String descriptor, String signature, Object value) {
+        return super.visitField(memberAccess(access), name, descriptor, signature, value);
+    }
+
+    @Override
+    public MethodVisitor visitMethod(int access, String name, String descriptor, String signature, String[] thrown) {
+        return new Substitution(super.visitMethod(memberAccess(access), name, descriptor, signature, thrown));
+    }
+
+    /** Replaces each {@code new} of a corrected class with one of its subclass. */
+    private final class Substitution extends MethodVisitor {
+        Substitution(MethodVisitor next) {
+            super(Opcodes.ASM9, next);
+        }
+
+        @Override
+        public void visitTypeInsn(int opcode, String type) {
+            super.visitTypeInsn(opcode, opcode == Opcodes.NEW ? SUBCLASSES.getOrDefault(type, type) : type);
+        }
+
+        @Override
+        public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
+            if (opcode != Opcodes.INVOKESPECIAL || !SUBCLASSES.containsKey(owner)) {
+                super.visitMethodInsn(opcode, owner, name, descriptor, isInterface);
+            } else if (name.equals("<init>")) {
+                replaced.add(owner);
+                super.visitMethodInsn(opcode, SUBCLASSES.get(owner), name, descriptor, isInterface);
+            } else {
+                throw new IllegalStateException("call would bypass a correction: method=" + owner + "." + name);
+            }
+        }
+    }
+
+    /** Renames the classes, also where a default setting names one. */
+    private static final class Relocation extends Remapper {
+        Relocation() {
+            super(Opcodes.ASM9);
+        }
+
+        @Override
+        public String map(String name) {
+            return name.startsWith(AERON) ? SHADED + name : name;
+        }
+
+        @Override
+        public Object mapValue(Object value) {
+            return value instanceof String text && text.startsWith(AERON.replace('/', '.'))
+                    ? SHADED.replace('/', '.') + text
+                    : super.mapValue(value);
+        }
+    }
+}

@@ -1,0 +1,165 @@
+package io.epona.consensus;
+
+import io.aeron.Aeron;
+import io.aeron.Image;
+import io.epona.shaded.io.aeron.cluster.ClusterMember;
+import io.epona.shaded.io.aeron.cluster.ConsensusModule;
+import io.epona.shaded.io.aeron.cluster.ConsensusModuleAgent;
+import io.epona.shaded.io.aeron.cluster.client.ClusterEvent;
+import io.epona.shaded.io.aeron.cluster.service.Cluster;
+import java.io.IOException;
+import java.util.Arrays;
+
+/** Checks consensus messages before Aeron handles them, and guards its truncations. Confined to the module's thread. */
+public final class CorrectedAgent extends ConsensusModuleAgent {
+    private final CorrectedContext context;
+    private final TermFence fence;
+
+    /** By member, the last term in which it has asked this node for a catch-up. */
+    private final long[] catchUpTerms;
+
+    private boolean hasJoinFailed;
+
+    /** Called by Aeron. */
+    public CorrectedAgent(ConsensusModule.Context context) {
+        super(context);
+        this.context = (CorrectedContext) context;
+        fence = new TermFence(this, this.context);
+        catchUpTerms = new long[activeMembers.length];
+        Arrays.fill(catchUpTerms, Aeron.NULL_VALUE);
+    }
+
+    /** The term of the leader that this node is or follows, or else of its last one. */
+    long leaderTerm() {
+        return election == null ? leadershipTermId : election.leadershipTermId;
+    }
+
+    @Override
+    public void onRequestVote(long logTerm, long logPosition, long term, int candidateId, int protocolVersion) {
+        fence.onCandidate(term, candidateId);
+        super.onRequestVote(logTerm, logPosition, term, candidateId, protocolVersion);
+    }
+
+    @Override
+    public void onNewLeadershipTerm(
+            long logTerm,
+            long nextTerm,
+            long nextTermBase,
+            long nextTermEnd,
+            long term,
+            long termBase,
+            long logPosition,
+            long committed,
+            long recordingId,
+            long timestamp,
+            int leaderId,
+            int logSessionId,
+            int appVersion,
+            boolean isStartup) {
+        if (fence.admitsLeader(term, leaderId)) {
+            super.onNewLeadershipTerm(
+                    logTerm,
+                    nextTerm,
+                    nextTermBase,
+                    nextTermEnd,
+                    term,
+                    termBase,
+                    logPosition,
+                    committed,
+                    recordingId,
+                    timestamp,
+                    leaderId,
+                    logSessionId,
+                    appVersion,
+                    isStartup);
+        }
+    }
+
+    @Override
+    public void onCommitPosition(long term, long logPosition, int leaderId) {
+        if (fence.admitsLeader(term, leaderId)) {
+            super.onCommitPosition(term, logPosition, leaderId);
+        }
+    }
+
+    /** Aeron calls this for canvasses and votes, whose positions may be those of another leader's entries. */
+    @Override
+    public void updateMemberLogPosition(ClusterMember member, long term, long logPosition) {
+        if (role != Cluster.Role.LEADER || !context.has(Correction.OWN_TERM_ACKNOWLEDGEMENTS)) {
+            super.updateMemberLogPosition(member, term, logPosition);
+        }
+    }
+
+    @Override
+    public void onCatchupPosition(long term, long logPosition, int followerId, String endpoint) {
+        if (term == leaderTerm() && clusterMemberByIdMap.containsKey(followerId)) {
+            catchUpTerms[followerId] = term;
+        } else if (context.has(Correction.OWN_TERM_ACKNOWLEDGEMENTS)) {
+            return;
+        }
+        super.onCatchupPosition(term, logPosition, followerId, endpoint);
+    }
+
+    /** A follower that catches up names the last term that it has replayed, but acknowledges this leader's log. */
+    @Override
+    public void onAppendPosition(long term, long logPosition, int followerId, short flags) {
+        if (!context.has(Correction.OWN_TERM_ACKNOWLEDGEMENTS)) {
+            super.onAppendPosition(term, logPosition, followerId, flags);
+            return;
+        }
+        ClusterMember follower = clusterMemberByIdMap.get(followerId);
+        if (role == Cluster.Role.LEADER
+                && follower != null
+                && (isCatchupAppendPosition(flags) ? catchUpTerms[followerId] : term) == leaderTerm()) {
+            super.updateMemberLogPosition(follower, leaderTerm(), logPosition);
+            trackCatchupCompletion(follower, term, flags);
+        }
+    }
+
+    /** Only a leader opens a session, and a new one for each term. Aeron closes all only in a leader that has just started. */
+    @Override
+    public void electionComplete(long nowNs) {
+        election.isLeaderStartup |= context.has(Correction.STALE_SESSIONS);
+        super.electionComplete(nowNs);
+    }
+
+    @Override
+    public void onServiceAck(long logPosition, long timestamp, long ackId, long relevantId, int serviceId) {
+        hasJoinFailed |= relevantId == CorrectedServiceAgent.JOIN_FAILED;
+        super.onServiceAck(logPosition, timestamp, ackId, relevantId, serviceId);
+    }
+
+    @Override
+    public boolean tryJoinLogAsFollower(Image image, boolean isLeaderStartup, long nowNs) {
+        hasJoinFailed = false;
+        boolean isJoined = super.tryJoinLogAsFollower(image, isLeaderStartup, nowNs);
+        if (hasJoinFailed) {
+            throw new ClusterEvent("service has failed to join the leader's log");
+        }
+        return isJoined;
+    }
+
+    /** The second line of defence: only a broken rule or a quorum's lost data can ask for committed entries to be removed. */
+    @Override
+    public void truncateLogEntry(long logTerm, long logPosition) {
+        if (logPosition < context.committedPosition()) {
+            String details = "leader lacks entries that this node has seen committed: logTerm=" + logTerm
+                    + " termEndsThereAt=" + logPosition + " committed=" + context.committedPosition();
+            context.truncations().onDiverged(details);
+            unexpectedTermination(details);
+        }
+        if (context.has(Correction.TERM_BOUNDARIES) && !recordingLog.isUnknown(logTerm)) {
+            // First, or a crash would leave a log that ends before the base of its last term, as a damaged one does.
+            recordingLog.commitLogPosition(logTerm, logPosition);
+            recordingLog.force(context.fileSyncLevel());
+        }
+        super.truncateLogEntry(logTerm, logPosition);
+        try {
+            // After a power loss, the removed entries would otherwise be back, and pass for those of the next term.
+            context.truncations().sync(logRecordingId, logPosition);
+        } catch (IOException e) {
+            context.truncations().onFailed(e);
+            unexpectedTermination(e.toString());
+        }
+    }
+}

@@ -1,0 +1,58 @@
+package io.epona.consensus;
+
+import io.epona.shaded.io.aeron.cluster.ConsensusModule;
+import java.util.OptionalLong;
+import java.util.Set;
+
+/** The configuration of a consensus module with the corrections. For one launch, on the thread that then invokes the module. */
+public final class CorrectedContext extends ConsensusModule.Context {
+    private final Set<Correction> corrections;
+    private final long committedPosition;
+    private final TruncationListener truncations;
+    private CorrectedAgent agent;
+
+    /** @param committedPosition how far the node knows from earlier runs that its log is committed */
+    public CorrectedContext(Set<Correction> corrections, long committedPosition, TruncationListener truncations) {
+        this.corrections = corrections;
+        this.committedPosition = committedPosition;
+        this.truncations = truncations;
+    }
+
+    /**
+     * Creates the module, which does nothing until its agent is invoked.
+     *
+     * @throws IllegalStateException if Aeron's classes were not instrumented
+     */
+    public ConsensusModule launch() {
+        useAgentInvoker(true);
+        if (has(Correction.TERM_BOUNDARIES)) {
+            recordingLog(new CorrectedRecordingLog(clusterDir()));
+        }
+        ConsensusModule module = ConsensusModule.launch(this);
+        if (!(module.conductorAgentInvoker().agent() instanceof CorrectedAgent corrected)) {
+            close();
+            throw new IllegalStateException("Aeron lacks Epona's corrections, and could lose confirmed messages;"
+                    + " use an unchanged epona-consensus jar");
+        }
+        agent = corrected;
+        return module;
+    }
+
+    /** Where the log ends while an election is under way. No counter shows that after the recording has stopped. */
+    public OptionalLong logEndInElection() {
+        return agent.election == null ? OptionalLong.empty() : OptionalLong.of(agent.election.appendPosition);
+    }
+
+    boolean has(Correction correction) {
+        return corrections.contains(correction);
+    }
+
+    /** How far this node has seen its log committed. */
+    long committedPosition() {
+        return Math.max(committedPosition, commitPositionCounter().get());
+    }
+
+    TruncationListener truncations() {
+        return truncations;
+    }
+}

@@ -1,0 +1,170 @@
+package io.epona.consensus;
+
+import io.aeron.Aeron;
+import io.epona.shaded.io.aeron.cluster.ClusterMember;
+import io.epona.shaded.io.aeron.cluster.ConsensusModule;
+import io.epona.shaded.io.aeron.cluster.ConsensusModuleAgent;
+import io.epona.shaded.io.aeron.cluster.ConsensusPublisher;
+import io.epona.shaded.io.aeron.cluster.Election;
+import io.epona.shaded.io.aeron.cluster.ElectionState;
+import io.epona.shaded.io.aeron.cluster.client.ClusterEvent;
+
+/**
+ * One election, which in Aeron also brings a follower's log in line with the leader's. The <em>log term</em> is the last one in a
+ * node's list of terms: it says whose log the node's is a prefix of, and votes compare it first. Confined to the module's thread.
+ */
+public final class CorrectedElection extends Election {
+    private final CorrectedContext context;
+
+    /** Called by Aeron. */
+    public CorrectedElection(
+            boolean isNodeStartup,
+            int closedLeaderId,
+            long term,
+            long termBase,
+            long committed,
+            long logEnd,
+            ClusterMember[] members,
+            org.agrona.collections.Int2ObjectHashMap<ClusterMember> membersById,
+            ClusterMember self,
+            ConsensusPublisher publisher,
+            ConsensusModule.Context context,
+            ConsensusModuleAgent agent) {
+        super(
+                isNodeStartup,
+                closedLeaderId,
+                term,
+                termBase,
+                committed,
+                logEnd,
+                members,
+                membersById,
+                self,
+                publisher,
+                context,
+                agent);
+        this.context = (CorrectedContext) context;
+    }
+
+    /** Abandons any ballot, leadership or leader. */
+    void returnToCanvass(String reason) {
+        long nowNs = nowNs(context);
+        switch (state) {
+            case CANVASS, NOMINATE, CANDIDATE_BALLOT, FOLLOWER_BALLOT -> state(ElectionState.CANVASS, nowNs, reason);
+            default -> {
+                handleError(nowNs, new ClusterEvent(reason));
+                doWork(nowNs);
+            }
+        }
+    }
+
+    @Override
+    public int doWork(long nowNs) {
+        if (context.has(Correction.ELECTION_TIMEOUTS) && isAbandoned(nowNs)) {
+            handleError(nowNs, new ClusterEvent("election has stalled: state=" + state));
+        }
+        return super.doWork(nowNs);
+    }
+
+    private boolean isAbandoned(long nowNs) {
+        long timeoutNs = context.leaderHeartbeatTimeoutNs();
+        if (leaderMember == null || state == ElectionState.INIT || nowNs - timeOfLastStateChangeNs < timeoutNs) {
+            return false;
+        } else if (leaderMember != thisMember) {
+            return nowNs - consensusModuleAgent.timeOfLastLeaderUpdateNs() >= timeoutNs;
+        }
+        thisMember.timeOfLastAppendPositionNs(nowNs);
+        return !ClusterMember.hasActiveQuorum(clusterMembers, nowNs, timeoutNs);
+    }
+
+    @Override
+    public void state(ElectionState next, long nowNs, String reason) {
+        super.state(next, nowNs, reason);
+        switch (next) {
+            case LEADER_LOG_REPLICATION -> {
+                forgetCanvassedPositions();
+                recordTerm(nowNs);
+            }
+            // A follower without a log can record its first term only once the catch-up has created the recording.
+            case FOLLOWER_REPLAY, FOLLOWER_CATCHUP -> recordTerm(nowNs);
+            default -> {}
+        }
+    }
+
+    private void forgetCanvassedPositions() {
+        for (ClusterMember member : clusterMembers) {
+            if (member != thisMember && context.has(Correction.OWN_TERM_ACKNOWLEDGEMENTS)) {
+                member.leadershipTermId(Aeron.NULL_VALUE).logPosition(0);
+            }
+        }
+    }
+
+    /** The log now matches the leader's up to the base of its term. This stands in for the first entry of a term in Raft. */
+    private void recordTerm(long nowNs) {
+        if (context.has(Correction.TERM_BEFORE_ACKNOWLEDGEMENT)
+                && context.recordingLog().isUnknown(leadershipTermId)) {
+            ensureRecordingLogCoherent(leadershipTermId, appendPosition, Aeron.NULL_VALUE, nowNs);
+            logLeadershipTermId = leadershipTermId;
+        }
+    }
+
+    /** Aeron would wait for the copied entries to be committed, which they cannot be before this node has recorded the term. */
+    @Override
+    public int followerLogReplication(long nowNs) {
+        if (!context.has(Correction.TERM_BEFORE_ACKNOWLEDGEMENT)) {
+            return super.followerLogReplication(nowNs);
+        }
+        long committed = notifiedCommitPosition;
+        notifiedCommitPosition = Long.MAX_VALUE;
+        try {
+            return super.followerLogReplication(nowNs);
+        } finally {
+            notifiedCommitPosition = committed;
+        }
+    }
+
+    /** While it copies earlier terms, a follower acknowledges nothing, and only shows that it is alive. */
+    @Override
+    public int publishFollowerReplicationPosition(long nowNs) {
+        if (!context.has(Correction.TERM_BEFORE_ACKNOWLEDGEMENT)) {
+            return super.publishFollowerReplicationPosition(nowNs);
+        } else if (hasUpdateIntervalExpired(nowNs, context.leaderHeartbeatIntervalNs())) {
+            timeOfLastUpdateNs = nowNs;
+            consensusPublisher.appendPosition(
+                    leaderMember.publication(),
+                    leadershipTermId,
+                    0,
+                    thisMember.id(),
+                    ConsensusModuleAgent.APPEND_POSITION_FLAG_NONE);
+        }
+        return 0;
+    }
+
+    /** Acknowledges the log, and replays it once it is committed. Aeron would canvass instead, which a leader no longer counts. */
+    @Override
+    public int followerReplay(long nowNs) {
+        if (!context.has(Correction.OWN_TERM_ACKNOWLEDGEMENTS) || logPosition >= appendPosition) {
+            return super.followerReplay(nowNs);
+        }
+        int work = publishFollowerAppendPosition(nowNs);
+        return notifiedCommitPosition < appendPosition ? work : work + super.followerReplay(nowNs);
+    }
+
+    @Override
+    public void onReplayNewLeadershipTermEvent(long term, long position, long timestamp, long termBase) {
+        long logTerm = logLeadershipTermId;
+        super.onReplayNewLeadershipTermEvent(term, position, timestamp, termBase);
+        if (context.has(Correction.MONOTONIC_LOG_TERM)) {
+            logLeadershipTermId = Math.max(logTerm, logLeadershipTermId);
+        }
+    }
+
+    /** Aeron would rank this node by its last leader's term, so that it stood for elections that it cannot win. */
+    @Override
+    public void resetMembers() {
+        super.resetMembers();
+        if (context.has(Correction.TERM_FENCING)) {
+            thisMember.leadershipTermId(logLeadershipTermId);
+        }
+    }
+}
