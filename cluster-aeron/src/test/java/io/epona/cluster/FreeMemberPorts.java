@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /** Finds consecutive free ports for nodes, below the ephemeral range from which other nodes get their source ports. */
-final class FreeMemberPorts {
+public final class FreeMemberPorts {
     private FreeMemberPorts() {}
 
-    static synchronized List<ClusterMember> find(int count) {
+    public static synchronized List<ClusterMember> find(int count) {
         List<ClusterMember> members = new ArrayList<>();
         while (members.size() < count) {
             int[] row =

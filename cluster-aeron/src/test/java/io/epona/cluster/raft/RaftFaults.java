@@ -1,0 +1,224 @@
+package io.epona.cluster.raft;
+
+import io.epona.cluster.base.MemberEndpoints;
+import io.epona.cluster.simulation.SimulatedNetwork;
+import io.epona.cluster.simulation.SimulatedNetwork.Effect;
+import io.epona.cluster.simulation.SimulatedNetwork.LinkFault;
+import io.epona.shaded.io.aeron.cluster.ElectionState;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/** Injects faults without waiting for recovery. Many are timed by a step of an election, and aimed at the node that takes it. */
+final class RaftFaults {
+    private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    private static final List<ElectionState> TRIGGERS = List.of(
+            ElectionState.CANDIDATE_BALLOT,
+            ElectionState.FOLLOWER_BALLOT,
+            ElectionState.LEADER_LOG_REPLICATION,
+            ElectionState.LEADER_REPLAY,
+            ElectionState.LEADER_READY,
+            ElectionState.FOLLOWER_LOG_REPLICATION,
+            ElectionState.FOLLOWER_REPLAY,
+            ElectionState.FOLLOWER_CATCHUP,
+            ElectionState.FOLLOWER_LOG_AWAIT,
+            ElectionState.CLOSED);
+
+    /** A seed enables some of these. */
+    enum Fault {
+        ISOLATION,
+        PARTITION,
+        BROKEN_LINK,
+        ONE_WAY_LINK,
+        BROKEN_CHANNEL,
+        HELD_DATAGRAMS,
+        PACKET_LOSS,
+        PAUSE,
+        KILL,
+        POWER_LOSS,
+        POWER_LOSS_EVERYWHERE,
+        SHUTDOWN,
+        LOST_DISK,
+        SNAPSHOT
+    }
+
+    private final SimulatedCluster cluster;
+    private final SimulatedNetwork network;
+    private final List<SimulatedNode> nodes;
+    private final Random random;
+    private final Set<String> coverage;
+    private final List<Fault> enabled = new ArrayList<>(List.of(Fault.ISOLATION));
+    private final List<ElectionState> enabledTriggers = new ArrayList<>();
+    private final long[] restartNs;
+    private final List<ElectionState> triggers = new ArrayList<>();
+    private SimulatedNode triggered;
+    private SimulatedResync resync;
+    private SimulatedNode doomed;
+
+    /** @param coverage is given each fault, and each state of an election in which one has begun */
+    RaftFaults(SimulatedCluster cluster, Random random, Set<String> coverage) {
+        this.cluster = cluster;
+        this.random = random;
+        this.coverage = coverage;
+        network = cluster.network();
+        nodes = cluster.nodes();
+        restartNs = new long[nodes.size()];
+        for (int count = 1 + random.nextInt(6); count > 0; count--) {
+            enabled.add(pick(List.of(Fault.values())));
+            enabledTriggers.add(pick(TRIGGERS));
+        }
+        cluster.listen(this::onElectionState, this::onBlocked);
+    }
+
+    static List<String> allCoverage() {
+        List<String> all = new ArrayList<>();
+        TRIGGERS.forEach(state -> all.add(state.name()));
+        List.of(Fault.values()).forEach(fault -> all.add(fault.name()));
+        return all;
+    }
+
+    private void onElectionState(SimulatedNode node) {
+        if (triggered == null && triggers.contains(node.election())) {
+            triggered = node;
+            coverage.add(node.election().name());
+        }
+    }
+
+    /** A kill in the middle of a duty cycle can fall between two of its writes. */
+    private void onBlocked() {
+        if (doomed != null && doomed.isUp() && random.nextInt(4) == 0) {
+            try {
+                doomed.kill();
+            } catch (IOException e) {
+                cluster.fail(e);
+            }
+        }
+    }
+
+    /** Waits for the moment of the next fault, and injects it. */
+    void next() throws Exception {
+        triggered = null;
+        triggers.clear();
+        for (int count = 1 + random.nextInt(2); count > 0; count--) {
+            triggers.add(pick(enabledTriggers));
+        }
+        long deadlineNs = cluster.nowNs() + millis(random.nextInt(4) == 0 ? random.nextInt(1_000) : 2_000);
+        while (triggered == null && cluster.nowNs() < deadlineNs) {
+            cluster.run(POLL_NS, () -> triggered != null);
+            restartNodes();
+        }
+        SimulatedNode target = triggered != null && random.nextInt(8) > 0 ? triggered : pickNode();
+        cluster.run(random.nextBoolean() ? 0 : random.nextInt(1 << random.nextInt(20, 27)), () -> false);
+        if (random.nextInt(3) > 0) {
+            network.heal();
+            cluster.trace(target.id, "fault: links are healed");
+        }
+        inject(pick(enabled), target);
+    }
+
+    private SimulatedNode pickNode() {
+        List<SimulatedNode> leaders =
+                nodes.stream().filter(SimulatedNode::isServing).toList();
+        return pick(leaders.isEmpty() || random.nextInt(4) == 0 ? nodes : leaders);
+    }
+
+    private void inject(Fault fault, SimulatedNode node) throws Exception {
+        int other = (node.id + 1 + random.nextInt(nodes.size() - 1)) % nodes.size();
+        cluster.trace(node.id, "fault: " + fault + " other=" + other);
+        coverage.add(fault.name());
+        switch (fault) {
+            case ISOLATION -> network.separate(List.of(node.id), SimulatedNetwork.ALL_CHANNELS, Effect.DROP);
+            case PARTITION -> network.separate(List.of(node.id, other), SimulatedNetwork.ALL_CHANNELS, Effect.DROP);
+            case BROKEN_LINK -> network.cut(node.id, other, SimulatedNetwork.ALL_CHANNELS, Effect.DROP);
+            case ONE_WAY_LINK -> cutOneWay(node.id);
+            case BROKEN_CHANNEL ->
+                network.separate(List.of(node.id), random.nextInt(MemberEndpoints.PORTS), Effect.DROP);
+            case HELD_DATAGRAMS -> network.separate(List.of(node.id), SimulatedNetwork.ALL_CHANNELS, Effect.HOLD);
+            case PACKET_LOSS -> network.separate(List.of(node.id), SimulatedNetwork.ALL_CHANNELS, Effect.DROP_SOME);
+            case POWER_LOSS_EVERYWHERE -> {
+                for (SimulatedNode each : nodes) {
+                    disturb(Fault.POWER_LOSS, each);
+                }
+            }
+            case SNAPSHOT -> nodes.stream().filter(SimulatedNode::isServing).forEach(SimulatedNode::takeSnapshot);
+            default -> disturb(fault, node);
+        }
+    }
+
+    private void disturb(Fault fault, SimulatedNode node) throws Exception {
+        if (!node.isUp()) {
+            return;
+        }
+        restartNs[node.id] = cluster.nowNs() + millis(random.nextInt(2_000));
+        switch (fault) {
+            case PAUSE -> node.pause(millis(random.nextInt(2_000)));
+            case POWER_LOSS -> node.losePower();
+            case SHUTDOWN -> node.shutDown();
+            case LOST_DISK -> {
+                node.kill();
+                resync = resync == null ? new SimulatedResync(cluster, node) : resync;
+            }
+            default -> kill(node);
+        }
+    }
+
+    private void kill(SimulatedNode node) throws Exception {
+        if (random.nextBoolean()) {
+            doomed = node;
+            cluster.run(cluster.electionTimeoutNs(), () -> !node.isUp());
+            doomed = null;
+        }
+        if (node.isUp()) {
+            node.kill();
+        }
+    }
+
+    private void cutOneWay(int node) {
+        boolean isInbound = random.nextBoolean();
+        for (SimulatedNode other : nodes) {
+            if (random.nextInt(4) > 0) {
+                network.add(new LinkFault(
+                        isInbound ? other.id : node,
+                        isInbound ? node : other.id,
+                        SimulatedNetwork.ALL_CHANNELS,
+                        Effect.DROP));
+            }
+        }
+    }
+
+    /** Heals all links, and resumes the paused nodes. */
+    void end() {
+        network.heal();
+        for (SimulatedNode node : nodes) {
+            restartNs[node.id] = 0;
+            if (node.isUp()) {
+                node.pause(0);
+            }
+        }
+        cluster.trace(0, "faults end");
+    }
+
+    /** As a supervisor does. */
+    void restartNodes() throws Exception {
+        if (resync != null && resync.poll()) {
+            resync = null;
+        }
+        for (SimulatedNode node : nodes) {
+            if (node.isDown() && cluster.nowNs() >= restartNs[node.id] && (resync == null || resync.node() != node)) {
+                node.start();
+            }
+        }
+    }
+
+    private <T> T pick(List<T> choices) {
+        return choices.get(random.nextInt(choices.size()));
+    }
+
+    private static long millis(int count) {
+        return TimeUnit.MILLISECONDS.toNanos(count);
+    }
+}

@@ -1,0 +1,123 @@
+package io.epona.cluster.raft;
+
+import io.epona.broker.replica.Place;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Raft's safety rules. A batch counts as confirmed as soon as any node has applied it. A violation is an {@link AssertionError}. */
+final class RaftInvariants {
+    /** A batch ends with this many random bytes, by which it is found in a log. */
+    static final int STAMP_LENGTH = 32;
+
+    private final List<Batch> confirmed = new ArrayList<>();
+    private final Map<Long, Integer> indexByPosition = new HashMap<>();
+    private final Map<Long, Integer> leaderByTerm = new HashMap<>();
+
+    /** By node, how many of the confirmed batches its log holds. */
+    private final int[] heldCounts;
+
+    /** @param position where the log continues */
+    record Batch(Place place, long position, int checksum, byte[] stamp) {
+        boolean isSameAs(Batch other) {
+            return place.equals(other.place) && position == other.position && checksum == other.checksum;
+        }
+
+        @Override
+        public String toString() {
+            return place + "@" + position;
+        }
+    }
+
+    /** A node's Raft log on its disk. */
+    @FunctionalInterface
+    interface Log {
+        byte[] stampBefore(long position) throws IOException;
+    }
+
+    RaftInvariants(int nodeCount) {
+        heldCounts = new int[nodeCount];
+    }
+
+    int confirmedCount() {
+        return confirmed.size();
+    }
+
+    int termCount() {
+        return leaderByTerm.size();
+    }
+
+    Batch batch(int index) {
+        return confirmed.get(index);
+    }
+
+    /** A term has one leader. */
+    void onElected(int node, long term) {
+        Integer former = leaderByTerm.put(term, node);
+        require(former == null, "a term has two leaders: term=" + term + " nodes=" + former + "," + node);
+    }
+
+    /**
+     * All nodes apply the same batches. After a restart, a node replays some that its journal has.
+     *
+     * @param journalCount how many batches the node's journal has
+     * @return how many it has afterwards
+     */
+    int onApplied(int node, int journalCount, Batch batch) {
+        int index = Math.min(journalCount, indexByPosition.getOrDefault(batch.position, journalCount));
+        if (index == confirmed.size()) {
+            indexByPosition.put(batch.position, index);
+            confirmed.add(batch);
+        }
+        require(
+                confirmed.get(index).isSameAs(batch),
+                "nodes apply different batches: node=" + node + " batch=" + batch + " others=" + confirmed.get(index));
+        return Math.max(journalCount, index + 1);
+    }
+
+    /** No log shrinks below a commit position. */
+    void checkLog(int node, Log log, long committed) throws IOException {
+        int count = heldCounts[node];
+        while (count > 0 && !holds(log, count - 1)) {
+            count--;
+        }
+        while (count < confirmed.size() && holds(log, count)) {
+            count++;
+        }
+        heldCounts[node] = count;
+        if (count < confirmed.size() && confirmed.get(count).position <= committed) {
+            throw new AssertionError("log lacks a batch below its commit position: node=" + node + " batch="
+                    + confirmed.get(count) + " committed=" + committed);
+        }
+    }
+
+    /** The node's files were replaced, so all of its log is compared again. */
+    void onLogReplaced(int node) {
+        heldCounts[node] = 0;
+    }
+
+    private boolean holds(Log log, int index) throws IOException {
+        return Arrays.equals(log.stampBefore(confirmed.get(index).position), confirmed.get(index).stamp);
+    }
+
+    /** A quorum's logs hold every confirmed batch. */
+    void checkQuorum() {
+        int holders = 0;
+        for (int count : heldCounts) {
+            holders += count == confirmed.size() ? 1 : 0;
+        }
+        if (holders <= heldCounts.length / 2) {
+            throw new AssertionError("no quorum holds a confirmed batch: batch=" + confirmed.get(confirmed.size() - 1)
+                    + " confirmed=" + confirmed.size() + " held=" + Arrays.toString(heldCounts));
+        }
+    }
+
+    private static void require(boolean condition, String violation) {
+        if (!condition) {
+            throw new AssertionError(violation);
+        }
+    }
+}

@@ -1,0 +1,202 @@
+package io.epona.cluster.raft;
+
+import io.epona.cluster.simulation.SimulatedHost.Task;
+import io.epona.cluster.simulation.SimulatedNetwork;
+import io.epona.cluster.simulation.SimulatedNetwork.Effect;
+import io.epona.cluster.simulation.SimulatedNetwork.LinkFault;
+import io.epona.consensus.Correction;
+import io.epona.shaded.io.aeron.cluster.ElectionState;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** For each {@link Correction}, a sequence of faults that does harm without it. */
+final class RaftScenario {
+    /** Shorter than a stream takes to time out, and long enough for a ballot. */
+    private static final int ELECTION_TIMEOUT_MS = 800;
+
+    /** More than the load adds to a log during a scenario. */
+    private static final int TAIL_ENTRIES = 30;
+
+    private static final int MAX_SESSIONS = 10;
+    private static final int MAX_ELECTIONS = 40;
+    private static final long VOTE_NS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final long STEP_LIMIT_NS = TimeUnit.SECONDS.toNanos(6);
+
+    private final SimulatedCluster cluster;
+    private final SimulatedNetwork network;
+    private final List<SimulatedNode> nodes;
+
+    private RaftScenario(SimulatedCluster cluster) {
+        this.cluster = cluster;
+        network = cluster.network();
+        nodes = cluster.nodes();
+    }
+
+    static RaftSimulation.Result run(Correction correction, RaftSimulation simulation) throws Exception {
+        return simulation.run(correction == Correction.TERM_BOUNDARIES ? 5 : 3, ELECTION_TIMEOUT_MS, cluster -> {
+            cluster.awaitRecovery(cluster::startAll);
+            new RaftScenario(cluster).stepsOf(correction).run();
+            cluster.network().heal();
+            return cluster.awaitRecovery(cluster::startAll);
+        });
+    }
+
+    private Task stepsOf(Correction correction) {
+        return switch (correction) {
+            case OWN_TERM_ACKNOWLEDGEMENTS -> this::formerLeaderReturnsWithLongerLog;
+            case TERM_FENCING -> this::voterMeetsFormerLeader;
+            case TERM_BEFORE_ACKNOWLEDGEMENT -> this::earlierTermIsCommittedByCounting;
+            case MONOTONIC_LOG_TERM -> this::replayIsInterrupted;
+            case TERM_BOUNDARIES -> this::truncatedNodeLeads;
+            case ELECTION_TIMEOUTS -> this::leaderDiesBeforeItsFirstCommit;
+            case STALE_SESSIONS -> this::leadersChangeQuickly;
+        };
+    }
+
+    /** The new leader would take the position in its canvass for an acknowledgement, and commit alone. */
+    private void formerLeaderReturnsWithLongerLog() throws Exception {
+        SimulatedNode former = isolateLeaderWithTail();
+        SimulatedNode leader = await(node -> node != former && node.isServing());
+        long tailEnd = former.status().log().end();
+        network.heal();
+        await(node -> node == former && node.status().log().end() < tailEnd);
+        isolate(leader);
+        runTimeouts(1);
+    }
+
+    /** The voter would help the former leader to commit entries that the winner's log outranks. */
+    private void voterMeetsFormerLeader() throws Exception {
+        SimulatedNode former = await(SimulatedNode::isServing);
+        for (SimulatedNode other : nodes) {
+            network.add(new LinkFault(former.id, other.id, SimulatedNetwork.ALL_CHANNELS, Effect.DROP));
+        }
+        await(node -> node.election() != ElectionState.CLOSED);
+        isolate(former);
+        await(node -> node.election() == ElectionState.FOLLOWER_BALLOT);
+        SimulatedNode candidate = await(node -> node.election() == ElectionState.CANDIDATE_BALLOT);
+        cluster.run(VOTE_NS, () -> false);
+        isolate(candidate);
+        runTimeouts(2);
+        isolate(former);
+        runTimeouts(4);
+    }
+
+    /** Figure 8 of the Raft paper: a quorum has copied the tail of the first term, but a node with the second can still win. */
+    private void earlierTermIsCommittedByCounting() throws Exception {
+        SimulatedNode first = isolateLeaderWithTail();
+        for (SimulatedNode other : nodes) {
+            if (other != first) {
+                other.kill();
+            }
+        }
+        restartKilled();
+        SimulatedNode second = await(node -> node != first && node.election() == ElectionState.LEADER_READY);
+        isolate(second);
+        int confirmed = cluster.invariants().confirmedCount();
+        await(() -> cluster.invariants().confirmedCount() > confirmed);
+        isolate(first);
+        runTimeouts(6);
+    }
+
+    /** The follower would claim the first term for all of its log, and be told to truncate the second. */
+    private void replayIsInterrupted() throws Exception {
+        SimulatedNode former = await(SimulatedNode::isServing);
+        former.propose(TAIL_ENTRIES * 4);
+        cluster.awaitRecovery(cluster::startAll);
+        former.shutDown();
+        await(SimulatedNode::isServing);
+        cluster.awaitRecovery(cluster::startAll);
+        SimulatedNode follower = await(node -> !node.isServing());
+        follower.kill();
+        restartKilled();
+        await(node -> node == follower && node.commitPosition() > 0);
+        isolate(follower);
+        follower.pause(2 * cluster.electionTimeoutNs());
+        runTimeouts(3);
+    }
+
+    /** A node whose own term was cut off whole would tell another to keep the tail that they both had. */
+    private void truncatedNodeLeads() throws Exception {
+        SimulatedNode first = await(SimulatedNode::isServing);
+        SimulatedNode second = await(node -> node != first);
+        isolate(first, second);
+        first.propose(TAIL_ENTRIES);
+        cluster.run(cluster.electionTimeoutNs() / 2, () -> false);
+        isolate(first);
+        await(node -> node == second && node.election() == ElectionState.LEADER_LOG_REPLICATION);
+        isolate(first, second);
+        network.separate(List.of(first.id), SimulatedNetwork.ALL_CHANNELS, Effect.DROP);
+        await(node -> node != first && node.isServing());
+        isolate(first);
+        for (int count = 0; count < MAX_ELECTIONS && !second.isServing(); count++) {
+            await(() -> nodes.stream().allMatch(node -> node == first || node.election() == ElectionState.CLOSED));
+            await(SimulatedNode::isServing).shutDown();
+            await(SimulatedNode::isServing);
+            cluster.startAll();
+        }
+        await(second::isServing);
+    }
+
+    /** The follower would wait for the commit position for ever, and neither canvass nor vote. */
+    private void leaderDiesBeforeItsFirstCommit() throws Exception {
+        for (SimulatedNode node : nodes) {
+            node.shutDown();
+        }
+        nodes.get(0).start();
+        nodes.get(1).start();
+        SimulatedNode follower = await(node -> node.election() == ElectionState.FOLLOWER_REPLAY);
+        SimulatedNode leader = nodes.get(1 - follower.id);
+        leader.kill();
+        await(leader::isDown);
+        leader.start();
+        await(SimulatedNode::isServing);
+    }
+
+    /** Each leader leaves a session behind, and the next finds none free. */
+    private void leadersChangeQuickly() throws Exception {
+        for (int count = 0; count <= MAX_SESSIONS; count++) {
+            SimulatedNode leader = await(SimulatedNode::isServing);
+            isolate(leader);
+            await(() -> !leader.isServing());
+            network.heal();
+            cluster.awaitRecovery(cluster::startAll);
+        }
+    }
+
+    private SimulatedNode isolateLeaderWithTail() throws Exception {
+        SimulatedNode leader = await(SimulatedNode::isServing);
+        isolate(leader);
+        leader.propose(TAIL_ENTRIES);
+        return leader;
+    }
+
+    /** Replaces all faults of the network. */
+    private void isolate(SimulatedNode... side) {
+        network.heal();
+        network.separate(Stream.of(side).map(node -> node.id).toList(), SimulatedNetwork.ALL_CHANNELS, Effect.DROP);
+    }
+
+    private void restartKilled() throws Exception {
+        await(() -> nodes.stream().noneMatch(SimulatedNode::isKilled));
+        cluster.startAll();
+    }
+
+    private void runTimeouts(int count) throws Exception {
+        cluster.run(count * cluster.electionTimeoutNs(), () -> false);
+    }
+
+    private SimulatedNode await(Predicate<SimulatedNode> condition) throws Exception {
+        Predicate<SimulatedNode> isFound = node -> node.isUp() && condition.test(node);
+        await(() -> nodes.stream().anyMatch(isFound));
+        return nodes.stream().filter(isFound).findFirst().orElseThrow();
+    }
+
+    private void await(BooleanSupplier condition) throws Exception {
+        if (!cluster.run(STEP_LIMIT_NS, condition)) {
+            throw new AssertionError("cluster does not reach the scenario's next step");
+        }
+    }
+}

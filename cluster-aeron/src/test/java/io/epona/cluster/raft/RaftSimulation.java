@@ -1,0 +1,122 @@
+package io.epona.cluster.raft;
+
+import io.aeron.driver.Configuration;
+import io.epona.cluster.FreeMemberPorts;
+import io.epona.cluster.base.MemberEndpoints;
+import io.epona.cluster.files.NodeDataDirectories;
+import io.epona.consensus.Correction;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeSet;
+
+/** One seeded run of a {@link SimulatedCluster}. A run that fails writes its trace to {@code target}, and names its seed. */
+final class RaftSimulation {
+    private static final int FAULT_COUNT = 24;
+    private static final int RESTART_COUNT = 8;
+
+    /** No socket is real, but the ports name the nodes' shared memory, so they must differ between JVMs. */
+    private static final List<MemberEndpoints> MEMBERS = FreeMemberPorts.find(5).stream()
+            .map(member -> new MemberEndpoints(member.host(), member.port()))
+            .toList();
+
+    private final long seed;
+    private final Set<Correction> corrections;
+    private final Random random;
+    private final Set<String> coverage = new TreeSet<>();
+
+    /** @param recoveryMs from the end of the faults until a new batch was confirmed */
+    record Result(
+            long recoveryMs, int electionTimeoutMs, int terms, int batches, Set<String> coverage, List<String> trace) {
+        double recoveryTimeouts() {
+            return (double) recoveryMs / electionTimeoutMs;
+        }
+    }
+
+    /** Drives a cluster whose nodes are down, and returns its {@link Result#recoveryMs}. */
+    @FunctionalInterface
+    interface Scenario {
+        long run(SimulatedCluster cluster) throws Exception;
+    }
+
+    RaftSimulation(long seed, Set<Correction> corrections) {
+        this.seed = seed;
+        this.corrections = corrections;
+        random = new Random(new SplittableRandom(seed).nextLong());
+    }
+
+    /** Overlapping faults, after which the cluster must recover by itself. */
+    Result runFaults() throws Exception {
+        return runRandom(cluster -> {
+            RaftFaults faults = new RaftFaults(cluster, random, coverage);
+            cluster.startAll();
+            if (random.nextInt(4) > 0) {
+                cluster.awaitRecovery(cluster::startAll);
+            }
+            for (int count = 0; count < FAULT_COUNT; count++) {
+                faults.next();
+            }
+            faults.end();
+            return cluster.awaitRecovery(faults::restartNodes);
+        });
+    }
+
+    /** Restarts one node at a time, with or without the corrections, as a rolling upgrade and its rollback do. */
+    Result runUpgrade() throws Exception {
+        return runRandom(cluster -> {
+            cluster.nodes().forEach(node -> node.install(Set.of()));
+            long longestMs = cluster.awaitRecovery(cluster::startAll);
+            for (int count = 0; count < RESTART_COUNT; count++) {
+                SimulatedNode node =
+                        cluster.nodes().get(random.nextInt(cluster.nodes().size()));
+                node.install(random.nextInt(4) > 0 ? corrections : Set.of());
+                node.shutDown();
+                cluster.run(random.nextLong(2 * cluster.electionTimeoutNs()), () -> false);
+                longestMs = Math.max(longestMs, cluster.awaitRecovery(cluster::startAll));
+            }
+            return longestMs;
+        });
+    }
+
+    /** A partition can outlast the short timeout without ending the streams, which take a second to be set up again. */
+    private Result runRandom(Scenario scenario) throws Exception {
+        return run(random.nextInt(3) == 0 ? 5 : 3, random.nextBoolean() ? 500 : 1_000, scenario);
+    }
+
+    Result run(int nodeCount, int electionTimeoutMs, Scenario scenario) throws Exception {
+        // In memory if possible, since a run syncs thousands of times.
+        Path memory = Path.of("/dev/shm");
+        Path directory = Files.isWritable(memory)
+                ? Files.createTempDirectory(memory, "epona-raft-")
+                : Files.createTempDirectory("epona-raft-");
+        SimulatedCluster cluster =
+                new SimulatedCluster(MEMBERS.subList(0, nodeCount), electionTimeoutMs, directory, random, corrections);
+        // Clearing the default's 40 MB at each start would take most of a run's time.
+        System.setProperty(Configuration.COUNTERS_VALUES_BUFFER_LENGTH_PROP_NAME, "1m");
+        try {
+            long recoveryMs = scenario.run(cluster);
+            RaftInvariants invariants = cluster.invariants();
+            return new Result(
+                    recoveryMs,
+                    electionTimeoutMs,
+                    invariants.termCount(),
+                    invariants.confirmedCount(),
+                    coverage,
+                    List.copyOf(cluster.trace()));
+        } catch (Exception | AssertionError e) {
+            Files.write(traceFile(), cluster.trace());
+            throw new AssertionError(e.getMessage() + " seed=" + seed + " trace=" + traceFile(), e);
+        } finally {
+            System.clearProperty(Configuration.COUNTERS_VALUES_BUFFER_LENGTH_PROP_NAME);
+            cluster.close();
+            NodeDataDirectories.delete(directory);
+        }
+    }
+
+    Path traceFile() {
+        return Path.of("target", "raft-simulation-" + seed + ".txt");
+    }
+}

@@ -1,0 +1,130 @@
+package io.epona.cluster.raft;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.epona.consensus.Correction;
+import java.nio.file.Files;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Runs Aeron's real agents through overlapping faults, and checks Raft's safety rules at each step.
+ *
+ * <p>{@code -Depona.seed=n} runs one seed, {@code -Depona.minutes=n} fresh ones for so long.
+ */
+@Tag("slow")
+class RaftSimulationTest {
+    private static final Set<Correction> ALL = EnumSet.allOf(Correction.class);
+    private static final int SEED_COUNT = 40;
+    private static final Long SEED = Long.getLong("epona.seed");
+    private static final long MINUTES = Long.getLong("epona.minutes", 0);
+
+    private final Set<String> coverage = new TreeSet<>();
+    private int runs;
+    private int terms;
+    private double longestRecovery;
+    private long longestRecoverySeed;
+
+    @TestFactory
+    Stream<DynamicTest> shouldKeepEveryConfirmedBatchAndRecover() {
+        return Stream.concat(
+                seeds().mapToObj(seed -> DynamicTest.dynamicTest("seed=" + seed, () -> run(seed))),
+                Stream.of(DynamicTest.dynamicTest("coverage", this::summarize)));
+    }
+
+    private static LongStream seeds() {
+        if (SEED != null) {
+            return LongStream.of(SEED);
+        } else if (MINUTES == 0) {
+            return LongStream.rangeClosed(1, SEED_COUNT);
+        }
+        long endNs = System.nanoTime() + TimeUnit.MINUTES.toNanos(MINUTES);
+        return LongStream.iterate(new Random().nextLong(), seed -> System.nanoTime() - endNs < 0, seed -> seed + 1);
+    }
+
+    private void run(long seed) throws Exception {
+        RaftSimulation simulation = new RaftSimulation(seed, ALL);
+        RaftSimulation.Result result = simulation.runFaults();
+        if (SEED != null) {
+            Files.write(simulation.traceFile(), result.trace());
+        }
+        coverage.addAll(result.coverage());
+        runs++;
+        terms += result.terms();
+        if (result.recoveryTimeouts() > longestRecovery) {
+            longestRecovery = result.recoveryTimeouts();
+            longestRecoverySeed = seed;
+        }
+    }
+
+    private void summarize() {
+        System.out.printf(
+                Locale.ROOT,
+                "seeds=%d leaders=%d longestRecovery=%.1f election timeouts, with seed=%d%n",
+                runs,
+                terms,
+                longestRecovery,
+                longestRecoverySeed);
+        assertTrue(SEED != null || coverage.containsAll(RaftFaults.allCoverage()), "covered=" + coverage);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldSurviveTheScenarioOfEachCorrection(Correction correction) throws Exception {
+        assertTrue(RaftScenario.run(correction, new RaftSimulation(2, ALL)).terms() > 1);
+    }
+
+    /** A node that refuses a truncation has passed the check of its log, and so has kept the entries. */
+    @ParameterizedTest
+    @EnumSource
+    void shouldFailWithoutEachCorrection(Correction correction) throws Exception {
+        RaftSimulation simulation = new RaftSimulation(2, EnumSet.complementOf(EnumSet.of(correction)));
+        String harm =
+                switch (correction) {
+                    case OWN_TERM_ACKNOWLEDGEMENTS, TERM_BOUNDARIES -> "no quorum holds a confirmed batch";
+                    case TERM_FENCING, TERM_BEFORE_ACKNOWLEDGEMENT, MONOTONIC_LOG_TERM ->
+                        "NodeResyncRequiredException: leader lacks entries that this node has seen committed";
+                    case ELECTION_TIMEOUTS -> "cluster does not reach the scenario's next step";
+                    case STALE_SESSIONS -> "no leader confirms a new batch";
+                };
+
+        AssertionError failure = assertThrows(AssertionError.class, () -> RaftScenario.run(correction, simulation));
+
+        assertTrue(failure.getMessage().contains(harm), failure.getMessage());
+        Files.delete(simulation.traceFile());
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {101, 102, 103, 104, 105, 106})
+    void shouldServeWithSomeNodesUncorrected(long seed) throws Exception {
+        assertTrue(new RaftSimulation(seed, ALL).runUpgrade().batches() > 0);
+    }
+
+    @Test
+    void shouldRepeatARunExactly() throws Exception {
+        assertEquals(stepsOf(new RaftSimulation(201, ALL)), stepsOf(new RaftSimulation(201, ALL)));
+    }
+
+    /** Aeron's messages name files and random session ids. */
+    private static List<String> stepsOf(RaftSimulation simulation) throws Exception {
+        return simulation.runFaults().trace().stream()
+                .map(line -> line.replaceFirst(" error .*", " error"))
+                .toList();
+    }
+}

@@ -1,0 +1,232 @@
+package io.epona.cluster.raft;
+
+import io.epona.cluster.ClusterSettings;
+import io.epona.cluster.base.MemberEndpoints;
+import io.epona.cluster.base.NodeSettings;
+import io.epona.cluster.clock.SteadyClock;
+import io.epona.cluster.simulation.SimulatedDisk;
+import io.epona.cluster.simulation.SimulatedHost.Task;
+import io.epona.cluster.simulation.SimulatedNetwork;
+import io.epona.consensus.Correction;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/**
+ * Runs real Raft nodes under load on the calling thread and a virtual clock, and checks the {@link RaftInvariants} after each duty
+ * cycle. While one node waits within a duty cycle, the others run on top of its stack.
+ */
+final class SimulatedCluster {
+    private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    /** In virtual time, and less than the health monitor would wait before it restarted a node. */
+    private static final long RECOVERY_LIMIT_NS = TimeUnit.SECONDS.toNanos(8);
+
+    private static final int MTU = 1_408;
+    private static final long EPOCH_MS = 1_800_000_000_000L;
+
+    private final List<MemberEndpoints> members;
+    private final Random random;
+    private final SimulatedNetwork network;
+    private final RaftInvariants invariants;
+    private final List<SimulatedNode> nodes = new ArrayList<>();
+    private final List<String> trace = new ArrayList<>();
+    private final SteadyClock clock = new SteadyClock(this::nowNs, EPOCH_MS);
+    private final int proposalIntervalMs;
+    private final int electionTimeoutMs;
+    private Consumer<SimulatedNode> onElectionState = node -> {};
+    private Runnable onBlocked = () -> {};
+    private long nowNs;
+    private long proposalDueNs;
+    private Throwable failure;
+
+    SimulatedCluster(
+            List<MemberEndpoints> members,
+            int electionTimeoutMs,
+            Path directory,
+            Random random,
+            Set<Correction> corrections)
+            throws IOException {
+        this.members = members;
+        this.random = random;
+        network = new SimulatedNetwork(members, this::nowNs, new Random(random.nextLong()));
+        invariants = new RaftInvariants(members.size());
+        proposalIntervalMs = random.nextBoolean() ? 40 : 200;
+        this.electionTimeoutMs = electionTimeoutMs;
+        for (int id = 0; id < members.size(); id++) {
+            Path root = directory.resolve("node-" + id);
+            SimulatedDisk disk = new SimulatedDisk(root, settings(id, root).logFileLength());
+            nodes.add(new SimulatedNode(id, this, disk, new Random(random.nextLong()), corrections));
+        }
+    }
+
+    NodeSettings settings(int node, Path directory) {
+        return new NodeSettings(
+                node, members, directory, ClusterSettings.MIN_LOG_LENGTH, electionTimeoutMs, MTU, "", null, false);
+    }
+
+    RaftPlatform platform(Set<Correction> corrections) {
+        return new RaftPlatform(clock, new Random(random.nextLong()), corrections);
+    }
+
+    long electionTimeoutNs() {
+        return TimeUnit.MILLISECONDS.toNanos(electionTimeoutMs);
+    }
+
+    long nowNs() {
+        return nowNs;
+    }
+
+    SimulatedNetwork network() {
+        return network;
+    }
+
+    RaftInvariants invariants() {
+        return invariants;
+    }
+
+    List<SimulatedNode> nodes() {
+        return nodes;
+    }
+
+    List<String> trace() {
+        return trace;
+    }
+
+    void trace(int node, String event) {
+        trace.add(String.format("%9.4f node %d %s", nowNs / 1e9, node, event));
+    }
+
+    /** The listeners may break links and kill nodes, also in the middle of a duty cycle. */
+    void listen(Consumer<SimulatedNode> electionListener, Runnable blockedListener) {
+        onElectionState = electionListener;
+        onBlocked = blockedListener;
+    }
+
+    void onElectionState(SimulatedNode node) {
+        onElectionState.accept(node);
+    }
+
+    /** Aeron would swallow an exception from within its wait, so the first is kept until the stack has unwound. */
+    void fail(Throwable cause) {
+        failure = failure == null ? cause : failure;
+    }
+
+    /** Returns whether the condition has come true in time. */
+    boolean run(long durationNs, BooleanSupplier isDone) throws Exception {
+        long deadlineNs = nowNs + durationNs;
+        while (failure == null && nowNs < deadlineNs && !isDone.getAsBoolean()) {
+            step(deadlineNs);
+            for (SimulatedNode node : nodes) {
+                if (node.isKilled()) {
+                    node.shutDown();
+                }
+            }
+        }
+        if (failure != null) {
+            throw new AssertionError(failure.getMessage(), failure);
+        }
+        return isDone.getAsBoolean();
+    }
+
+    void runWhileBlocked(long deadlineNs, BooleanSupplier isDone) {
+        if (failure == null) {
+            onBlocked.run();
+        }
+        while (failure == null && nowNs < deadlineNs && !isDone.getAsBoolean()) {
+            step(deadlineNs);
+        }
+        nowNs = failure == null ? nowNs : Math.max(nowNs, deadlineNs);
+    }
+
+    private void step(long deadlineNs) {
+        long nextNs = Math.min(Math.min(deadlineNs, proposalDueNs), network.nextArrivalNs());
+        for (SimulatedNode node : nodes) {
+            nextNs = Math.min(nextNs, node.dueNs());
+        }
+        nowNs = Math.max(nowNs, nextNs);
+        network.deliver();
+        if (nowNs >= proposalDueNs) {
+            proposalDueNs = nowNs + TimeUnit.MILLISECONDS.toNanos(1 + random.nextInt(proposalIntervalMs));
+            nodes.forEach(node -> node.proposeAtRandom());
+        }
+        for (SimulatedNode node : nodes) {
+            if (failure == null && node.dueNs() <= nowNs) {
+                turn(node);
+            }
+        }
+    }
+
+    private void turn(SimulatedNode node) {
+        try {
+            int confirmedCount = invariants.confirmedCount();
+            node.turn();
+            for (SimulatedNode each : nodes) {
+                if (each == node || invariants.confirmedCount() != confirmedCount) {
+                    each.checkLog();
+                }
+            }
+            invariants.checkQuorum();
+        } catch (Exception | AssertionError e) {
+            fail(e);
+        }
+    }
+
+    void startAll() throws Exception {
+        for (SimulatedNode node : nodes) {
+            if (node.isDown()) {
+                node.start();
+            }
+        }
+    }
+
+    /**
+     * Waits until a leader has all its batches confirmed, and then until all nodes have applied them.
+     *
+     * @param supervisor starts the nodes that are down
+     * @return how many milliseconds the first took
+     */
+    long awaitRecovery(Task supervisor) throws Exception {
+        long startNs = nowNs;
+        int formerCount = invariants.confirmedCount();
+        await(
+                supervisor,
+                "no leader confirms a new batch",
+                () -> invariants.confirmedCount() > formerCount
+                        && nodes.stream().anyMatch(SimulatedNode::hasAllConfirmed));
+        long recoveryMs = TimeUnit.NANOSECONDS.toMillis(nowNs - startNs);
+        int count = invariants.confirmedCount();
+        await(
+                supervisor,
+                "a node does not catch up",
+                () -> nodes.stream()
+                        .allMatch(node -> node.isUp()
+                                && node.journalCount() >= count
+                                && node.status().role().isHealthy()));
+        return recoveryMs;
+    }
+
+    private void await(Task supervisor, String problem, BooleanSupplier condition) throws Exception {
+        long deadlineNs = nowNs + RECOVERY_LIMIT_NS;
+        do {
+            supervisor.run();
+            if (nowNs > deadlineNs) {
+                throw new AssertionError("cluster does not recover: " + problem);
+            }
+        } while (!run(POLL_NS, condition));
+    }
+
+    /** Ends all processes, also after a failure. */
+    void close() throws Exception {
+        fail(new IllegalStateException("cluster is closed"));
+        for (SimulatedNode node : nodes) {
+            node.shutDown();
+        }
+    }
+}

@@ -1,0 +1,144 @@
+package io.epona.cluster.raft;
+
+import io.epona.broker.replica.Place;
+import io.epona.cluster.base.ClusterNodeCounters;
+import io.epona.cluster.base.NodeSettings;
+import io.epona.cluster.log.RaftLogStartupRepair;
+import io.epona.cluster.net.ClusterSocketFactory;
+import io.epona.cluster.simulation.SimulatedHost;
+import io.epona.shaded.io.aeron.cluster.ConsensusModule;
+import io.epona.shaded.io.aeron.cluster.ElectionState;
+import io.epona.shaded.io.aeron.cluster.service.Cluster;
+import java.util.concurrent.TimeUnit;
+import org.agrona.concurrent.AgentTerminationException;
+
+/** One run of a real {@link AeronNodeLifecycle}, whose duty cycles the simulation calls in place of the Raft thread. */
+final class SimulatedProcess {
+    /** A duty cycle that has work takes this long, and longer with each in a row, so that a spinning one costs little. */
+    private static final long BUSY_NS = TimeUnit.MICROSECONDS.toNanos(20);
+
+    private static final int MAX_BUSY_FACTOR = 100;
+
+    /** As long as the health monitor tolerates a blocked Raft thread. */
+    private static final long MAX_BLOCKED_NS = TimeUnit.SECONDS.toNanos(5);
+
+    private final SimulatedCluster cluster;
+    private final int node;
+    private final SimulatedHost host;
+    private AeronNodeLifecycle lifecycle;
+    private boolean isEntered;
+    private long blockedNs;
+    private long dueNs;
+    private long pausedUntilNs;
+    private int busyCount;
+
+    SimulatedProcess(SimulatedCluster cluster, int node) {
+        this.cluster = cluster;
+        this.node = node;
+        host = new SimulatedHost(node, cluster.network(), this::block);
+    }
+
+    /** Recovers the files and launches Aeron, as a node does. */
+    void start(NodeSettings settings, RaftPlatform platform, Place lastBatch, long journalEnd) throws Exception {
+        RaftLogStartupRepair.Recovered log =
+                new RaftLogStartupRepair(settings.directory()).recover(lastBatch, journalEnd);
+        enter(() -> {
+            lifecycle = new AeronNodeLifecycle(
+                    settings,
+                    new ClusterSocketFactory(settings),
+                    new AeronErrorLogger(() -> {}, cluster::nowNs, cause -> cluster.trace(node, "error " + cause)),
+                    new ClusterNodeCounters(),
+                    peer -> false,
+                    log,
+                    () -> {},
+                    place -> {},
+                    platform);
+            lifecycle.launch();
+        });
+    }
+
+    private void enter(SimulatedHost.Task task) throws Exception {
+        isEntered = true;
+        blockedNs = 0;
+        try {
+            host.run(task);
+        } finally {
+            isEntered = false;
+        }
+    }
+
+    /** Aeron waits for another of its agents; the other nodes run meanwhile. */
+    private void block(long timeoutMs) {
+        long startNs = cluster.nowNs();
+        cluster.runWhileBlocked(startNs + TimeUnit.MILLISECONDS.toNanos(timeoutMs), host::hasArrival);
+        // Time that another node has spent blocked on top of this one is not this one's.
+        blockedNs += Math.min(cluster.nowNs() - startNs, TimeUnit.MILLISECONDS.toNanos(timeoutMs));
+        if (blockedNs > MAX_BLOCKED_NS) {
+            if (!host.isDead()) {
+                cluster.fail(new AssertionError("Raft thread is blocked: node=" + node));
+            }
+            throw new AgentTerminationException("blocked");
+        }
+    }
+
+    /** When it wants its next duty cycle. */
+    long dueNs() {
+        return isEntered || !isRunning()
+                ? Long.MAX_VALUE
+                : Math.max(pausedUntilNs, host.hasArrival() && busyCount == 0 ? 0 : dueNs);
+    }
+
+    void turn() throws Exception {
+        host.run(() -> lifecycle.loop().await(0));
+        host.clearArrival();
+        enter(() -> {
+            long idleMs = lifecycle.turn();
+            busyCount = idleMs > 0 ? 0 : Math.min(MAX_BUSY_FACTOR, busyCount + 1);
+            dueNs = cluster.nowNs() + TimeUnit.MILLISECONDS.toNanos(idleMs) + busyCount * BUSY_NS;
+        });
+    }
+
+    void pauseUntil(long timeNs) {
+        pausedUntilNs = timeNs;
+    }
+
+    boolean isPaused() {
+        return pausedUntilNs > cluster.nowNs();
+    }
+
+    boolean isRunning() {
+        return !host.isDead() && lifecycle != null && lifecycle.isRunning();
+    }
+
+    boolean isKilled() {
+        return host.isDead();
+    }
+
+    void kill() {
+        host.kill();
+    }
+
+    /** Unless it was killed, the other nodes see a graceful shutdown. */
+    void shutDown() throws Exception {
+        if (lifecycle != null) {
+            enter(lifecycle::shutDown);
+        }
+    }
+
+    AeronNodeLifecycle lifecycle() {
+        return lifecycle;
+    }
+
+    ConsensusModule.Context module() {
+        return lifecycle.module();
+    }
+
+    ElectionState election() {
+        return ElectionState.get(module().electionStateCounter());
+    }
+
+    /** True from the moment that it has won a ballot. */
+    boolean isElected() {
+        return Cluster.Role.get(module().clusterNodeRoleCounter()) == Cluster.Role.LEADER;
+    }
+}

@@ -1,0 +1,56 @@
+package io.epona.cluster.raft;
+
+import io.epona.broker.replica.ClusterView.Role;
+import java.io.IOException;
+import java.util.Optional;
+
+/**
+ * Follows the protocol of {@code Resync}, whose own threads and TCP connections are not simulated: a node that has lost its disk
+ * copies another's files, and accepts them if the leader of that moment still leads two election timeouts later.
+ */
+final class SimulatedResync {
+    private final SimulatedCluster cluster;
+    private final SimulatedNode node;
+    private long dueNs;
+    private SimulatedNode leader;
+    private long term;
+    private SimulatedNode.Copy copy;
+
+    SimulatedResync(SimulatedCluster cluster, SimulatedNode node) {
+        this.cluster = cluster;
+        this.node = node;
+        dueNs = cluster.nowNs() + cluster.electionTimeoutNs();
+    }
+
+    SimulatedNode node() {
+        return node;
+    }
+
+    /** Returns whether the node may start. */
+    boolean poll() throws IOException {
+        if (cluster.nowNs() < dueNs || !node.isDown()) {
+            return false;
+        } else if (copy != null && leads(leader) && leader.status().term() == term) {
+            node.accept(copy, term);
+            return true;
+        }
+        copy = null;
+        Optional<SimulatedNode> found =
+                cluster.nodes().stream().filter(this::leads).findFirst();
+        if (found.isPresent()) {
+            leader = found.get();
+            term = leader.status().term();
+            copy = node.copyFrom(leader);
+            dueNs = cluster.nowNs() + 2 * cluster.electionTimeoutNs();
+            cluster.trace(node.id, "copies the files of node " + leader.id);
+        }
+        return false;
+    }
+
+    private boolean leads(SimulatedNode other) {
+        return other.isUp()
+                && !other.isPaused()
+                && cluster.network().isConnected(node.id, other.id)
+                && other.status().role() == Role.LEADER;
+    }
+}

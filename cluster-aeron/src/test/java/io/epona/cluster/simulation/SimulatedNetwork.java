@@ -1,0 +1,157 @@
+package io.epona.cluster.simulation;
+
+import io.epona.cluster.base.MemberEndpoints;
+import java.net.BindException;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/** Queues datagrams between hosts, and drops, holds and reorders them by link and by channel. Ports are unique across hosts. */
+public final class SimulatedNetwork {
+    /** For a fault that hits all of a member's ports. */
+    public static final int ALL_CHANNELS = -1;
+
+    private static final int FIRST_EPHEMERAL_PORT = 32_768;
+    private static final int EPHEMERAL_PORTS = 28_000;
+    private static final long MIN_LATENCY_NS = TimeUnit.MICROSECONDS.toNanos(100);
+
+    private final List<MemberEndpoints> members;
+    private final LongSupplier clock;
+    private final Random random;
+    private final int jitterNs;
+    private final Map<Integer, SimulatedSocket> byPort = new HashMap<>();
+    private final Queue<Flight> flights =
+            new PriorityQueue<>(Comparator.comparingLong(Flight::arrivalNs).thenComparingLong(Flight::number));
+    private final List<Datagram> held = new ArrayList<>();
+    private final List<LinkFault> faults = new ArrayList<>();
+    private long flightCount;
+    private int bindCount;
+
+    record Datagram(InetSocketAddress source, int targetPort, byte[] content) {}
+
+    private record Flight(Datagram datagram, long arrivalNs, long number) {}
+
+    /** What a faulty link does to a datagram. */
+    public enum Effect {
+        DROP,
+        DROP_SOME,
+        /** Delivers it when the link heals. */
+        HOLD
+    }
+
+    /**
+     * A fault of one direction of a link.
+     *
+     * @param channel the index among a member's ports, or {@link #ALL_CHANNELS}
+     */
+    public record LinkFault(int source, int target, int channel, Effect effect) {}
+
+    public SimulatedNetwork(List<MemberEndpoints> members, LongSupplier clock, Random random) {
+        this.members = members;
+        this.clock = clock;
+        this.random = random;
+        jitterNs = (int) TimeUnit.MICROSECONDS.toNanos(new int[] {1, 200, 3_000}[random.nextInt(3)]);
+    }
+
+    int bind(SimulatedSocket socket, int wanted) throws BindException {
+        int port = wanted != 0 ? wanted : FIRST_EPHEMERAL_PORT + bindCount++ % EPHEMERAL_PORTS;
+        if (byPort.putIfAbsent(port, socket) != null) {
+            throw new BindException("Address already in use");
+        }
+        return port;
+    }
+
+    void unbind(int port) {
+        byPort.remove(port);
+    }
+
+    void send(int sourceNode, InetSocketAddress source, int targetPort, byte[] content) {
+        SimulatedSocket target = byPort.get(targetPort);
+        if (target == null) {
+            return;
+        }
+        Datagram datagram = new Datagram(source, targetPort, content);
+        int channel = Math.max(channelOf(source.getPort()), channelOf(targetPort));
+        for (LinkFault fault : faults) {
+            if (fault.source == sourceNode
+                    && fault.target == target.host.node
+                    && (fault.channel == ALL_CHANNELS || fault.channel == channel)
+                    && (fault.effect != Effect.DROP_SOME || random.nextInt(4) == 0)) {
+                if (fault.effect == Effect.HOLD) {
+                    held.add(datagram);
+                }
+                return;
+            }
+        }
+        launch(datagram);
+    }
+
+    private int channelOf(int port) {
+        for (MemberEndpoints member : members) {
+            if (port >= member.port() && port < member.port() + MemberEndpoints.PORTS) {
+                return port - member.port();
+            }
+        }
+        return ALL_CHANNELS;
+    }
+
+    private void launch(Datagram datagram) {
+        flights.add(new Flight(datagram, clock.getAsLong() + MIN_LATENCY_NS + random.nextInt(jitterNs), flightCount++));
+    }
+
+    /** Delivers what is due. */
+    public void deliver() {
+        while (nextArrivalNs() <= clock.getAsLong()) {
+            Datagram datagram = flights.remove().datagram;
+            SimulatedSocket target = byPort.get(datagram.targetPort);
+            if (target != null) {
+                target.deliver(datagram);
+            }
+        }
+    }
+
+    public long nextArrivalNs() {
+        return flights.isEmpty() ? Long.MAX_VALUE : flights.peek().arrivalNs;
+    }
+
+    public void add(LinkFault fault) {
+        faults.add(fault);
+    }
+
+    /** Adds a fault to both directions of a link. */
+    public void cut(int one, int other, int channel, Effect effect) {
+        add(new LinkFault(one, other, channel, effect));
+        add(new LinkFault(other, one, channel, effect));
+    }
+
+    /** Adds a fault to all links between these nodes and the others. */
+    public void separate(List<Integer> side, int channel, Effect effect) {
+        for (int other = 0; other < members.size(); other++) {
+            for (int member : side.contains(other) ? List.<Integer>of() : side) {
+                cut(member, other, channel, effect);
+            }
+        }
+    }
+
+    /** Whether a TCP connection between two nodes would work. */
+    public boolean isConnected(int one, int other) {
+        return faults.stream()
+                .filter(fault -> fault.channel == ALL_CHANNELS && fault.effect != Effect.DROP_SOME)
+                .noneMatch(fault ->
+                        fault.source == one && fault.target == other || fault.source == other && fault.target == one);
+    }
+
+    public void heal() {
+        faults.clear();
+        held.forEach(this::launch);
+        held.clear();
+    }
+}

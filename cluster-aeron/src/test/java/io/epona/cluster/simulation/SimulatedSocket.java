@@ -1,0 +1,165 @@
+package io.epona.cluster.simulation;
+
+import io.epona.cluster.base.NodeSettings;
+import java.io.IOException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.net.SocketAddress;
+import java.net.SocketOption;
+import java.nio.ByteBuffer;
+import java.nio.channels.DatagramChannel;
+import java.nio.channels.MembershipKey;
+import java.nio.channels.spi.SelectorProvider;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.Set;
+
+/** A non-blocking UDP socket on a {@link SimulatedNetwork}. Has only the calls that Aeron and Epona use. */
+final class SimulatedSocket extends DatagramChannel {
+    final SimulatedHost host;
+
+    private final Queue<SimulatedNetwork.Datagram> received = new ArrayDeque<>();
+    private int receivedLength;
+    private InetSocketAddress local;
+    private InetSocketAddress remote;
+
+    SimulatedSocket(SelectorProvider provider, SimulatedHost host) {
+        super(provider);
+        this.host = host;
+    }
+
+    void deliver(SimulatedNetwork.Datagram datagram) {
+        if (!host.isDead() && receivedLength < NodeSettings.SOCKET_BUFFER_LENGTH) {
+            received.add(datagram);
+            receivedLength += datagram.content().length;
+            host.onArrival();
+        }
+    }
+
+    boolean isReadable() {
+        return !received.isEmpty();
+    }
+
+    @Override
+    public SocketAddress receive(ByteBuffer buffer) {
+        SimulatedNetwork.Datagram datagram = received.poll();
+        if (datagram == null) {
+            return null;
+        }
+        receivedLength -= datagram.content().length;
+        buffer.put(datagram.content());
+        return datagram.source();
+    }
+
+    @Override
+    public int send(ByteBuffer buffer, SocketAddress target) {
+        byte[] content = new byte[buffer.remaining()];
+        buffer.get(content);
+        if (!host.isDead()) {
+            host.network.send(host.node, local, ((InetSocketAddress) target).getPort(), content);
+        }
+        return content.length;
+    }
+
+    @Override
+    public int write(ByteBuffer buffer) {
+        return send(buffer, remote);
+    }
+
+    @Override
+    public DatagramChannel bind(SocketAddress address) throws IOException {
+        int port = host.network.bind(this, ((InetSocketAddress) address).getPort());
+        local = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
+        return this;
+    }
+
+    @Override
+    protected void implCloseSelectableChannel() {
+        if (local != null) {
+            host.network.unbind(local.getPort());
+        }
+    }
+
+    @Override
+    public DatagramChannel connect(SocketAddress address) {
+        remote = (InetSocketAddress) address;
+        return this;
+    }
+
+    @Override
+    public DatagramChannel disconnect() {
+        return connect(null);
+    }
+
+    @Override
+    public boolean isConnected() {
+        return remote != null;
+    }
+
+    @Override
+    public SocketAddress getRemoteAddress() {
+        return remote;
+    }
+
+    @Override
+    public SocketAddress getLocalAddress() {
+        return local;
+    }
+
+    @Override
+    public <T> DatagramChannel setOption(SocketOption<T> name, T value) {
+        return this;
+    }
+
+    /** Aeron asks only for the sizes of the buffers. */
+    @Override
+    public <T> T getOption(SocketOption<T> name) {
+        return name.type().cast(NodeSettings.SOCKET_BUFFER_LENGTH);
+    }
+
+    @Override
+    public Set<SocketOption<?>> supportedOptions() {
+        return Set.of();
+    }
+
+    @Override
+    protected void implConfigureBlocking(boolean isBlocking) {
+        // It never blocks.
+    }
+
+    @Override
+    public DatagramSocket socket() {
+        throw unused();
+    }
+
+    @Override
+    public int read(ByteBuffer buffer) {
+        throw unused();
+    }
+
+    @Override
+    public long read(ByteBuffer[] buffers, int offset, int length) {
+        throw unused();
+    }
+
+    @Override
+    public long write(ByteBuffer[] buffers, int offset, int length) {
+        throw unused();
+    }
+
+    @Override
+    public MembershipKey join(InetAddress group, NetworkInterface network) {
+        throw unused();
+    }
+
+    @Override
+    public MembershipKey join(InetAddress group, NetworkInterface network, InetAddress source) {
+        throw unused();
+    }
+
+    private static IllegalStateException unused() {
+        return new IllegalStateException("call is not simulated");
+    }
+}
