@@ -49,6 +49,9 @@ config: ""
 # uninstall the release and install it again.
 maintenance: false
 
+# An upgrade replaces only the pods with this number or a higher one. The others keep their revision even if they are recreated.
+updatePartition: 0
+
 # error, warn, info, debug or trace.
 logLevel: info
 

@@ -47,6 +47,20 @@ stomp: 61613
 {{- end }}
 {{- end }}
 
+{{/* The names of the variables whose values Kubernetes fills in, wholly or in part, and which may therefore be secret. */}}
+{{- define "epona.secretVariables" -}}
+{{- $names := list -}}
+{{- range .Values.extraEnv -}}
+{{- if or .valueFrom (contains "$(" (toString .value)) -}}
+{{- $names = append $names .name -}}
+{{- end -}}
+{{- end -}}
+{{- if contains "$(" (toString .Values.javaOptions) -}}
+{{- $names = append $names "EPONA_JAVA_OPTS" -}}
+{{- end -}}
+{{- join " " $names -}}
+{{- end }}
+
 {{/* Takes the chart's context, and the keys of the values that the pod has unchanged. */}}
 {{- define "epona.podSettings" -}}
 {{- $values := (first .).Values -}}

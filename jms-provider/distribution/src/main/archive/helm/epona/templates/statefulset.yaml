@@ -14,6 +14,10 @@ spec:
   podManagementPolicy: Parallel
   updateStrategy:
     type: RollingUpdate
+    {{- with .Values.updatePartition }}
+    rollingUpdate:
+      partition: {{ . }}
+    {{- end }}
   selector:
     matchLabels:
       {{- include "epona.selector" . | nindent 6 }}
@@ -25,7 +29,7 @@ spec:
         {{- toYaml . | nindent 8 }}
         {{- end }}
       annotations:
-        # The configuration file is part of the revision: a pod that a rolling update has not reached restarts with its
+        # The configuration file is part of the revision: a container that a rolling update has not reached restarts with its
         # old settings. A ConfigMap would change for all pods at once, and Helm would delete one that is named by its hash.
         epona.io/config: {{ .Values.config | toJson }}
         {{- with .Values.podAnnotations }}
@@ -58,9 +62,16 @@ spec:
           {{- if .Values.maintenance }}
           command: [sleep, infinity]
           {{- else }}
+          # The scripts are part of the chart, so that they work with the image of an earlier release.
+          command:
+            - bash
+            - -c
+            - |
+              {{- .Root.Files.Get "files/start.sh" | trim | nindent 14 }}
+            - start.sh
           args:
-            - run
-            - --config=/etc/epona/config/epona.properties
+            - "uri={{ include "epona.uri" . }} users={{ .Values.users.enabled }} permissions={{ .Values.users.permissions }}"
+            - {{ include "epona.secretVariables" . | quote }}
             {{- if $isCluster }}
             - --cluster-node=$(POD_INDEX)
             {{- end }}
@@ -108,11 +119,14 @@ spec:
             failureThreshold: 4
           # Passes on the leader, and on a follower once it has caught up. Rolling updates and evictions wait for it.
           readinessProbe:
-            httpGet:
-              path: /health/member
-              port: probes
+            exec:
+              command:
+                - bash
+                - -c
+                - |
+                  {{- .Root.Files.Get "files/ready.sh" | trim | nindent 18 }}
             periodSeconds: 3
-            timeoutSeconds: 3
+            timeoutSeconds: 5
             failureThreshold: 2
           {{- end }}
           resources:
