@@ -98,6 +98,7 @@ services:
       - epona://epona-shard1-0:7667,epona-shard1-1:7667,epona-shard1-2:7667
     environment:
       EPONA_URL: epona://epona-0:7667,epona-1:7667,epona-2:7667
+      MANAGED_SHARDS: epona://epona-shard*
     healthcheck:
       test: [CMD, test, -e, /tmp/joined]
       interval: 2s

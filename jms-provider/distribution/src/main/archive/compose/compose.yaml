@@ -54,6 +54,7 @@ services:
       - epona://epona-shard1:7677
     environment:
       EPONA_URL: epona://epona:7667
+      MANAGED_SHARDS: epona://epona-shard*
     healthcheck:
       test: [CMD, test, -e, /tmp/joined]
       interval: 2s

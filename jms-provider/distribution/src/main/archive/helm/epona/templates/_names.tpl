@@ -20,13 +20,32 @@ app.kubernetes.io/name: epona
 app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{- end }}
 
+{{/*
+Takes the chart's context, and any annotations. Ends with the labels. Argo CD must not prune a further shard when shards is
+lowered, since the shard map may still name it.
+*/}}
 {{- define "epona.metadata" -}}
+{{- $context := first . -}}
+{{- $annotations := dict -}}
+{{- range rest . -}}
+{{- $annotations = merge $annotations (. | default dict) -}}
+{{- end -}}
+{{- with $context -}}
+{{- if .Shard -}}
+{{- $key := "argocd.argoproj.io/sync-options" -}}
+{{- $_ := set $annotations $key (list (get $annotations $key) "Prune=false" | compact | join ",") -}}
+{{- end -}}
 namespace: {{ .Release.Namespace | quote }}
+{{- with $annotations }}
+annotations:
+  {{- toYaml . | nindent 2 }}
+{{- end }}
 labels:
   {{- include "epona.selector" . | nindent 2 }}
   app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
   app.kubernetes.io/managed-by: {{ .Release.Service }}
   helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
+{{- end }}
 {{- end }}
 
 {{/* The DNS domain of the pods. */}}

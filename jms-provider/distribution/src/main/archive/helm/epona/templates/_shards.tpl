@@ -15,7 +15,21 @@ release's name, the others as RELEASE-shardN. So no selector matches another sha
 {{- $root := first . -}}
 {{- $name := ternary $root.Release.Name (printf "%s-shard%d" $root.Release.Name (last .)) (eq (last .) 0) -}}
 {{- $release := merge (dict "Name" $name) $root.Release -}}
-{{- include (index . 1) (dict "Values" $root.Values "Chart" $root.Chart "Release" $release "Root" $root) -}}
+{{- include (index . 1) (dict "Values" $root.Values "Chart" $root.Chart "Release" $release "Root" $root "Shard" (last .)) -}}
+{{- end }}
+
+{{/* A shell pattern for the addresses of this release's further shards, however many it has had. */}}
+{{- define "epona.shardPattern" -}}
+{{- $release := dict "Release" (dict "Name" (printf "%s-shard*" .Release.Name)) -}}
+*://{{ include "epona.uncheckedName" $release }}-0.{{ .Release.Namespace }}.svc:*
+{{- end }}
+
+{{/*
+Not empty if the release has the Job. A single shard has nothing to join, but an adminSecret suggests that there were more,
+which the Job then looks for in the shard map.
+*/}}
+{{- define "epona.hasJoin" -}}
+{{- if or (gt (int .Values.shards) 1) .Values.users.adminSecret }}true{{ end -}}
 {{- end }}
 
 {{/* The labels of the pod that joins the shards. */}}

@@ -4,7 +4,7 @@ apiVersion: v1
 kind: ConfigMap
 metadata:
   name: {{ include "epona.name" . }}
-  {{- include "epona.metadata" . | nindent 2 }}
+  {{- include "epona.metadata" (list .) | nindent 2 }}
 data:
   # For applications, through configMapKeyRef.
   uri: {{ include "epona.uri" . | quote }}

@@ -1,16 +1,21 @@
 {{- include "epona.validateShards" . -}}
-{{- if and (gt (int .Values.shards) 1) (not .Values.maintenance) -}}
+{{- if and (include "epona.hasJoin" .) (not .Values.maintenance) -}}
+{{- $hook := dict "helm.sh/hook" "post-install,post-upgrade" "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" -}}
 apiVersion: batch/v1
 kind: Job
 metadata:
   name: {{ include "epona.name" . }}-join
-  {{- include "epona.metadata" . | nindent 2 }}
-  annotations:
-    helm.sh/hook: post-install,post-upgrade
-    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+  {{- include "epona.metadata" (list . $hook) | nindent 2 }}
 spec:
   # It fails until all shards are up.
   backoffLimit: 10
+  # A retry cannot bring back a shard that the release has lost.
+  podFailurePolicy:
+    rules:
+      - action: FailJob
+        onExitCodes:
+          operator: In
+          values: [3]
   template:
     metadata:
       labels:
@@ -32,6 +37,8 @@ spec:
           env:
             - name: EPONA_URL
               value: "{{ include "epona.uri" . }}?connectTimeoutMs=60000{{ if .Values.tls.enabled }}&tlsTrust=/etc/epona/tls/ca.crt{{ end }}"
+            - name: MANAGED_SHARDS
+              value: {{ include "epona.shardPattern" . | quote }}
             {{- if .Values.users.enabled }}
             {{- range $name, $key := dict "SHARD_ADMIN" "username" "EPONA_PASSWORD" "password" }}
             - name: {{ $name }}
@@ -39,6 +46,9 @@ spec:
                 secretKeyRef:
                   name: {{ $.Values.users.adminSecret | quote }}
                   key: {{ $key }}
+                  {{- if le (int $.Values.shards) 1 }}
+                  optional: true
+                  {{- end }}
             {{- end }}
             {{- end }}
           resources:

@@ -5,7 +5,7 @@ apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
   name: {{ include "epona.name" . }}
-  {{- include "epona.metadata" . | nindent 2 }}
+  {{- include "epona.metadata" (list .) | nindent 2 }}
 spec:
   podSelector:
     matchLabels:
@@ -25,7 +25,7 @@ spec:
       {{- with .Values.networkPolicy.clientsFrom }}
       from:
         {{- toYaml . | nindent 8 }}
-        {{- if gt (int $.Values.shards) 1 }}
+        {{- if include "epona.hasJoin" $ }}
         - podSelector:
             matchLabels:
               {{- include "epona.joinSelector" $.Root | nindent 14 }}

@@ -6,7 +6,7 @@ apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
   name: {{ include "epona.name" . }}
-  {{- include "epona.metadata" . | nindent 2 }}
+  {{- include "epona.metadata" (list .) | nindent 2 }}
 spec:
   maxUnavailable: 1
   selector:

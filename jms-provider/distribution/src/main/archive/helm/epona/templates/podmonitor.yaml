@@ -5,7 +5,7 @@ apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata:
   name: {{ include "epona.name" . }}
-  {{- include "epona.metadata" . | nindent 2 }}
+  {{- include "epona.metadata" (list .) | nindent 2 }}
     {{- with .Values.metrics.podMonitorLabels }}
     {{- toYaml . | nindent 4 }}
     {{- end }}

@@ -5,7 +5,7 @@ apiVersion: v1
 kind: Service
 metadata:
   name: {{ include "epona.name" . }}-nodes
-  {{- include "epona.metadata" . | nindent 2 }}
+  {{- include "epona.metadata" (list .) | nindent 2 }}
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
@@ -22,11 +22,7 @@ apiVersion: v1
 kind: Service
 metadata:
   name: {{ include "epona.name" $ }}-{{ $node }}
-  {{- include "epona.metadata" $ | nindent 2 }}
-  {{- with $.Values.service.annotations }}
-  annotations:
-    {{- toYaml . | nindent 4 }}
-  {{- end }}
+  {{- include "epona.metadata" (list $ $.Values.service.annotations) | nindent 2 }}
 spec:
   type: {{ $.Values.service.type }}
   publishNotReadyAddresses: true

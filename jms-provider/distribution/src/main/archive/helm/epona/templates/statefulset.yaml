@@ -6,7 +6,7 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: {{ include "epona.name" . }}
-  {{- include "epona.metadata" . | nindent 2 }}
+  {{- include "epona.metadata" (list .) | nindent 2 }}
 spec:
   replicas: {{ .Values.replicas }}
   serviceName: {{ include "epona.name" . }}-nodes
