@@ -30,6 +30,14 @@ spec:
             matchLabels:
               {{- include "epona.joinSelector" $.Root | nindent 14 }}
         {{- end }}
+        {{- if gt (int $.Values.shards) 1 }}
+        # A command or a bridge in a pod is a client of all shards.
+        {{- range $shard := until (int $.Values.shards) }}
+        - podSelector:
+            matchLabels:
+              {{- include "epona.onShard" (list $.Root "epona.selector" $shard) | nindent 14 }}
+        {{- end }}
+        {{- end }}
       {{- end }}
     - ports:
         - port: probes
