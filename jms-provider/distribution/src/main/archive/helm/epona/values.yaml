@@ -85,6 +85,8 @@ cluster:
   mtu: 1280
   # required: at most one node on each machine. preferred: for a test cluster with fewer machines than nodes.
   antiAffinity: required
+  # Spreads the nodes evenly over zones: preferred, required or none. A zone in topologySpreadConstraints replaces it.
+  zoneSpread: preferred
 
 metrics:
   # Serves /metrics on the probe port, without authentication.
@@ -100,6 +102,9 @@ networkPolicy:
   clientsFrom: []
   probesFrom: []
 
+# true leaves runAsUser, runAsGroup and fsGroup to the platform, as OpenShift requires.
+arbitraryUserId: false
+
 podSecurityContext:
   runAsNonRoot: true
   runAsUser: 7667
@@ -108,6 +113,11 @@ podSecurityContext:
   fsGroupChangePolicy: OnRootMismatch
   seccompProfile:
     type: RuntimeDefault
+
+# For the Job that joins the shards. These override podAnnotations and podLabels, such as to turn off a sidecar.
+join:
+  podAnnotations: {}
+  podLabels: {}
 
 podAnnotations: {}
 podLabels: {}

@@ -64,8 +64,12 @@ stomp: 61613
 {{/* Takes the chart's context, and the keys of the values that the pod has unchanged. */}}
 {{- define "epona.podSettings" -}}
 {{- $values := (first .).Values -}}
+{{- $security := $values.podSecurityContext | default dict -}}
+{{- if $values.arbitraryUserId -}}
+{{- $security = omit $security "runAsUser" "runAsGroup" "fsGroup" -}}
+{{- end -}}
 securityContext:
-  {{- toYaml $values.podSecurityContext | nindent 2 }}
+  {{- toYaml $security | nindent 2 }}
 {{- with $values.image.pullSecrets }}
 imagePullSecrets:
   {{- range . }}
@@ -77,6 +81,22 @@ imagePullSecrets:
 {{ dict $key . | toYaml }}
 {{- end }}
 {{- end }}
+{{- end }}
+
+{{/* The given constraints and, unless they have one already, a cluster's constraint for zones. */}}
+{{- define "epona.spread" -}}
+{{- $constraints := .Values.topologySpreadConstraints | default list -}}
+{{- $zone := "topology.kubernetes.io/zone" -}}
+{{- $mode := .Values.cluster.zoneSpread | default "preferred" -}}
+{{- range $constraints -}}
+{{- if eq (toString .topologyKey) $zone }}{{ $mode = "none" }}{{ end -}}
+{{- end -}}
+{{- if and (gt (int .Values.replicas) 1) (ne $mode "none") -}}
+{{- $selector := dict "matchLabels" (include "epona.selector" . | fromYaml) -}}
+{{- $action := ternary "DoNotSchedule" "ScheduleAnyway" (eq $mode "required") -}}
+{{- $constraints = append $constraints (dict "maxSkew" 1 "topologyKey" $zone "whenUnsatisfiable" $action "labelSelector" $selector) -}}
+{{- end -}}
+{{- with $constraints }}{{ toYaml . }}{{ end -}}
 {{- end }}
 
 {{/* Rejects values that would leave the broker open by accident, or stall a rolling update. */}}

@@ -18,8 +18,14 @@ spec:
           values: [3]
   template:
     metadata:
+      {{- $own := .Values.join | default dict }}
       labels:
-        {{- include "epona.joinSelector" . | nindent 8 }}
+        {{- $selector := include "epona.joinSelector" . | fromYaml }}
+        {{- mergeOverwrite dict (.Values.podLabels | default dict) ($own.podLabels | default dict) $selector | toYaml | nindent 8 }}
+      {{- with mergeOverwrite dict (.Values.podAnnotations | default dict) ($own.podAnnotations | default dict) }}
+      annotations:
+        {{- toYaml . | nindent 8 }}
+      {{- end }}
     spec:
       restartPolicy: Never
       automountServiceAccountToken: false

@@ -41,7 +41,11 @@ spec:
       enableServiceLinks: false
       # A graceful shutdown waits for the final fsync. In maintenance, sleep ignores SIGTERM.
       terminationGracePeriodSeconds: {{ if .Values.maintenance }}1{{ else }}120{{ end }}
-      {{- include "epona.podSettings" (list . "nodeSelector" "tolerations" "topologySpreadConstraints" "priorityClassName") | trim | nindent 6 }}
+      {{- include "epona.podSettings" (list . "nodeSelector" "tolerations" "priorityClassName") | trim | nindent 6 }}
+      {{- with include "epona.spread" . }}
+      topologySpreadConstraints:
+        {{- . | nindent 8 }}
+      {{- end }}
       {{- if $isCluster }}
       {{- $sameRelease := dict "matchLabels" (include "epona.selector" . | fromYaml) }}
       {{- $term := dict "topologyKey" "kubernetes.io/hostname" "labelSelector" $sameRelease }}
