@@ -2,10 +2,13 @@
 # Runs a command as a container engine would: as an unprivileged user, on a read-only root with only the given mounts.
 # It must be started in a new mount namespace, so that nothing here is visible outside.
 #
-# usage: run.sh ROOT USER:GROUP WORKDIR [KIND SOURCE TARGET]... -- [NAME=VALUE]... COMMAND...
+# usage: run.sh ROOT USER:GROUP[:SUPPLEMENTARY_GROUP] WORKDIR [KIND SOURCE TARGET]... -- [NAME=VALUE]... COMMAND...
 # KIND is ro or rw for a bind mount of SOURCE, or tmpfs with SOURCE as its options.
 set -eu
-root=$1 user=$2 workdir=$3
+root=$1 workdir=$3
+IFS=: read -r user group supplementary <<END
+$2
+END
 shift 3
 
 attach() {
@@ -38,7 +41,7 @@ done
 mkdir -p "$root/proc" "$root/tmp" "$root/etc"
 mount --rbind /proc "$root/proc"
 ln -s /proc/self/fd "$root/dev/fd"
-echo "epona:x:$user::$workdir:/usr/sbin/nologin" >"$root/etc/passwd"
+printf '%s\n' root:x:0:0::/root:/bin/sh "epona:x:7667:7667::$workdir:/usr/sbin/nologin" >"$root/etc/passwd"
 printf 'passwd: files\nhosts: files\n' >"$root/etc/nsswitch.conf"
 
 while [ "$1" != -- ]; do
@@ -47,5 +50,5 @@ while [ "$1" != -- ]; do
 done
 shift
 mount -o remount,ro "$root"
-exec chroot "$root" setpriv --reuid "${user%:*}" --regid "${user#*:}" --clear-groups --no-new-privs \
+exec chroot "$root" setpriv --reuid "$user" --regid "${group:-$user}" --groups "${supplementary:-${group:-$user}}" --no-new-privs \
     env -i -C "$workdir" PATH=/opt/epona/bin:/usr/bin:/bin JAVA_HOME="$JAVA_HOME" "$@"

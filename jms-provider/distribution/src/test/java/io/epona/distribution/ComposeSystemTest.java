@@ -88,6 +88,10 @@ class ComposeSystemTest {
         YamlNode join = services.at("join-" + shards);
         List<String> addresses = new ArrayList<>(List.of(join.text("environment", "EPONA_URL")));
         join.at("command").items().forEach(address -> addresses.add(address.text()));
+        String prefix = join.text("environment", "MANAGED_SHARDS").replace("*", "");
+        assertEquals(
+                addresses.subList(1, shards),
+                addresses.stream().filter(each -> each.startsWith(prefix)).toList());
         Set<String> volumes = new HashSet<>();
         for (String address : addresses) {
             for (EponaUri.Host host : EponaUri.parse(address).hosts()) {
@@ -121,6 +125,35 @@ class ComposeSystemTest {
         }
     }
 
+    @Test
+    void shouldFailTheJoinWhileTheMapNamesAShardThatIsNoLongerDeployed() throws Exception {
+        try (EponaBroker first = broker("first")) {
+            String removed;
+            try (EponaBroker second = broker("second")) {
+                removed = second.uri();
+                assertEquals(0, join(first, removed).exitCode());
+                assertEquals(3, join(first).exitCode());
+                assertEquals(0, joinManaging("epona://elsewhere*", first).exitCode(), "a shard added by hand");
+            }
+
+            ShellCommand unreachable = join(first);
+
+            assertEquals(3, unreachable.exitCode());
+            assertTrue(unreachable.err().toString().contains("before you lower it: address=" + removed));
+        }
+    }
+
+    @Test
+    void shouldPassTheJoinOnceAShardIsDrained() throws Exception {
+        try (EponaBroker first = broker("first");
+                EponaBroker second = broker("second")) {
+            assertEquals(0, join(first, second.uri()).exitCode());
+            ShellCommand.run(directory, image.home() + "/bin/epona", "shards", "drain", "1", "--url", first.uri());
+
+            assertEquals(0, join(first).exitCode());
+        }
+    }
+
     private EponaBroker broker(String name) throws BrokerStartException {
         return EponaBroker.builder()
                 .dataDirectory(directory.resolve(name))
@@ -130,11 +163,17 @@ class ComposeSystemTest {
     }
 
     private ShellCommand join(EponaBroker first, String... addresses) throws IOException {
+        return joinManaging("epona://*", first, addresses);
+    }
+
+    private ShellCommand joinManaging(String pattern, EponaBroker first, String... addresses) throws IOException {
         List<String> words = new ArrayList<>(List.of("sh", image.home() + "/lib/join-shards.sh"));
         words.addAll(List.of(addresses));
         String path = image.home() + "/bin:" + System.getenv("PATH");
         return ShellCommand.start(
-                directory, Map.of("PATH", path, "EPONA_URL", first.uri()), words.toArray(new String[0]));
+                directory,
+                Map.of("PATH", path, "EPONA_URL", first.uri(), "MANAGED_SHARDS", pattern),
+                words.toArray(new String[0]));
     }
 
     @Test
@@ -144,6 +183,26 @@ class ComposeSystemTest {
             awaitHealthy(sandbox, List.of(start(sandbox, services.get(0), 10)));
 
             assertServes(sandbox, services);
+        }
+    }
+
+    /** An engine copies the owner and mode of the image's directory to a new volume. */
+    @Test
+    void shouldServeUnderAUserIdThatTheImageDoesNotKnow() throws Exception {
+        String install = image.instructions().stream()
+                .filter(line -> line.contains("install -d"))
+                .findFirst()
+                .orElseThrow()
+                .replace("&&", "")
+                .replace(image.argument("VOLUME"), "volume")
+                .replace("epona", image.argument("USER"));
+        try (ContainerSandbox sandbox = new ContainerSandbox(directory, image)) {
+            ShellCommand.run(directory, "sh", "-c", install);
+            List<Mount> mounts = List.of(
+                    Mount.writable(directory.resolve("volume"), image.argument("VOLUME")), Mount.tmpfs("exec", "/tmp"));
+            ContainerSpec spec = new ContainerSpec("epona", "1000680000:0", List.of(), List.of(), Map.of(), mounts);
+
+            awaitHealthy(sandbox, List.of(sandbox.run(spec, 10)));
         }
     }
 

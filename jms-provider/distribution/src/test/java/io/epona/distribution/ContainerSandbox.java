@@ -90,6 +90,16 @@ final class ContainerSandbox implements AutoCloseable {
                 ip link set veth%1$d master br0 up""".formatted(host, MTU, network.pid()));
         shell(network, "ip address add " + address + "/24 dev eth0; ip link set eth0 up");
         Path hosts = Files.writeString(directory.resolve("hosts-" + network.pid()), hosts(spec.dnsName(), address));
+        return launch(spec, address, network, hosts);
+    }
+
+    /** Starts a container again that has exited, with the same address and volumes. */
+    Container restart(Container container) throws IOException {
+        containers.remove(container);
+        return launch(container.spec(), container.address(), container.network(), container.hosts());
+    }
+
+    private Container launch(ContainerSpec spec, String address, ShellCommand network, Path hosts) throws IOException {
         List<String> command = new ArrayList<>(spec.command().isEmpty() ? image.words("ENTRYPOINT") : spec.command());
         command.addAll(spec.command().isEmpty() && spec.arguments().isEmpty() ? image.words("CMD") : spec.arguments());
         Container container = new Container(spec, address, network, enter(network, spec, hosts, command), hosts);
@@ -119,9 +129,12 @@ final class ContainerSandbox implements AutoCloseable {
 
     /** Runs the image's health check. */
     boolean isHealthy(Container container) throws IOException, InterruptedException {
-        return enter(container.network(), container.spec(), container.hosts(), image.words("HEALTHCHECK"))
-                        .exitCode()
-                == 0;
+        return exec(container, image.words("HEALTHCHECK")).exitCode() == 0;
+    }
+
+    /** Starts a command with the network, environment and volumes of a container, but with a tmpfs of its own. */
+    ShellCommand exec(Container container, List<String> command) throws IOException {
+        return enter(container.network(), container.spec(), container.hosts(), command);
     }
 
     /** Starts a command in the hub, which sees only the files under {@code /client}. */

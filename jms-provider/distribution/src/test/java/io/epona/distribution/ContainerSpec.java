@@ -8,7 +8,7 @@ import java.util.Map;
  * What a manifest or a Compose file adds to the image.
  *
  * @param dnsName resolves to the container's address
- * @param user as {@code UID:GID}
+ * @param user as {@code UID:GID}, or with a supplementary group as {@code UID:GID:GID}
  * @param command empty for the entry point of the image
  * @param arguments empty for those of the image
  */

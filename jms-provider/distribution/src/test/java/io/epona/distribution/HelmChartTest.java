@@ -10,6 +10,7 @@ import io.epona.server.BuildVersion;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,6 +27,7 @@ class HelmChartTest {
             strings = {
                 "replicas=3",
                 "maintenance=true",
+                "updatePartition=2,arbitraryUserId=true,cluster.zoneSpread=required,users.adminSecret=a,join.podLabels.a=b",
                 "shards=2,users.adminSecret=a,image.pullSecrets={a},nodeSelector.a=b,metrics.enabled=true,metrics.podMonitor=true",
                 "replicas=1,users.enabled=false,tls.enabled=false,networkPolicy.enabled=false",
                 "replicas=7,amqp.enabled=true,stomp.enabled=true,stomp.origins={*},users.permissions=true,metrics.enabled=true,metrics.podMonitor=true,podLabels.a=b,"
@@ -48,6 +50,8 @@ class HelmChartTest {
         "storage.size=20GB, size",
         "logLevel=loud, logLevel",
         "replicas=2, replicas",
+        "updatePartition=-1, updatePartition",
+        "cluster.zoneSpread=always, zoneSpread",
         "shards=0, shards",
         "shards=17, shards",
         "shards=2, users.adminSecret",
@@ -114,6 +118,7 @@ class HelmChartTest {
                         .map(set -> set.text("spec", "selector", "matchLabels", "app.kubernetes.io/instance"))
                         .toList());
         List<String> uris = three.all("ConfigMap").stream()
+                .filter(map -> map.at("data", "uri").isPresent())
                 .map(map -> map.text("data", "uri"))
                 .toList();
         YamlNode join = three.all("Job")
@@ -126,24 +131,27 @@ class HelmChartTest {
     }
 
     @Test
-    void shouldLetTheJoinReachShardsThatAdmitOnlySomeClients() throws Exception {
+    void shouldLetTheJoinAndAllShardsReachShardsThatAdmitOnlySomeClients() throws Exception {
         RenderedChart chart = RenderedChart.of(
                 directory,
                 REQUIRED
-                        + ",shards=2,users.adminSecret=admin,networkPolicy.clientsFrom[0].podSelector.matchLabels.a=b");
+                        + ",shards=3,users.adminSecret=admin,networkPolicy.clientsFrom[0].podSelector.matchLabels.a=b");
 
-        YamlNode labels = chart.all("Job").get(0).at("spec", "template", "metadata", "labels");
-        assertEquals(
-                List.of(labels, labels),
-                chart.all("NetworkPolicy").stream()
-                        .map(policy -> policy.at("spec", "ingress")
-                                .items()
-                                .get(1)
-                                .at("from")
-                                .items()
-                                .get(1))
-                        .map(peer -> peer.at("podSelector", "matchLabels"))
-                        .toList());
+        List<Map<String, String>> pods = new ArrayList<>();
+        pods.add(Map.of("a", "b"));
+        pods.add(chart.joinPod().at("metadata", "labels").texts());
+        chart.all("StatefulSet")
+                .forEach(set -> pods.add(
+                        set.at("spec", "template", "metadata", "labels").texts()));
+        assertEquals(3, chart.all("NetworkPolicy").size());
+        for (YamlNode policy : chart.all("NetworkPolicy")) {
+            YamlNode clients = policy.at("spec", "ingress").items().get(1);
+            assertEquals(
+                    pods,
+                    clients.at("from").items().stream()
+                            .map(peer -> peer.at("podSelector", "matchLabels").texts())
+                            .toList());
+        }
     }
 
     @Test

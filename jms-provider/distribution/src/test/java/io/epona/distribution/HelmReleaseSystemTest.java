@@ -73,6 +73,154 @@ class HelmReleaseSystemTest {
     }
 
     @Test
+    void shouldServeWithItsLastWorkingSettingsButStayUnready() throws Exception {
+        String good = "replicas=1,config=# it's $HOME\ndestinations.orders.maxMessages=7";
+        try (SandboxRelease release = install(good)) {
+            release.startAll();
+            succeed(release, "send queue://orders --count 7");
+
+            for (String bad : List.of(
+                    "config=resumeGraceMs=soon",
+                    "config=http.port=7667",
+                    "javaOptions=-XX:+NoSuchOption",
+                    "extraEnv[0].name=EPONA_RESUME_GRACE_MS,extraEnv[0].value=soon")) {
+                release.upgrade("replicas=1," + bad);
+                fallBack(release, 0);
+                assertEquals(4, release.client("status").exitCode(), "the queue has its old limit");
+            }
+
+            release.upgrade("replicas=1");
+            release.recreate(0);
+            release.awaitReady();
+            succeed(release, "status");
+        }
+    }
+
+    @Test
+    void shouldTryTheNewSettingsAgainWhenAFallbackEnds() throws Exception {
+        try (SandboxRelease release = install("replicas=1")) {
+            release.startAll();
+            release.upgrade("replicas=1,config=resumeGraceMs=soon");
+            fallBack(release, 0);
+
+            release.sandbox.signal(release.pod(0), "KILL");
+            release.restartAfterFailure(0);
+
+            assertTrue(release.restartAfterFailure(0).contains("resumeGraceMs"));
+        }
+    }
+
+    @Test
+    void shouldNotFallBackToSettingsWithoutUsers() throws Exception {
+        try (SandboxRelease release = install("replicas=1,users.enabled=false")) {
+            release.startAll();
+
+            release.upgrade("replicas=1,config=resumeGraceMs=soon");
+            release.recreate(0);
+            release.restartAfterFailure(0);
+
+            assertTrue(release.restartAfterFailure(0).contains("resumeGraceMs"));
+        }
+    }
+
+    @Test
+    void shouldNotSaveAVariableFromASecret() throws Exception {
+        String variable = "replicas=1,extraEnv[0].name=EPONA_RESUME_GRACE_MS,"
+                + "extraEnv[0].valueFrom.secretKeyRef.name=grace,extraEnv[0].valueFrom.secretKeyRef.key=ms";
+        Files.writeString(Files.createDirectory(directory.resolve("grace")).resolve("ms"), "54321");
+        try (SandboxRelease release = install(variable)) {
+            release.startAll();
+
+            String saved = Files.readString(directory.resolve("data-epona-0/last-ready-settings"));
+            assertTrue(saved.contains("EPONA_PORT") && !saved.contains("54321"), saved);
+        }
+    }
+
+    @Test
+    @Tag("soak")
+    void shouldKeepTheQuorumWhenTwoPodsGetABadRevision() throws Exception {
+        try (SandboxRelease release = install("replicas=3")) {
+            release.startAll();
+
+            release.upgrade("config=resumeGraceMs=soon");
+            fallBack(release, 2);
+            fallBack(release, 1);
+            succeed(release, "send queue://orders --count 2");
+
+            release.upgrade("config=resumeGraceMs=9000");
+            for (int number = 2; number >= 0; number--) {
+                int index = number;
+                release.recreate(index);
+                release.sandbox.await(() -> release.passes(index, "readinessProbe"), "pod is ready");
+            }
+            assertEquals(2, browse(release));
+        }
+    }
+
+    /** As with {@code kubectl apply}, which goes on after the rejected ConfigMap. */
+    @Test
+    @Tag("soak")
+    void shouldLoseNothingWhenReplicasChangePastTheGuards() throws Exception {
+        try (SandboxRelease release = install("replicas=1")) {
+            release.startAll();
+            succeed(release, "send queue://orders --count 2");
+
+            release.upgrade("replicas=3");
+            for (int index = 1; index < 3; index++) {
+                release.start(index, 10 + index);
+                release.publish(index);
+            }
+            release.sandbox.await(() -> release.sandbox.logs().contains("node waits"), "new nodes form no cluster");
+            release.recreate(0);
+            release.awaitReady();
+
+            release.upgrade("replicas=1");
+            release.delete(2);
+            release.delete(1);
+            release.recreate(0);
+            release.restartAfterFailure(0);
+            assertEquals(3, release.pod(0).process().exitCode());
+            assertTrue(release.sandbox.logs().contains("directory of a cluster node"), release.sandbox::logs);
+
+            release.upgrade("replicas=3");
+            release.sandbox.remove(release.pod(0));
+            release.startAll();
+            assertEquals(2, browse(release));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    @Tag("soak")
+    void shouldKeepItsDataUnderAUserIdThatTheImageDoesNotKnow(int replicas) throws Exception {
+        try (SandboxRelease release = install("replicas=" + replicas)) {
+            release.startAll();
+            succeed(release, "send queue://orders --count 2");
+
+            release.upgrade("arbitraryUserId=true,replicas=" + replicas);
+            for (int index = 0; index < replicas; index++) {
+                release.recreate(index);
+                release.awaitReady();
+            }
+
+            succeed(release, "send queue://orders --count 1");
+            assertEquals(3, browse(release));
+        }
+    }
+
+    /** Recreates a pod from a revision on which it fails. */
+    private static void fallBack(SandboxRelease release, int index) throws Exception {
+        release.recreate(index);
+        release.restartAfterFailure(index);
+        release.sandbox.await(() -> release.sandbox.isHealthy(release.pod(index)), "broker runs");
+        assertFalse(release.passes(index, "readinessProbe"));
+    }
+
+    private static int browse(SandboxRelease release) throws Exception {
+        return succeed(release, "messages browse queue://orders --json").size();
+    }
+
+    @Test
     @Tag("soak")
     void shouldBootstrapAndPassARollingUpdateToNewAddresses() throws Exception {
         try (SandboxRelease release = installCluster()) {
@@ -142,8 +290,7 @@ class HelmReleaseSystemTest {
                 release.run(manual.block(RESTORE, number));
             }
 
-            assertEquals(
-                    2, succeed(release, "messages browse queue://orders --json").size());
+            assertEquals(2, browse(release));
         }
     }
 

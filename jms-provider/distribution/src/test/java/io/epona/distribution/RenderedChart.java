@@ -17,6 +17,9 @@ record RenderedChart(List<YamlNode> manifests) {
     /** The values without which the chart does not install. */
     static final String REQUIRED = "image.repository=epona,users.secret=epona-users,tls.secret=epona-tls";
 
+    /** From a namespace's range, as OpenShift assigns it to a pod without a user id or {@code fsGroup}. */
+    private static final String ASSIGNED_ID = "1000680000";
+
     private static final String CHART =
             Path.of("src/main/archive/helm/epona").toAbsolutePath().toString();
 
@@ -83,14 +86,20 @@ record RenderedChart(List<YamlNode> manifests) {
         return services.get(0).text("metadata", "name") + ".messaging.svc";
     }
 
-    /** @param directory has a subdirectory for each Secret, and keeps the volumes */
+    /** The template of the pod that joins the shards. */
+    YamlNode joinPod() {
+        return all("Job").get(0).at("spec", "template");
+    }
+
+    /**
+     * Prepares the volumes of a new pod.
+     *
+     * @param directory has a subdirectory for each Secret, and keeps the volumes
+     */
     ContainerSpec spec(int index, Path directory) throws IOException, InterruptedException {
         Map<String, String> environment = new LinkedHashMap<>();
         for (YamlNode variable : container().at("env").items()) {
-            boolean isIndex = variable.at("valueFrom").isPresent()
-                    && variable.text("valueFrom", "fieldRef", "fieldPath")
-                            .equals("metadata.labels['apps.kubernetes.io/pod-index']");
-            environment.put(variable.text("name"), isIndex ? Integer.toString(index) : variable.text("value"));
+            environment.put(variable.text("name"), value(variable, index, directory));
         }
         List<String> command =
                 container().at("command").items().stream().map(YamlNode::text).toList();
@@ -103,19 +112,39 @@ record RenderedChart(List<YamlNode> manifests) {
         }
         return new ContainerSpec(
                 podName(index) + "." + statefulSet().text("serviceName") + ".messaging.svc.cluster.local",
-                pod().text("securityContext", "runAsUser") + ":" + pod().text("securityContext", "runAsGroup"),
+                String.join(":", id("runAsUser", ASSIGNED_ID), id("runAsGroup", "0"), id("fsGroup", ASSIGNED_ID)),
                 command,
                 arguments,
                 environment,
                 mounts);
     }
 
+    private static String value(YamlNode variable, int index, Path directory) throws IOException {
+        YamlNode secret = variable.at("valueFrom", "secretKeyRef");
+        if (secret.isPresent()) {
+            return Files.readString(directory.resolve(secret.text("name")).resolve(secret.text("key")));
+        } else if (variable.at("valueFrom").isPresent()) {
+            assertEquals(
+                    "metadata.labels['apps.kubernetes.io/pod-index']",
+                    variable.text("valueFrom", "fieldRef", "fieldPath"));
+            return Integer.toString(index);
+        }
+        return variable.text("value");
+    }
+
+    private String id(String key, String assigned) {
+        return pod().at("securityContext").texts().getOrDefault(key, assigned);
+    }
+
     private Mount mount(String name, String target, int index, Path directory)
             throws IOException, InterruptedException {
         YamlNode volume = pod().at("volumes").named(name);
-        if (volume.at("emptyDir").isPresent()) {
-            YamlNode limit = volume.at("emptyDir", "sizeLimit");
-            return Mount.tmpfs(limit.isPresent() ? "size=" + limit.text().replace("i", "") : "exec", target);
+        if (volume.at("emptyDir", "medium").isPresent()) {
+            return Mount.tmpfs("size=" + volume.text("emptyDir", "sizeLimit").replace("i", ""), target);
+        } else if (volume.at("emptyDir").isPresent()) {
+            Path empty = Files.createTempDirectory(directory, name);
+            applyFsGroup(empty, "chmod 2777 \"$0\"");
+            return Mount.writable(empty, target);
         } else if (volume.at("secret").isPresent()) {
             Path secret = directory.resolve(volume.text("secret", "secretName"));
             String mode = Integer.toOctalString(Integer.parseInt(volume.text("secret", "defaultMode")));
@@ -137,12 +166,12 @@ record RenderedChart(List<YamlNode> manifests) {
                 statefulSet().at("volumeClaimTemplates").items().stream()
                         .anyMatch(claim -> claim.text("metadata", "name").equals(name)),
                 name);
-        applyFsGroup(files, "chmod 2770 \"$0\"; mkdir -p -m 700 \"$0/lost+found\"");
+        applyFsGroup(files, "chmod -R g+rwX \"$0\"; chmod 2770 \"$0\"; mkdir -p -m 700 \"$0/lost+found\"");
         return Mount.writable(files, target);
     }
 
     private void applyFsGroup(Path volume, String script) throws IOException, InterruptedException {
-        String group = pod().text("securityContext", "fsGroup");
+        String group = id("fsGroup", ASSIGNED_ID);
         ShellCommand.run(volume.getParent(), "sh", "-ec", "chgrp -R $1 \"$0\"; " + script, volume.toString(), group);
     }
 }

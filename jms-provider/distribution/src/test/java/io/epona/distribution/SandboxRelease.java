@@ -1,11 +1,13 @@
 package io.epona.distribution;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import io.epona.distribution.ContainerSandbox.Container;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -57,6 +59,26 @@ final class SandboxRelease implements AutoCloseable {
     void start(int index, int host) throws Exception {
         pods.put(index, sandbox.run(chart.spec(index, directory), host));
         sandbox.expose(pod(index), chart.serviceName(index), index + 1);
+    }
+
+    /** Changes the revision that pods are created from. */
+    void upgrade(String values) throws IOException, InterruptedException {
+        chart = RenderedChart.of(directory, RenderedChart.REQUIRED + "," + values);
+    }
+
+    /** Deletes a pod, running or not, and creates it from the latest revision. */
+    void recreate(int index) throws Exception {
+        sandbox.remove(pods.remove(index));
+        start(index, 10 + index);
+        sandbox.publish(pod(index));
+    }
+
+    /** Waits until a pod's container fails, restarts it as the kubelet does, and returns what it had logged. */
+    String restartAfterFailure(int index) throws IOException, InterruptedException {
+        ShellCommand failed = pod(index).process();
+        assertNotEquals(0, failed.exitCode());
+        pods.put(index, sandbox.restart(pod(index)));
+        return failed.out() + " " + failed.err();
     }
 
     /** Waits for the startup probe, and only then publishes the pod's name. */
@@ -129,6 +151,11 @@ final class SandboxRelease implements AutoCloseable {
     /** @param probe the name of a probe of the container */
     boolean passes(int index, String probe) throws IOException, InterruptedException {
         YamlNode spec = chart.container().at(probe);
+        if (spec.at("exec").isPresent()) {
+            List<String> command = new ArrayList<>(List.of("timeout", spec.text("timeoutSeconds")));
+            spec.at("exec", "command").items().forEach(word -> command.add(word.text()));
+            return sandbox.exec(pod(index), command).exitCode() == 0;
+        }
         String port = chart.port(spec.text("httpGet", "port"));
         List<String> response =
                 sandbox.get(pod(index), port, spec.text("httpGet", "path"), spec.text("timeoutSeconds"));
