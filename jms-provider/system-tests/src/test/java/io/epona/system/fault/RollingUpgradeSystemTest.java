@@ -27,11 +27,16 @@ import org.junit.jupiter.api.Timeout;
 
 /** Upgrades a cluster of an earlier release node by node, while clients of both releases are at work. */
 class RollingUpgradeSystemTest {
-    private static final String RELEASE = System.getProperty("epona.release", "");
-    private static final long OLD_EFFECTS_VERSION = Long.getLong("epona.releaseEffects", 6);
+    private static final String RELEASE = System.getProperty("epona.upgradeFrom", "");
+
+    /** The default is that of the release that {@code .ci/build-release} builds. */
+    private static final long OLD_EFFECTS_VERSION = Long.getLong("epona.upgradeFromEffects", 16);
 
     /** More than lies between two snapshots, so that each release takes one for the other. */
     private static final int SNAPSHOT_MIB = 20;
+
+    /** So little that the leader's Raft log still has it, and the node does not resync. */
+    private static final int CATCH_UP_MIB = 4;
 
     private final List<LedgerLoad> loads = new ArrayList<>();
     private List<String> oldRelease;
@@ -40,8 +45,10 @@ class RollingUpgradeSystemTest {
 
     @Test
     @Timeout(value = 15, unit = TimeUnit.MINUTES)
-    void shouldUpgradeUnderLoadAndRejectADowngradeAfterwards() throws Exception {
-        assumeFalse(RELEASE.isEmpty(), "needs a build of 7c3f67c2 in -Depona.release, see docs/internals/testing.md");
+    void shouldUpgradeUnderLoadWithFailoversBetweenTheReleases() throws Exception {
+        assumeFalse(
+                RELEASE.isEmpty(),
+                "needs -Depona.upgradeFrom, which .ci/build-release builds from the full Git history");
         List<Path> jars = releasedJars();
         oldRelease = List.of(
                 "-XX:TieredStopAtLevel=1",
@@ -69,7 +76,7 @@ class RollingUpgradeSystemTest {
         try (Stream<Path> files = Files.walk(Path.of(RELEASE).toAbsolutePath(), 2)) {
             List<Path> jars =
                     files.filter(file -> file.toString().endsWith(".jar")).toList();
-            assertFalse(jars.isEmpty(), "no jars: epona.release=" + RELEASE);
+            assertFalse(jars.isEmpty(), "no jars: epona.upgradeFrom=" + RELEASE);
             return jars;
         }
     }
@@ -84,7 +91,9 @@ class RollingUpgradeSystemTest {
             loads.add(new LedgerLoad(new EponaConnectionFactory(cluster.uri()), "new."));
             traffic.pass(SNAPSHOT_MIB);
             upgrade(leader, cluster.others(leader));
-            rejectDowngrade(cluster.others(awaitLeader()).get(0));
+            if (OLD_EFFECTS_VERSION < EffectsSchemaVersions.SUPPORTED) {
+                rejectDowngrade(cluster.others(awaitLeader()).get(0));
+            }
             for (LedgerLoad load : loads) {
                 FaultLogClock.print(
                         "ledger balances: longestPauseMs=" + load.takeLongestPauseMs() + " confirmed=" + load.finish());
@@ -95,22 +104,47 @@ class RollingUpgradeSystemTest {
         NodeJournalChecks.stopAndCompare(cluster);
     }
 
-    private void upgrade(ClusterNodeProcess leader, List<ClusterNodeProcess> followers) throws Exception {
-        restart(followers.get(0), false);
+    /** @param last the first leader, which keeps the old release the longest */
+    private void upgrade(ClusterNodeProcess last, List<ClusterNodeProcess> followers) throws Exception {
+        ClusterNodeProcess first = followers.get(0);
+        ClusterNodeProcess second = followers.get(1);
+        restart(first, false);
         // Until the new format is activated, a node may be downgraded.
-        restart(followers.get(0), true);
-        restart(followers.get(0), false);
-        restart(followers.get(1), false);
+        restart(first, true);
+        restart(first, false);
+        FaultLogClock.print("a new leader needs an old follower");
+        failOver(last, first, second);
+        restart(second, false);
+        FaultLogClock.print("an old leader needs a new follower");
+        failOver(first, last, second);
         traffic.pass(SNAPSHOT_MIB);
-        // The former leader comes back as an old follower of a new leader.
-        restart(leader, true);
+        FaultLogClock.print("the old leader comes back as a follower of a new one");
+        restart(last, true);
         traffic.pass(SNAPSHOT_MIB);
         NodeJournalChecks.awaitReplication(cluster, traffic);
         assertEquals(OLD_EFFECTS_VERSION, effectsVersion(), "activated while a node has the old release");
-        restart(leader, false);
+        restart(last, false);
         cluster.await("the new format is active", () -> effectsVersion() == EffectsSchemaVersions.SUPPORTED);
         cluster.awaitRejoin();
         restart(cluster.leader(), false);
+    }
+
+    /**
+     * Kills the leader while the voter is down and behind. Only the successor has the whole log, so it must win the election, and it
+     * commits nothing until the voter has caught up. All nodes keep their releases.
+     *
+     * @param leader is killed even if a spurious election has deposed it, which leads to the same outcome
+     */
+    private void failOver(ClusterNodeProcess leader, ClusterNodeProcess successor, ClusterNodeProcess voter)
+            throws Exception {
+        voter.terminate();
+        traffic.pass(CATCH_UP_MIB);
+        leader.kill();
+        voter.start();
+        cluster.await(successor + " leads", () -> isReady(successor));
+        awaitProgress();
+        leader.start();
+        NodeJournalChecks.awaitReplication(cluster, traffic);
     }
 
     private void rejectDowngrade(ClusterNodeProcess node) throws Exception {
@@ -141,16 +175,18 @@ class RollingUpgradeSystemTest {
         loads.forEach(load -> cluster.await("clients make progress", load.progress()));
     }
 
-    /** The old release has no {@code /api/cluster}. */
+    /** The oldest releases have no {@code /api/cluster}. */
     private ClusterNodeProcess awaitLeader() {
         List<ClusterNodeProcess> ready = new ArrayList<>();
         cluster.await("a node is ready", () -> {
-            cluster.nodes.stream()
-                    .filter(node -> node.get("/health/ready").isPresent())
-                    .forEach(ready::add);
+            cluster.nodes.stream().filter(RollingUpgradeSystemTest::isReady).forEach(ready::add);
             return !ready.isEmpty();
         });
         return ready.get(0);
+    }
+
+    private static boolean isReady(ClusterNodeProcess node) {
+        return node.get("/health/ready").isPresent();
     }
 
     private long effectsVersion() {
