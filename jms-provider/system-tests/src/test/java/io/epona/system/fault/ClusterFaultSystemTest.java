@@ -21,9 +21,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Seeded faults against three node processes, under the model's operations and a concurrent ledger.
- * The run has a process of its own, with its own network and mounts if the machine allows that. The system properties
- * are in docs/internals/testing.md.
+ * Seeded faults against three node processes, under the model's operations and a concurrent ledger:
+ * first one at a time, and then overlapping. The run has a process of its own, with its own network and mounts
+ * if the machine allows that. The system properties are in docs/internals/testing.md.
  */
 class ClusterFaultSystemTest {
     /** Every wait of a run has a shorter deadline. */

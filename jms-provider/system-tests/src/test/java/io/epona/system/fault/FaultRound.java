@@ -1,21 +1,28 @@
 package io.epona.system.fault;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.EponaBroker;
 import io.epona.server.cli.CliRun;
 import io.epona.system.fault.Fault.Needs;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.function.BooleanSupplier;
 
-/** One seed: a new cluster under the ledger's load, one run of the model, the faults that it has left, and the final checks. */
+/** One seed: a new cluster under the ledger's load, single or overlapping faults, and the final checks. */
 final class FaultRound {
     private final FaultSettings settings;
     private final long seed;
     private final Path directory;
     private final Needs available;
+
+    @FunctionalInterface
+    private interface Phase {
+        void run(FaultTestCluster rig) throws Exception;
+    }
 
     FaultRound(FaultSettings settings, long seed, Path directory, Needs available) {
         this.settings = settings;
@@ -24,14 +31,49 @@ final class FaultRound {
         this.available = available;
     }
 
-    /** @param hasTime is checked before each remaining fault of the model */
-    void run(FaultTable table, BooleanSupplier hasTime) throws Exception {
+    /**
+     * One run of the model, and the faults that it has left.
+     *
+     * @param hasTime is checked before each remaining fault of the model
+     */
+    void runSingle(FaultTable table, BooleanSupplier hasTime) throws Exception {
         Random random = new Random(seed);
         boolean isTls = settings.isTlsIn(seed);
         List<Fault> plan = FaultPlan.draw(settings, random).stream()
                 .filter(fault -> fault.needs().compareTo(available) <= 0)
                 .filter(fault -> isTls || fault != ReloadFaults.BAD_RELOAD)
                 .toList();
+        run(settings.heartbeatTimeoutMs(), isTls, "", rig -> {
+            FaultInjector injector = new FaultInjector(rig, plan, random, table);
+            if (settings.hasModel()) {
+                FaultModelRun.run(seed, injector, plan.size());
+            }
+            boolean hasMore = true;
+            while (hasMore && hasTime.getAsBoolean()) {
+                hasMore = injector.injectNext();
+            }
+        });
+    }
+
+    /** @param hasTime is checked before each burst, except in the short round */
+    void runOverlapping(Map<OverlapMode, OverlapTotals> totals, BooleanSupplier hasTime) throws Exception {
+        List<OverlapMode> modes = settings.overlapModes();
+        for (OverlapMode mode : modes) {
+            assertTrue(
+                    mode.needs.compareTo(available) <= 0,
+                    "mode needs root and nftables: epona.overlap=" + mode.label());
+        }
+        run(settings.overlapTimeoutMs(), settings.isTls(), OverlapPhase.CLIENT_OPTIONS, rig -> {
+            OverlapPhase phase = new OverlapPhase(rig, available, totals);
+            if (modes.isEmpty()) {
+                phase.runShort(new Random(seed));
+            } else {
+                phase.run(modes, new Random(seed), hasTime);
+            }
+        });
+    }
+
+    private void run(int heartbeatTimeoutMs, boolean isTls, String clientOptions, Phase phase) throws Exception {
         boolean hasDisks = available != Needs.PROCESSES;
         boolean hasPassed = false;
         ProcessCluster cluster = new ProcessCluster(directory, hasDisks);
@@ -42,18 +84,11 @@ final class FaultRound {
             for (ClusterNodeProcess node : cluster.nodes) {
                 node.installClock();
             }
-            cluster.start(settings.heartbeatTimeoutMs(), isTls);
+            cluster.start(heartbeatTimeoutMs, isTls);
             cluster.awaitRejoin();
             assertEquals(isTls, NodeStatus.of(cluster.leader()).isEncrypted(), "encrypted");
-            FaultTestCluster rig = new FaultTestCluster(cluster, directory, settings.heartbeatTimeoutMs());
-            FaultInjector injector = new FaultInjector(rig, plan, random, table);
-            if (settings.hasModel()) {
-                FaultModelRun.run(seed, injector, plan.size());
-            }
-            boolean hasMore = true;
-            while (hasMore && hasTime.getAsBoolean()) {
-                hasMore = injector.injectNext();
-            }
+            FaultTestCluster rig = new FaultTestCluster(cluster, directory, heartbeatTimeoutMs, clientOptions);
+            phase.run(rig);
             finish(rig);
             hasPassed = true;
         } finally {

@@ -3,8 +3,9 @@ package io.epona.system.fault;
 import io.epona.system.fault.Fault.Needs;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.EnumMap;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -12,7 +13,22 @@ import org.slf4j.LoggerFactory;
 final class FaultRun {
     private static final Logger LOGGER = LoggerFactory.getLogger(FaultRun.class);
 
-    private FaultRun() {}
+    private final FaultSettings settings = FaultSettings.ofSystem();
+    private final long endNs = System.nanoTime() + TimeUnit.MINUTES.toNanos(settings.minutes());
+    private final FaultTable table = new FaultTable();
+    private final Map<OverlapMode, OverlapTotals> totals = new EnumMap<>(OverlapMode.class);
+    private final Path root;
+    private final Needs available;
+
+    @FunctionalInterface
+    private interface Faults {
+        void inject(FaultRound round) throws Exception;
+    }
+
+    private FaultRun(Path root, Needs available) {
+        this.root = root;
+        this.available = available;
+    }
 
     /** @param arguments the directory for logs and data, and the {@link Needs} that this process meets */
     public static void main(String... arguments) throws Exception {
@@ -22,29 +38,54 @@ final class FaultRun {
             // The nodes' shared memory ends with the namespace, however this process ends.
             SystemCommands.run("mount", "-t", "tmpfs", "epona", "/dev/shm");
         }
-        FaultSettings settings = FaultSettings.ofSystem();
-        long endNs = System.nanoTime() + TimeUnit.MINUTES.toNanos(settings.minutes());
-        BooleanSupplier hasTime = () -> settings.minutes() == 0 || System.nanoTime() - endNs < 0;
-        FaultTable table = new FaultTable();
+        new FaultRun(Path.of(arguments[0]), available).run();
+    }
+
+    private void run() {
         long seed = settings.seed();
-        try {
-            do {
+        do {
+            if (settings.hasSingleFaults()) {
                 seed = FaultModelRun.nextSeed(seed);
-                Path directory = Files.createDirectory(Path.of(arguments[0], "seed-" + seed));
-                FaultLogClock.print("round starts: " + settings.replay(seed));
-                new FaultRound(settings, seed, directory, available).run(table, hasTime);
-                if (!FaultSettings.KEEPS_LOGS) {
-                    SystemCommands.deleteTree(directory);
-                }
-                seed++;
-            } while (settings.minutes() > 0 && hasTime.getAsBoolean());
+                runRound("seed-", seed, settings.replay(seed), round -> round.runSingle(table, this::hasTime));
+            }
+            if (settings.hasOverlap()) {
+                runRound(
+                        "overlap-",
+                        seed,
+                        settings.replayOverlap(seed),
+                        round -> round.runOverlapping(totals, this::hasTime));
+            }
+            seed++;
+        } while (settings.minutes() > 0 && hasTime());
+        printResults();
+    }
+
+    private boolean hasTime() {
+        return settings.minutes() == 0 || System.nanoTime() - endNs < 0;
+    }
+
+    /** Exits if the round fails. */
+    private void runRound(String prefix, long seed, String replay, Faults faults) {
+        try {
+            Path directory = Files.createDirectory(root.resolve(prefix + seed));
+            FaultLogClock.print("round starts: " + replay);
+            faults.inject(new FaultRound(settings, seed, directory, available));
+            if (!FaultSettings.KEEPS_LOGS) {
+                SystemCommands.deleteTree(directory);
+            }
         } catch (Exception | AssertionError e) {
             LOGGER.error("round FAILED", e);
-            table.print();
-            FaultLogClock.print("round FAILED, rerun with " + settings.replay(seed));
+            printResults();
+            FaultLogClock.print("round FAILED, rerun with " + replay);
             // The clients of that round are still running.
             System.exit(1);
         }
-        table.print();
+    }
+
+    private void printResults() {
+        if (settings.hasSingleFaults()) {
+            table.print();
+        }
+        totals.forEach((mode, ofMode) -> FaultLogClock.print("overlap " + mode.label() + ": " + ofMode));
     }
 }

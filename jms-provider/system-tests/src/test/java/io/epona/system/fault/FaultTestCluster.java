@@ -20,11 +20,14 @@ final class FaultTestCluster {
 
     private final String ledgerPrefix;
     private final int keyCount;
+    private final String uri;
     private LedgerLoad load;
     private long confirmedCount;
 
-    FaultTestCluster(ProcessCluster cluster, Path directory, int heartbeatTimeoutMs) throws InterruptedException {
-        this(cluster, directory, heartbeatTimeoutMs, ModelBroker.FOREIGN_PREFIX, 1);
+    /** @param clientOptions the query of its clients' URI; may be empty */
+    FaultTestCluster(ProcessCluster cluster, Path directory, int heartbeatTimeoutMs, String clientOptions)
+            throws InterruptedException {
+        this(cluster, directory, heartbeatTimeoutMs, ModelBroker.FOREIGN_PREFIX, 1, clientOptions);
     }
 
     /**
@@ -33,17 +36,29 @@ final class FaultTestCluster {
      */
     FaultTestCluster(ProcessCluster cluster, Path directory, int heartbeatTimeoutMs, String prefix, int keyCount)
             throws InterruptedException {
+        this(cluster, directory, heartbeatTimeoutMs, prefix, keyCount, "");
+    }
+
+    private FaultTestCluster(
+            ProcessCluster cluster,
+            Path directory,
+            int heartbeatTimeoutMs,
+            String prefix,
+            int keyCount,
+            String clientOptions)
+            throws InterruptedException {
+        this.uri = cluster.uri() + clientOptions;
         this.ledgerPrefix = prefix + "ledger.";
         this.keyCount = keyCount;
         this.cluster = cluster;
         this.directory = directory;
         this.heartbeatTimeoutMs = heartbeatTimeoutMs;
-        traffic = new LogFillingClient(cluster.uri(), prefix + "own.");
+        traffic = new LogFillingClient(uri, prefix + "own.");
         startLoad();
     }
 
     void startLoad() throws InterruptedException {
-        load = new LedgerLoad(new EponaConnectionFactory(cluster.uri()), ledgerPrefix, keyCount);
+        load = new LedgerLoad(new EponaConnectionFactory(uri), ledgerPrefix, keyCount);
     }
 
     /** Checks the ledger, and returns how many messages it has had confirmed so far. */

@@ -2,6 +2,7 @@ package io.epona.system.fault;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Drops packets between nodes with nftables, in the test's own network namespace. Each node runs with a group id of its own, by
@@ -12,6 +13,21 @@ final class Firewall {
     private static final int PATH_MTU = 1_300;
 
     private final List<ClusterNodeProcess> nodes;
+
+    /** One direction between two nodes. */
+    record Link(ClusterNodeProcess from, ClusterNodeProcess to) {
+        /** Both directions between a node and each of these. */
+        static List<Link> around(ClusterNodeProcess node, List<ClusterNodeProcess> others) {
+            return others.stream()
+                    .flatMap(other -> Stream.of(new Link(node, other), new Link(other, node)))
+                    .toList();
+        }
+
+        @Override
+        public String toString() {
+            return from.number + ">" + to.number;
+        }
+    }
 
     Firewall(List<ClusterNodeProcess> nodes) throws IOException, InterruptedException {
         this.nodes = nodes;
@@ -40,11 +56,28 @@ final class Firewall {
 
     /** Drops a share of what one node sends to another: to its address, or as replies on its connections. */
     void drop(ClusterNodeProcess from, ClusterNodeProcess to, int percent) throws IOException, InterruptedException {
-        String sender = "meta mark " + mark(from);
         String verdict = percent == 100 ? " drop" : " numgen random mod 100 < " + percent + " drop";
-        add(sender + " ct direction original ip daddr " + to.member.host() + verdict);
-        add(sender + " ct direction reply ct mark " + mark(to) + verdict);
+        for (String match : matches(new Link(from, to))) {
+            add(match + verdict);
+        }
         from.note("drop " + percent + " % of packets to " + to);
+    }
+
+    private static List<String> matches(Link link) {
+        String sender = "meta mark " + mark(link.from);
+        return List.of(
+                sender + " ct direction original ip daddr " + link.to.member.host(),
+                sender + " ct direction reply ct mark " + mark(link.to));
+    }
+
+    /** Replaces all rules atomically, so that no packet passes a link that stays cut. */
+    void cutOnly(List<Link> links) throws IOException, InterruptedException {
+        StringBuilder script = new StringBuilder("flush chain ip nodes incoming");
+        links.stream()
+                .flatMap(link -> matches(link).stream())
+                .forEach(match -> script.append("; add rule ip nodes incoming " + match + " drop"));
+        SystemCommands.run("nft", script.toString());
+        FaultLogClock.print("  links cut: " + links);
     }
 
     /** Cuts a node off from the others, in both directions. */
