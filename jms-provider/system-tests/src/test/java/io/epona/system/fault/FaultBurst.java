@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -123,7 +122,7 @@ final class FaultBurst {
             case INTERVAL -> proceed(intervalMs, () -> false);
             case ROLE_CHANGE -> proceed(MAX_CHANGE_WAIT_MS, roles::hasChanged);
             case LEADER -> {
-                proceed(MAX_LEADER_WAIT_MS, roles::hasLeader);
+                proceed(MAX_LEADER_WAIT_MS, () -> roles.leader().isPresent());
                 proceed(intervalMs, () -> false);
             }
             default -> throw new IllegalArgumentException("unknown trigger: trigger=" + trigger);
@@ -131,8 +130,10 @@ final class FaultBurst {
         proceed(Long.MAX_VALUE, () -> !active.running().isEmpty());
         List<ClusterNodeProcess> running = active.running();
         ClusterNodeProcess any = rig.pick(running);
-        Optional<ClusterNodeProcess> changed = roles.takeChanged().filter(running::contains);
-        return rig.random.nextBoolean() ? changed.orElse(any) : any;
+        // Faults of followers alone would seldom cause an election.
+        return rig.pick(List.of(roles.takeChanged(), roles.leader()))
+                .filter(running::contains)
+                .orElse(any);
     }
 
     /** Lifts faults as they expire, until the condition holds or the time has passed. */

@@ -80,22 +80,19 @@ final class RoleMonitor implements AutoCloseable {
         return sample != null && sample.requestedNs - sinceNs > 0 && sample.role.isHealthy();
     }
 
-    boolean hasLeader() {
-        return recentRoles().contains(Role.LEADER);
+    /** A node that reports that it leads, perhaps in an earlier term. */
+    Optional<ClusterNodeProcess> leader() {
+        return nodes.stream().filter(node -> recentRole(node) == Role.LEADER).findFirst();
     }
 
-    private List<Role> recentRoles() {
-        long nowNs = System.nanoTime();
-        return nodes.stream()
-                .map(samples::get)
-                .filter(sample -> sample != null && nowNs - sample.requestedNs < MAX_AGE_NS)
-                .map(Sample::role)
-                .toList();
+    private Role recentRole(ClusterNodeProcess node) {
+        Sample sample = samples.get(node);
+        return sample != null && System.nanoTime() - sample.requestedNs < MAX_AGE_NS ? sample.role : Role.UNREACHABLE;
     }
 
     /** Judged by roles alone: a node that is electing while another leads counts as catching up, even if it is cut off. */
     List<Activity> activities() {
-        List<Role> roles = recentRoles();
+        List<Role> roles = nodes.stream().map(this::recentRole).toList();
         Activity ofElecting = roles.contains(Role.LEADER) ? Activity.CATCH_UP : Activity.ELECTION;
         return roles.stream()
                 .filter(role -> role == Role.ELECTING || role == Role.RESYNCING)
