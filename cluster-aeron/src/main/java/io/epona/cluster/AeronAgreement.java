@@ -20,6 +20,7 @@ import io.epona.cluster.membership.ClusterJoinCoordinator;
 import io.epona.cluster.membership.ClusterMembershipRunner;
 import io.epona.cluster.net.ClusterDatagramCipher;
 import io.epona.cluster.net.ClusterSocketFactory;
+import io.epona.cluster.peer.MemberListReport;
 import io.epona.cluster.peer.NodeFormatVersions;
 import io.epona.cluster.peer.NodeJoinState;
 import io.epona.cluster.peer.NodeJoinState.Phase;
@@ -251,13 +252,18 @@ public final class AeronAgreement implements Agreement {
                     new NodeFormatVersions(EffectsSchemaVersions.SUPPORTED, active),
                     raft.map(RaftStatus::role).orElseGet(() -> roleWithoutAeron(joined)),
                     directory.clusterId(),
-                    raft.map(RaftStatus::log).orElseGet(() -> coordinator.isResyncing() ? coordinator.log() : null),
+                    raft.map(RaftStatus::log).orElseGet(coordinator::log),
                     healthMonitor.alarm(),
                     new NodeStatusReport.Details(
                             raft.map(status -> status.endOf(query.term())).orElse(Long.MAX_VALUE),
                             query.wantsDiskUsage() ? directory.diskUsage() : 0),
                     raft.map(status -> status.replication(settings.node(), peers::answersProbes))
                             .orElse(ReplicationStatus.NONE));
+        }
+
+        @Override
+        public MemberListReport memberList() {
+            return coordinator.memberList(report(NodeStatusReport.Query.NONE));
         }
 
         private NodeJoinState stateWithoutAeron(Optional<ClusterMembershipRunner> joined) {

@@ -1,6 +1,7 @@
 package io.epona.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -11,6 +12,7 @@ import io.epona.cluster.files.ResyncPinnedFiles;
 import io.epona.cluster.membership.ClusterJoinCoordinator;
 import io.epona.cluster.net.ClusterSocketFactory;
 import io.epona.cluster.peer.ClusterNodeHealth;
+import io.epona.cluster.peer.MemberListReport;
 import io.epona.cluster.peer.NodeFormatVersions;
 import io.epona.cluster.peer.NodeJoinState;
 import io.epona.cluster.peer.NodeJoinState.Phase;
@@ -28,6 +30,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -63,6 +67,10 @@ class ClusterJoinCoordinatorTest {
     }
 
     private ClusterJoinCoordinator admission(int node) throws IOException {
+        return admission(node, () -> false);
+    }
+
+    private ClusterJoinCoordinator admission(int node, BooleanSupplier isClosed) throws IOException {
         NodeSettings settings = settings(node);
         NodeDataDirectories files =
                 new NodeDataDirectories(node, settings.directory(), directory.resolve("node" + node + "/journal"));
@@ -70,7 +78,7 @@ class ClusterJoinCoordinatorTest {
         ClusterSocketFactory sockets = new ClusterSocketFactory(settings);
         PeerStatusPoller peers = new PeerStatusPoller(settings, sockets);
         opened.add(peers);
-        return new ClusterJoinCoordinator(settings, files, peers, new ClusterNodeCounters(), () -> false);
+        return new ClusterJoinCoordinator(settings, files, peers, new ClusterNodeCounters(), isClosed);
     }
 
     /** Starts a fake peer that reports this state and has no files to serve. */
@@ -81,6 +89,11 @@ class ClusterJoinCoordinatorTest {
                     public NodeStatusReport report(NodeStatusReport.Query query) {
                         return NodeStatusReport.ofEarlierRelease(
                                 state, ClusterNodeHealth.UNKNOWN, NodeFormatVersions.BASELINE);
+                    }
+
+                    @Override
+                    public MemberListReport memberList() {
+                        return MemberListReport.ofEarlierRelease(state);
                     }
 
                     @Override
@@ -133,6 +146,41 @@ class ClusterJoinCoordinatorTest {
     void shouldRejectInconsistentMemberLists() throws IOException {
         open(1, new NodeJoinState(1, "others", Phase.FOLLOWS, 0, 0, 0, 0));
         assertTrue(refusal(0).startsWith("nodes differ in cluster.members"));
+    }
+
+    @Test
+    void shouldWaitAndRecordTheListThatAnEarlierReleaseServesWith() throws IOException {
+        members = FreeMemberPorts.find(5);
+        NodeSettings former = settings(0);
+        open(1, state(1, Phase.LEADS));
+        Path cluster = Files.createDirectories(directory.resolve("node0/cluster"));
+        Files.writeString(cluster.resolve("node"), "0");
+        members = members.subList(0, 3);
+
+        assertWaits();
+
+        assertTrue(Files.readString(cluster.resolve("members")).startsWith("history=" + former.memberList() + "\n"));
+    }
+
+    @Test
+    void shouldWaitAndRecordNothingIfOneFollowerHasAnotherList() throws IOException {
+        members = FreeMemberPorts.find(5);
+        open(1, state(1, Phase.FOLLOWS));
+        Path cluster = Files.createDirectories(directory.resolve("node0/cluster"));
+        Files.writeString(cluster.resolve("node"), "0");
+        members = members.subList(0, 3);
+
+        assertWaits();
+
+        assertFalse(Files.exists(cluster.resolve("members")));
+    }
+
+    private void assertWaits() {
+        AtomicInteger rounds = new AtomicInteger();
+        IOException stopped = assertThrows(
+                IOException.class,
+                () -> admission(0, () -> rounds.incrementAndGet() > 1).run());
+        assertEquals("node was stopped while it waited for the others", stopped.getMessage());
     }
 
     @Test

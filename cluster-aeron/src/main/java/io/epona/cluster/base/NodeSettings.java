@@ -47,8 +47,12 @@ public record NodeSettings(
         return members.get(node);
     }
 
+    public MemberList memberList() {
+        return new MemberList(members);
+    }
+
     public int quorum() {
-        return members.size() / 2 + 1;
+        return memberList().quorum();
     }
 
     public int mtu() {

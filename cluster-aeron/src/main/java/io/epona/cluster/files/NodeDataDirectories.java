@@ -53,6 +53,7 @@ public final class NodeDataDirectories {
     private final DurableFileOperations operations = new DurableFileOperations();
     private volatile NodeIdentityFile identity;
     private volatile NodeResyncReason reason;
+    private volatile RecordedMembers members;
 
     public NodeDataDirectories(int node, Path cluster, Path journal) {
         this.node = node;
@@ -101,6 +102,19 @@ public final class NodeDataDirectories {
         return identity.clusterId();
     }
 
+    /** Empty before the node's first admission, and in a directory of an earlier release. */
+    public Optional<RecordedMembers> members() {
+        return isMember() ? Optional.ofNullable(members) : Optional.empty();
+    }
+
+    /** Returns when the record is durable. That of a node without files becomes so with its first draft. */
+    public synchronized void recordMembers(RecordedMembers next) throws IOException {
+        if (isMember()) {
+            MemberListFile.write(cluster, next);
+        }
+        members = next;
+    }
+
     /** Why the files must be replaced, if they must. */
     public Optional<NodeResyncReason> resyncReason() {
         return Optional.ofNullable(reason);
@@ -120,6 +134,7 @@ public final class NodeDataDirectories {
             reason = parseReason(Files.readString(marker, StandardCharsets.ISO_8859_1));
         }
         checkOwner();
+        members = MemberListFile.read(cluster).orElse(null);
         if (reason == null) {
             try {
                 checkIdentity();
@@ -289,6 +304,9 @@ public final class NodeDataDirectories {
 
     /** The verified draft takes the place of both directories. */
     public synchronized void acceptDraft() throws IOException {
+        if (members != null) {
+            MemberListFile.write(clusterDraft, members);
+        }
         operations.syncAll(clusterDraft);
         operations.syncAll(journalDraft);
         operations.sync(cluster.getParent());

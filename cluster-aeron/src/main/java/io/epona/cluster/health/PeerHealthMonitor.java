@@ -10,6 +10,7 @@ import io.epona.cluster.base.NodeSettings;
 import io.epona.cluster.clock.ClockOffsetMonitor;
 import io.epona.cluster.files.NodeDataDirectories;
 import io.epona.cluster.membership.ClusterMembershipRunner;
+import io.epona.cluster.membership.MemberListGuard;
 import io.epona.cluster.peer.ClusterNodeHealth;
 import io.epona.cluster.peer.NodeStatusReport;
 import io.epona.cluster.peer.PeerStatusPoller;
@@ -134,6 +135,7 @@ public final class PeerHealthMonitor implements AutoCloseable {
         disk.run(membership, own, reports, view);
         checks.run(membership, lastCommitted, reports, view);
         directory.remember(lastCommitted.clusterId());
+        MemberListGuard.recordOnceProven(directory, own, reports);
     }
 
     @Override

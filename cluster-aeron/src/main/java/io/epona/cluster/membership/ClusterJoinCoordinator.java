@@ -7,8 +7,10 @@ import io.epona.cluster.base.ChangedConditionLogger;
 import io.epona.cluster.base.ClusterNodeCounters;
 import io.epona.cluster.base.NodeSettings;
 import io.epona.cluster.files.NodeDataDirectories;
+import io.epona.cluster.files.RecordedMembers;
 import io.epona.cluster.files.ResyncPinnedFiles;
 import io.epona.cluster.log.RaftLogExtent;
+import io.epona.cluster.peer.MemberListReport;
 import io.epona.cluster.peer.NodeJoinState;
 import io.epona.cluster.peer.NodeJoinState.Phase;
 import io.epona.cluster.peer.NodeStatusReport;
@@ -26,8 +28,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Decides when a node may start Aeron: at once if its own files are sound, or after a {@link Resync} if they are lost
- * or unfit. If no node has participated before, the cluster is new, and all nodes start together. Not thread-safe,
- * except where stated.
+ * or unfit. If no node has participated before, the cluster is new, and all nodes start together. A {@link
+ * MemberListGuard} holds back a node whose member list has changed. Not thread-safe, except where stated.
  */
 public final class ClusterJoinCoordinator {
     private static final Logger LOGGER = LoggerFactory.getLogger(ClusterJoinCoordinator.class);
@@ -39,6 +41,7 @@ public final class ClusterJoinCoordinator {
     private final NodeDataDirectories directory;
     private final PeerStatusPoller peers;
     private final Resync resync;
+    private final MemberListGuard memberList;
     private final BooleanSupplier isClosed;
     private final long startNs = System.nanoTime();
     private final ChangedConditionLogger waiting = new ChangedConditionLogger();
@@ -59,6 +62,7 @@ public final class ClusterJoinCoordinator {
         this.peers = peers;
         this.isClosed = isClosed;
         resync = new Resync(settings, directory, peers, counters, isClosed);
+        memberList = new MemberListGuard(settings, directory, peers);
         phase = directory.isMember() ? Phase.FOLLOWS : Phase.NEW;
         // Before the others can ask, or they would start a new cluster without this journal.
         journalId =
@@ -80,9 +84,14 @@ public final class ClusterJoinCoordinator {
         return isResyncing;
     }
 
-    /** The Raft log of a node that waits for a resync; null if it has none that it can trust. Any thread. */
+    /** The Raft log of a node that waits to start; null if it has not read it, or cannot trust it. Any thread. */
     public RaftLogExtent log() {
-        return resync.ownLog();
+        return isResyncing ? resync.ownLog() : memberList.log();
+    }
+
+    /** See {@link MemberListGuard#report}. */
+    public MemberListReport memberList(NodeStatusReport own) {
+        return memberList.report(own.isParticipating(), own.log());
     }
 
     /** The journal from which a new cluster starts, for the other nodes. Any thread. */
@@ -112,7 +121,7 @@ public final class ClusterJoinCoordinator {
         throw new IOException("node was stopped while it waited for the others");
     }
 
-    /** A member only logs a contradiction: the other node may be the one that is wrong, and this one be needed. */
+    /** A member only logs a contradiction: its own record tells whether it is the node that is wrong. */
     private void checkMembers(List<NodeStatusReport> others, boolean isMember) throws IOException {
         Optional<String> problem = others.stream()
                 .filter(other -> !other.state().members().equals(settings.describe()))
@@ -161,6 +170,8 @@ public final class ClusterJoinCoordinator {
         if (!strangers.isEmpty()) {
             report("node waits, since node " + strangers.get(0).node() + " has the data of another cluster", others);
             return false;
+        } else if (!memberList.permitsStart(others)) {
+            return false;
         } else if (isMember && directory.resyncReason().isEmpty()) {
             return true;
         }
@@ -207,6 +218,7 @@ public final class ClusterJoinCoordinator {
         if (areReady) {
             isOrigin = false;
             directory.claim();
+            directory.recordMembers(RecordedMembers.first(settings.memberList()));
         }
         return areReady;
     }

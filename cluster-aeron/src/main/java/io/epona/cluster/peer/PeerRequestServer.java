@@ -57,6 +57,9 @@ public final class PeerRequestServer implements AutoCloseable {
     /** The response is {@link #CLOCK_MARK} and the wall clock in milliseconds. The connection stays open. */
     static final int ASK_CLOCK = 8;
 
+    /** The response is a {@link MemberListReport}. It exchanges no keys, since the caller may be no member any more. */
+    static final int ASK_MEMBER_LIST = 9;
+
     /** No node number, with which the response of an earlier release begins. */
     static final int CLOCK_MARK = 0x434C434B;
 
@@ -75,6 +78,8 @@ public final class PeerRequestServer implements AutoCloseable {
     /** The node that is asked. Any thread. */
     public interface Node {
         NodeStatusReport report(NodeStatusReport.Query query) throws IOException;
+
+        MemberListReport memberList();
 
         ResyncPinnedFiles pin() throws IOException;
 
@@ -186,6 +191,7 @@ public final class PeerRequestServer implements AutoCloseable {
                     out.writeInt(CLOCK_MARK);
                     out.writeLong(node.timeMs());
                 }
+                case ASK_MEMBER_LIST -> node.memberList().write(out);
                 case ASK_SCRUB -> node.scrub();
                 case ASK_HEALTH ->
                     node.report(NodeStatusReport.Query.NONE).health().write(out);

@@ -17,7 +17,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -148,6 +150,29 @@ public final class PeerStatusPoller implements AutoCloseable {
                 .ifPresent(cipher -> cipher.setSealing(
                         peers.stream().allMatch(peer -> peer.contact.report() == null || peer.contact.isEncrypted())));
         return latest;
+    }
+
+    /** Asks at any addresses, all at once, and returns the reports of those that respond. Blocks like {@link #poll}. */
+    public Map<MemberEndpoints, MemberListReport> pollMemberLists(Set<MemberEndpoints> addresses) {
+        Map<MemberEndpoints, MemberListReport> reports = new ConcurrentHashMap<>();
+        List<CompletableFuture<Void>> calls = new ArrayList<>();
+        synchronized (this) {
+            for (MemberEndpoints address : isClosed ? Set.<MemberEndpoints>of() : addresses) {
+                calls.add(CompletableFuture.runAsync(
+                        () -> askMemberList(address).ifPresent(report -> reports.put(address, report)), callers));
+            }
+        }
+        calls.forEach(CompletableFuture::join);
+        return reports;
+    }
+
+    private Optional<MemberListReport> askMemberList(MemberEndpoints address) {
+        try (PeerConnection call = connect(address)) {
+            return Optional.of(MemberListReport.read(call.request(PeerRequestServer.ASK_MEMBER_LIST)));
+        } catch (IOException e) {
+            LOGGER.debug("node does not answer: member={} cause={}", address.text(), e.getMessage());
+            return Optional.empty();
+        }
     }
 
     /** The result of the last {@link #poll}. */

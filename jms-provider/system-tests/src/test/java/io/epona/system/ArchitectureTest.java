@@ -195,7 +195,7 @@ class ArchitectureTest {
         checkCluster("base");
         checkCluster("clock");
         checkCluster("log");
-        checkCluster("files", "log");
+        checkCluster("files", "base", "log");
         checkCluster("net", "base");
         checkCluster("progress", "net");
         checkCluster("peer", "base", "clock", "log", "files", "net", "progress");

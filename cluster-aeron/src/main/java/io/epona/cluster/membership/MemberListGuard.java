@@ -1,0 +1,220 @@
+package io.epona.cluster.membership;
+
+import io.epona.broker.replica.ClusterView.Role;
+import io.epona.broker.replica.NodeResyncReason;
+import io.epona.broker.replica.NodeResyncRequiredException;
+import io.epona.cluster.base.ChangedConditionLogger;
+import io.epona.cluster.base.MemberEndpoints;
+import io.epona.cluster.base.MemberList;
+import io.epona.cluster.base.NodeSettings;
+import io.epona.cluster.files.NodeDataDirectories;
+import io.epona.cluster.files.RecordedMembers;
+import io.epona.cluster.files.RecordedMembers.Standing;
+import io.epona.cluster.log.RaftLogExtent;
+import io.epona.cluster.log.RaftLogStartupRepair;
+import io.epona.cluster.log.RaftVoteFile;
+import io.epona.cluster.peer.MemberListReport;
+import io.epona.cluster.peer.MemberListReport.RaftState;
+import io.epona.cluster.peer.NodeStatusReport;
+import io.epona.cluster.peer.PeerStatusPoller;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a node from starting Aeron until its record admits the configured member list, and takes the steps of the {@link
+ * MemberListRule} that lead there. For one thread, except where stated.
+ */
+public final class MemberListGuard {
+    private static final Logger LOGGER = LoggerFactory.getLogger(MemberListGuard.class);
+
+    private final NodeSettings settings;
+    private final MemberList configured;
+    private final NodeDataDirectories directory;
+    private final PeerStatusPoller peers;
+    private final ChangedConditionLogger waiting = new ChangedConditionLogger();
+
+    /** Null unless the node waits, and can trust its files. */
+    private volatile RaftFiles files;
+
+    private record RaftFiles(RaftLogExtent log, long vote) {}
+
+    MemberListGuard(NodeSettings settings, NodeDataDirectories directory, PeerStatusPoller peers) {
+        this.settings = settings;
+        this.directory = directory;
+        this.peers = peers;
+        configured = settings.memberList();
+    }
+
+    /** Null unless the node waits here. Any thread. */
+    RaftLogExtent log() {
+        RaftFiles read = files;
+        return read == null ? null : read.log();
+    }
+
+    /**
+     * This node's report. Any thread.
+     *
+     * @param runningLog its log if it participates
+     */
+    MemberListReport report(boolean isParticipating, RaftLogExtent runningLog) {
+        RaftFiles read = files;
+        return new MemberListReport(
+                settings.node(),
+                directory.clusterId(),
+                configured,
+                isParticipating,
+                directory.members().orElse(null),
+                raftState(),
+                read != null ? read.log() : isParticipating ? runningLog : null,
+                read != null ? read.vote() : RaftVoteFile.NONE);
+    }
+
+    private RaftState raftState() {
+        Optional<NodeResyncReason> reason = directory.resyncReason();
+        if (!directory.isMember()) {
+            return RaftState.EMPTY;
+        } else if (reason.isEmpty() || reason.get().isRaftStateIntact()) {
+            return RaftState.INTACT;
+        }
+        return reason.get() == NodeResyncReason.RESTORED ? RaftState.COPY : RaftState.LOST;
+    }
+
+    /** Whether the node may go on to start Aeron, or to resync. Asks no other node if its list is the recorded one. */
+    boolean permitsStart(List<NodeStatusReport> others) throws IOException {
+        if (!directory.isMember()) {
+            return inherit(others);
+        } else if (directory.members().isEmpty() && !learnFirstRecord(others)) {
+            return false;
+        }
+        while (directory.members().filter(known -> !known.admits(configured)).isPresent()) {
+            readFiles();
+            MemberListRule.Step step = ask().next();
+            if (step instanceof MemberListRule.Write write) {
+                write(write.next());
+            } else if (step instanceof MemberListRule.Wait wait) {
+                logWait(wait.reason(), directory.members().orElseThrow().current());
+                return false;
+            }
+        }
+        files = null;
+        return true;
+    }
+
+    /** An empty node votes only after a resync from a leader with its list, and takes the others' record along. */
+    private boolean inherit(List<NodeStatusReport> others) throws IOException {
+        Optional<RecordedMembers> latest =
+                PeerStatusPoller.leader(others).isPresent() ? ask().latest() : Optional.empty();
+        directory.recordMembers(latest.filter(known -> known.current().equals(configured))
+                .map(known -> known.with(Standing.ADMITTED))
+                .orElseGet(() -> RecordedMembers.first(configured)));
+        return true;
+    }
+
+    /**
+     * A directory of an earlier release does not tell its list, but the other nodes may. If none does, the node starts without a
+     * record, or a cluster could not be upgraded. Returns false if it must wait.
+     */
+    private boolean learnFirstRecord(List<NodeStatusReport> others) throws IOException {
+        MemberListRule rule = ask();
+        Optional<RecordedMembers> latest = rule.latest();
+        List<NodeStatusReport> running = others.stream()
+                .filter(other -> other.isParticipating()
+                        && MemberListRule.isSameCluster(directory.clusterId(), other.clusterId()))
+                .toList();
+        List<NodeStatusReport> differing = running.stream()
+                .filter(other -> !other.state().members().equals(settings.describe()))
+                .toList();
+        boolean isServed = running.stream().anyMatch(other -> other.role().isHealthy() && !differing.contains(other));
+        if (latest.isEmpty() && (differing.isEmpty() || isServed)) {
+            return true;
+        }
+        Optional<RecordedMembers> found = latest.or(() -> servedList(differing).map(RecordedMembers::first));
+        if (found.isPresent()) {
+            directory.recordMembers(rule.learn(found.get()));
+        } else {
+            logWait(
+                    "a node takes part with another list; give all the list that they had: other="
+                            + differing.get(0).node(),
+                    "unknown");
+        }
+        return found.isPresent();
+    }
+
+    /** The list of the leader, or of two followers: one alone may be the node that is misconfigured. */
+    private static Optional<MemberList> servedList(List<NodeStatusReport> reports) {
+        List<String> followed = reports.stream()
+                .filter(other -> other.role() == Role.FOLLOWER)
+                .map(other -> other.state().members())
+                .toList();
+        return PeerStatusPoller.leader(reports)
+                .map(leader -> leader.state().members())
+                .or(() -> followed.stream()
+                        .filter(list -> followed.indexOf(list) != followed.lastIndexOf(list))
+                        .findFirst())
+                .map(MemberList::ofDescription);
+    }
+
+    /**
+     * Records the list of a node that has started without a record, once it leads or follows with it, and no node runs with
+     * another. A mistyped list that was recorded at the start could not be corrected. Any thread.
+     */
+    public static void recordOnceProven(
+            NodeDataDirectories directory, NodeStatusReport own, List<NodeStatusReport> others) throws IOException {
+        String list = own.state().members();
+        if (own.role().isHealthy()
+                && directory.members().isEmpty()
+                && others.stream()
+                        .filter(NodeStatusReport::isParticipating)
+                        .allMatch(other -> other.state().members().equals(list))) {
+            directory.recordMembers(RecordedMembers.first(MemberList.ofDescription(list)));
+        }
+    }
+
+    private void readFiles() throws IOException {
+        if (files == null && raftState() != RaftState.LOST) {
+            try {
+                files = new RaftFiles(
+                        new RaftLogStartupRepair(settings.directory()).inspect(),
+                        RaftVoteFile.read(settings.directory()));
+            } catch (NodeResyncRequiredException e) {
+                directory.requireResync(e);
+            }
+        }
+    }
+
+    private MemberListRule ask() {
+        Set<MemberEndpoints> addresses = new HashSet<>(configured.addresses());
+        directory.members().ifPresent(known -> {
+            addresses.addAll(known.current().addresses());
+            addresses.addAll(known.pledge() == null ? List.of() : known.pledge().addresses());
+        });
+        addresses.remove(settings.own());
+        return new MemberListRule(report(false, null), peers.pollMemberLists(addresses));
+    }
+
+    private void write(RecordedMembers next) throws IOException {
+        if (next.admits(configured) && files != null && next.term() > files.vote()) {
+            // Quorums of two lists need not overlap, and could each elect a leader for one term.
+            RaftVoteFile.raise(settings.directory(), next.term());
+        }
+        directory.recordMembers(next);
+        if (next.admits(configured)) {
+            LOGGER.info("member list is recorded: members={} generation={}", configured, next.generation());
+        }
+    }
+
+    private void logWait(String reason, Object recorded) {
+        if (waiting.isDue(reason)) {
+            LOGGER.warn(
+                    "node waits, since cluster.members has changed: {} recorded={} configured={}",
+                    reason,
+                    recorded,
+                    configured);
+        }
+    }
+}
