@@ -22,6 +22,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,10 +33,14 @@ import org.slf4j.LoggerFactory;
 public final class MemberListGuard {
     private static final Logger LOGGER = LoggerFactory.getLogger(MemberListGuard.class);
 
+    /** Nodes that start together wait for each other briefly, which needs no operator. */
+    private static final long QUIET_NS = TimeUnit.SECONDS.toNanos(3);
+
     private final NodeSettings settings;
     private final MemberList configured;
     private final NodeDataDirectories directory;
     private final PeerStatusPoller peers;
+    private final long startNs = System.nanoTime();
     private final ChangedConditionLogger waiting = new ChangedConditionLogger();
 
     /** Null unless the node waits, and can trust its files. */
@@ -209,7 +214,7 @@ public final class MemberListGuard {
     }
 
     private void logWait(String reason, Object recorded) {
-        if (waiting.isDue(reason)) {
+        if (System.nanoTime() - startNs >= QUIET_NS && waiting.isDue(reason)) {
             LOGGER.warn(
                     "node waits, since cluster.members has changed: {} recorded={} configured={}",
                     reason,

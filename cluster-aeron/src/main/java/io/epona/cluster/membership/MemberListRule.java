@@ -165,12 +165,13 @@ final class MemberListRule {
         return new Write(recorded.adopted(best, lastTerm + 1));
     }
 
-    /** Whether a member of the new list cannot vote with another one, once it has pledged. */
+    /** Whether a member of the new list has read its files, and cannot vote with another list once it has pledged. */
     private boolean isReady(int node) {
         return member(node)
                 .map(other -> other.configured().equals(configured)
                         && (other.raftState() == RaftState.EMPTY
                                 || hasSameGeneration(other)
+                                        && (other.log() != null || other.raftState() == RaftState.LOST)
                                 // It was removed from this very list, and returns as that change is undone.
                                 || other.recorded() != null && other.recorded().admits(configured)))
                 .orElseGet(() -> !recorded.hasHad(node, configured.address(node)));
