@@ -19,6 +19,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -245,11 +246,16 @@ public final class NodeDataDirectories {
         if (reason == NodeResyncReason.DIVERGED) {
             return journal.toString();
         }
-        try (Stream<Path> all = Files.list(cluster.getParent())) {
+        List<Path> kept = diverged(cluster.getParent());
+        return kept.isEmpty() ? "" : kept.get(kept.size() - 1).toString();
+    }
+
+    /** The directories in a data directory that keep diverged files, the newest last. */
+    public static List<Path> diverged(Path data) throws IOException {
+        try (Stream<Path> all = Files.list(data)) {
             return all.filter(each -> each.getFileName().toString().startsWith(DIVERGED))
-                    .map(Path::toString)
-                    .max(String::compareTo)
-                    .orElse("");
+                    .sorted()
+                    .toList();
         }
     }
 

@@ -269,6 +269,19 @@ public final class RaftLogStartupRepair {
                         .run(log.start(), limit, (frame, end) -> onProgress.accept(frame.frameLength()));
     }
 
+    /**
+     * Whether the log's terms agree with a journal. They do not if the log was truncated below the journal's end, and continued by
+     * a later leader.
+     */
+    public boolean continues(Place lastBatch, long journalEnd) {
+        return lastBatch.term() <= lastTermId()
+                && journalEnd >= start()
+                && entries.stream()
+                        .filter(entry ->
+                                entry.type == RecordingLog.ENTRY_TYPE_TERM && entry.leadershipTermId > lastBatch.term())
+                        .allMatch(entry -> entry.termBaseLogPosition >= journalEnd);
+    }
+
     /** Reads the entries from a position on as far as they are valid, committed or not. */
     public void replay(long from, RaftEntryDecoder.Handler handler) throws IOException {
         if (log != null && from >= log.start()) {

@@ -145,8 +145,9 @@ class ClusterRunbooksSystemTest {
             node.run("sudo rm -r " + DATA + "; sudo systemctl start epona");
         }
 
-        assertTrue(
-                cluster.node(2).run(manual.block(LOST_MAJORITY, 1)).toString().contains("\"logPosition\":"));
+        cluster.runOnAll("sudo systemctl stop epona");
+        String files = cluster.node(2).run(manual.block(LOST_MAJORITY, 1)).toString();
+        assertTrue(files.matches(".*committed=\\d+/\\d+ raftLog=.*"), files);
         cluster.node(2).run(manual.block(LOST_MAJORITY, 2));
         for (DebianMachine node : lost) {
             node.run(manual.block(LOST_MAJORITY, 3));

@@ -87,20 +87,7 @@ final class FollowerJournal {
         }
         requireCommitted();
         batch.wrap(buffer, offset, length);
-        ReplicationBatchHeader header = batch.readLink();
-        LastCommittedJournalBatch own = progress.head();
-        boolean isContinued = header == null
-                ? own.clusterId() == 0
-                : header.previousHash() == own.hash()
-                        && (own.clusterId() == 0 || own.clusterId() == header.clusterId());
-        if (!isContinued) {
-            throw new NodeResyncRequiredException(
-                    NodeResyncReason.DIVERGED,
-                    "journal has another history than the leader's: lastBatch=" + own.batchId() + " nextBatch="
-                            + batchId);
-        }
-        return new LastCommittedJournalBatch(
-                batchId, logPosition, header == null ? 0 : header.clusterId(), header == null ? 0 : header.hash());
+        return progress.head().followedBy(batchId, batch.readLink(), logPosition);
     }
 
     /**

@@ -10,4 +10,23 @@ package io.epona.broker.replica;
 public record LastCommittedJournalBatch(Place batchId, long logPosition, long clusterId, long hash) {
     /** Of a journal that has no batch of its cluster yet. */
     public static final LastCommittedJournalBatch START = new LastCommittedJournalBatch(Place.START, 0, 0, 0);
+
+    /**
+     * The head after the next batch.
+     *
+     * @param link null if that batch has none
+     * @throws NodeResyncRequiredException if it continues another history
+     */
+    LastCommittedJournalBatch followedBy(Place nextId, ReplicationBatchHeader link, long nextPosition) {
+        boolean isContinued = link == null
+                ? clusterId == 0
+                : link.previousHash() == hash && (clusterId == 0 || clusterId == link.clusterId());
+        if (!isContinued) {
+            throw new NodeResyncRequiredException(
+                    NodeResyncReason.DIVERGED,
+                    "journal has another history than the leader's: lastBatch=" + batchId + " nextBatch=" + nextId);
+        }
+        return new LastCommittedJournalBatch(
+                nextId, nextPosition, link == null ? 0 : link.clusterId(), link == null ? 0 : link.hash());
+    }
 }

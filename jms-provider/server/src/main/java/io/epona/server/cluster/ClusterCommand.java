@@ -10,6 +10,7 @@ import picocli.CommandLine.Command;
             ClusterStatusCommand.class,
             ClusterCanStopCommand.class,
             ClusterStepDownCommand.class,
+            ClusterInspectCommand.class,
             ClusterDetachCommand.class
         })
 public final class ClusterCommand {}

@@ -27,7 +27,7 @@ import picocli.CommandLine.Spec;
             "0:converted",
             "1:not converted; see standard error",
             "2:usage error",
-            "4:converted, but the Raft log is damaged, so the latest messages may be missing"
+            "4:converted, but the Raft log is damaged or does not continue the journal, so messages may be missing"
         })
 final class ClusterDetachCommand implements Callable<Integer> {
     @Spec
