@@ -162,7 +162,8 @@ final class LocalCluster implements AutoCloseable {
     }
 
     String uri() {
-        return IntStream.range(0, size)
+        return IntStream.range(0, MAX_NODES)
+                .filter(node -> node < size || nodes[node] != null)
                 .mapToObj(node -> "127.0.0.1:" + ports[node])
                 .collect(Collectors.joining(",", "epona://", "?connectTimeoutMs=60000"));
     }
