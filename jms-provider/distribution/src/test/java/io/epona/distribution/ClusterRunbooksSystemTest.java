@@ -143,6 +143,7 @@ class ClusterRunbooksSystemTest {
         lost.get(1).run("sudo systemctl stop epona");
         for (DebianMachine node : lost) {
             node.run("sudo rm -r " + DATA + "; sudo systemctl start epona");
+            node.await("sudo test -d " + DATA);
         }
 
         cluster.runOnAll("sudo systemctl stop epona");
