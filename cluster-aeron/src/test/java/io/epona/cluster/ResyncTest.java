@@ -1,5 +1,6 @@
 package io.epona.cluster;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -7,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.epona.broker.BrokerStartException;
 import io.epona.broker.EponaBroker;
 import io.epona.broker.replica.ClusterView.Role;
+import io.epona.broker.replica.NodeResyncReason;
 import io.epona.cluster.LocalCluster.Spot;
 import io.epona.cluster.files.NodeDataDirectories;
 import io.epona.jms.EponaConnectionFactory;
@@ -148,12 +150,34 @@ class ResyncTest {
     }
 
     /** As when a virtual machine is rolled back, which no file shows. */
+    /** No term tells the two histories apart, and the node resyncs only because it cannot follow. */
+    @Test
+    void shouldKeepCommittedDataOfATermThatTheQuorumHasUsedAgain() throws Exception {
+        cluster.stop(second, first, leader);
+        LocalCluster.copy(cluster.data(first), directory.resolve("backup"));
+        cluster.start(leader, first);
+        cluster.send("forgotten", "forgotten, too");
+        awaitJournal(leader);
+        cluster.stop(leader, first);
+        NodeDataDirectories.delete(cluster.data(first));
+        Files.move(directory.resolve("backup"), cluster.data(first));
+        Files.delete(cluster.data(first).resolve("cluster/node"));
+        cluster.start(first, second);
+        cluster.send("later");
+        Files.writeString(cluster.data(leader).resolve("cluster/left-behind"), NodeResyncReason.LEFT_BEHIND.name());
+
+        cluster.start(leader);
+
+        assertDiverged(leader, List.of("the-first", "forgotten", "forgotten, too"));
+    }
+
     @Test
     void shouldKeepCommittedDataThatTheQuorumHasForgotten() throws Exception {
         cluster.stop(second, first);
         LocalCluster.copy(cluster.data(first), directory.resolve("backup"));
         cluster.start(first);
         cluster.send("forgotten");
+        awaitJournal(leader);
         cluster.stop(leader, first);
         NodeDataDirectories.delete(cluster.data(first));
         Files.move(directory.resolve("backup"), cluster.data(first));
@@ -165,6 +189,16 @@ class ResyncTest {
 
         assertDiverged(leader, List.of("the-first", "forgotten"));
         assertEquals(List.of("the-first", "later"), stopAndBrowseAlone(leader));
+    }
+
+    /** A batch is confirmed before it is in the journal. */
+    private void awaitJournal(int node) {
+        cluster.await(
+                () -> assertDoesNotThrow(() -> NodeInspection.readAll(cluster.data(node)))
+                        .get(0)
+                        .raftLog()
+                        .isEmpty(),
+                "journal");
     }
 
     private void assertDiverged(int node, List<String> kept) throws Exception {

@@ -14,6 +14,7 @@ import io.epona.cluster.membership.MemberListGuard;
 import io.epona.cluster.peer.ClusterNodeHealth;
 import io.epona.cluster.peer.NodeStatusReport;
 import io.epona.cluster.peer.PeerStatusPoller;
+import io.epona.cluster.raft.RaftStatus;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -117,8 +118,14 @@ public final class PeerHealthMonitor implements AutoCloseable {
         Optional<ClusterMembershipRunner> current = node.membership();
         LastCommittedJournalBatch lastCommitted =
                 current.map(membership -> membership.member().head()).orElse(LastCommittedJournalBatch.START);
-        List<NodeStatusReport> reports =
-                peers.poll(new NodeStatusReport.Query(lastCommitted.batchId().term(), disk.isSuspended()));
+        long lastTerm = current.map(membership -> membership
+                        .status()
+                        .map(RaftStatus::log)
+                        .orElseGet(membership::lastLog)
+                        .lastTerm())
+                .orElse(-1L);
+        List<NodeStatusReport> reports = peers.poll(new NodeStatusReport.Query(
+                Math.max(lastTerm, lastCommitted.batchId().term()), disk.isSuspended()));
         NodeStatusReport own = node.report(NodeStatusReport.Query.NONE);
         ClusterView view = node.view().orElseThrow();
         warnings.run(view, own, reports, peers.missing());

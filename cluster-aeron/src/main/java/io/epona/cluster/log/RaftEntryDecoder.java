@@ -12,7 +12,9 @@ import org.agrona.ExpandableArrayBuffer;
 public final class RaftEntryDecoder {
     private final Handler handler;
     private final ExpandableArrayBuffer entry = new ExpandableArrayBuffer();
-    private int length;
+
+    /** Negative before the first entry begins: a purged log may start within one. */
+    private int length = -1;
 
     /** Receives the entries in their order. */
     public interface Handler {
@@ -29,6 +31,8 @@ public final class RaftEntryDecoder {
     void onFrame(DataHeaderFlyweight frame, long endPosition) {
         if ((frame.flags() & DataHeaderFlyweight.BEGIN_FLAG) != 0) {
             length = 0;
+        } else if (length < 0) {
+            return;
         }
         int payloadLength = frame.frameLength() - DataHeaderFlyweight.HEADER_LENGTH;
         entry.putBytes(length, frame, DataHeaderFlyweight.HEADER_LENGTH, payloadLength);

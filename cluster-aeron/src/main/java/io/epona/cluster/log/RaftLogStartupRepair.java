@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.IntConsumer;
 import java.util.stream.Collectors;
+import org.agrona.DirectBuffer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -154,7 +155,8 @@ public final class RaftLogStartupRepair {
         return last;
     }
 
-    private long lastTermId() {
+    /** -1 if the log has none. */
+    public long lastTermId() {
         return lastTerm == null ? -1 : lastTerm.leadershipTermId;
     }
 
@@ -270,16 +272,37 @@ public final class RaftLogStartupRepair {
     }
 
     /**
-     * Whether the log's terms agree with a journal. They do not if the log was truncated below the journal's end, and continued by
-     * a later leader.
+     * Whether the log agrees with the end of a journal. It does not if it was truncated below that, and continued by a later
+     * leader. This reads the entries, since the list of terms may let an empty term begin too early.
      */
-    public boolean continues(Place lastBatch, long journalEnd) {
-        return lastBatch.term() <= lastTermId()
-                && journalEnd >= start()
-                && entries.stream()
-                        .filter(entry ->
-                                entry.type == RecordingLog.ENTRY_TYPE_TERM && entry.leadershipTermId > lastBatch.term())
-                        .allMatch(entry -> entry.termBaseLogPosition >= journalEnd);
+    boolean continues(Place lastBatch, long journalEnd) throws IOException {
+        if (log == null || lastBatch.term() > lastTermId() || journalEnd < log.start()) {
+            return log == null && lastBatch.term() < 0;
+        }
+        long from = entries.stream()
+                .filter(entry ->
+                        entry.type == RecordingLog.ENTRY_TYPE_TERM && entry.leadershipTermId >= lastBatch.term())
+                .mapToLong(entry -> entry.termBaseLogPosition)
+                .reduce(journalEnd, Math::min);
+        LastTerm found = new LastTerm();
+        return new AeronRecordingScanner(log)
+                                .run(Math.max(from, log.start()), journalEnd, new RaftEntryDecoder(found)::onFrame)
+                        == journalEnd
+                && found.term <= lastBatch.term();
+    }
+
+    private static final class LastTerm implements RaftEntryDecoder.Handler {
+        private long term = -1;
+
+        @Override
+        public void onTerm(long next) {
+            term = next;
+        }
+
+        @Override
+        public void onProposal(DirectBuffer buffer, int offset, int length, long position) {
+            // Only the terms matter.
+        }
     }
 
     /** Reads the entries from a position on as far as they are valid, committed or not. */

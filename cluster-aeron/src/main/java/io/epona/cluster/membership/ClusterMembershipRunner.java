@@ -265,10 +265,12 @@ public final class ClusterMembershipRunner implements AutoCloseable {
 
     private boolean startAeron() throws IOException {
         LastCommittedJournalBatch lastCommitted = member.head();
-        requireCommitted(
-                lastCommitted,
-                peers.poll(new NodeStatusReport.Query(lastCommitted.batchId().term(), false)));
         try {
+            long lastTerm = new RaftLogStartupRepair(settings.directory()).lastTermId();
+            requireCommitted(
+                    lastCommitted,
+                    peers.poll(new NodeStatusReport.Query(
+                            Math.max(lastTerm, lastCommitted.batchId().term()), false)));
             RaftLogStartupRepair.Recovered log =
                     new RaftLogStartupRepair(settings.directory()).recover(lastCommitted.batchId(), logPosition);
             if (!hasStarted && settings.isLogMovedOffLoopback(log.mtu())) {
@@ -305,7 +307,8 @@ public final class ClusterMembershipRunner implements AutoCloseable {
      * Checks that the leader's log has all that the journal holds as committed. It has not if a quorum has forgotten entries, as
      * when a member's virtual machine was rolled back.
      *
-     * @param reports in response to a query for the term of this head
+     * @param reports in response to a query for the last term of this node's log. The leader's list of terms may end
+     *     that of the head too early, where an empty term follows it
      * @throws NodeResyncRequiredException if it has not
      */
     public static void requireCommitted(LastCommittedJournalBatch lastCommitted, List<NodeStatusReport> reports) {

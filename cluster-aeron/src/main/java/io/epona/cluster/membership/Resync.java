@@ -3,6 +3,8 @@ package io.epona.cluster.membership;
 import io.epona.broker.replica.ClusterView.Role;
 import io.epona.broker.replica.NodeResyncReason;
 import io.epona.broker.replica.NodeResyncRequiredException;
+import io.epona.broker.replica.OfflineReplicationPreview;
+import io.epona.broker.replica.ResyncJournalFile;
 import io.epona.cluster.base.ChangedConditionLogger;
 import io.epona.cluster.base.ClusterNodeCounters;
 import io.epona.cluster.base.ClusterNodeThreads;
@@ -12,20 +14,24 @@ import io.epona.cluster.files.JournalIntegrityCheck;
 import io.epona.cluster.files.NodeDataDirectories;
 import io.epona.cluster.log.RaftLogExtent;
 import io.epona.cluster.log.RaftLogStartupRepair;
+import io.epona.cluster.log.RaftTailReplay;
 import io.epona.cluster.log.RaftVoteFile;
 import io.epona.cluster.peer.NodeJoinState;
 import io.epona.cluster.peer.NodeStatusReport;
 import io.epona.cluster.peer.PeerConnection;
 import io.epona.cluster.peer.PeerRequestServer;
 import io.epona.cluster.peer.PeerStatusPoller;
+import io.epona.journal.JournalOpenException;
 import io.epona.logging.FileErrors;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -173,17 +179,28 @@ final class Resync {
         });
     }
 
-    /** A leader that is cut off believes for a while that it still leads. A busy one may miss a poll. */
+    /**
+     * A leader that is cut off or stalled reports for a while that it still leads, so a quorum must be in its term. A busy node may
+     * miss a poll.
+     */
     private boolean isStillLeader(NodeJoinState leader, long askedNs) {
         await(askedNs + 2 * heartbeatTimeoutNs);
+        Set<Integer> inTerm = new HashSet<>();
         for (int poll = 0; poll < CONFIRMATION_POLLS; poll++) {
-            for (NodeStatusReport later : peers.poll(NodeStatusReport.Query.NONE)) {
-                if (later.node() == leader.node()) {
-                    return later.role() == Role.LEADER && later.state().term() == leader.term();
-                }
+            peers.poll(NodeStatusReport.Query.NONE).stream()
+                    .filter(other -> isInTerm(other, leader))
+                    .forEach(other -> inTerm.add(other.node()));
+            if (inTerm.contains(leader.node()) && inTerm.size() >= settings.quorum()) {
+                return true;
             }
         }
         return false;
+    }
+
+    /** An earlier release reports no term as a follower. */
+    private static boolean isInTerm(NodeStatusReport other, NodeJoinState leader) {
+        return other.role().isHealthy()
+                && (other.state().term() == leader.term() || other.log() == null && other.role() == Role.FOLLOWER);
     }
 
     /** The old files stay until the new ones are verified, unless only their removal makes room. */
@@ -242,7 +259,31 @@ final class Resync {
     private void accept(long leastVote) throws IOException {
         long ownVote = ownLog == null ? RaftVoteFile.NONE : RaftVoteFile.read(settings.directory());
         RaftVoteFile.raise(directory.clusterDraft(), Math.max(leastVote, ownVote));
+        keepDivergedFiles();
         directory.acceptDraft();
+    }
+
+    /**
+     * Whatever the reason for the resync, the old files stay if the copy lacks a batch that they hold as committed. No comparison of
+     * terms shows that if a quorum has forgotten a term, and used its number again.
+     */
+    private void keepDivergedFiles() throws IOException {
+        if (ResyncJournalFile.journalId(directory.journal()) == ResyncJournalFile.NO_JOURNAL) {
+            return;
+        }
+        OfflineReplicationPreview journal;
+        try {
+            journal = new OfflineReplicationPreview(directory.journal());
+        } catch (IOException | JournalOpenException e) {
+            LOGGER.info("old journal cannot be compared with the copy: cause={}", e.getMessage());
+            return;
+        }
+        if (journal.head().logPosition() >= new RaftLogStartupRepair(directory.clusterDraft()).start()) {
+            String problem = new RaftTailReplay(journal.head(), journal::apply).run(directory.clusterDraft());
+            if (!problem.isEmpty()) {
+                directory.requireResync(new NodeResyncRequiredException(NodeResyncReason.DIVERGED, problem));
+            }
+        }
     }
 
     /** Copies the journal from which a new cluster starts; returns whether that has succeeded. */

@@ -1,4 +1,4 @@
-package io.epona.cluster;
+package io.epona.cluster.log;
 
 import io.epona.broker.replica.Place;
 

@@ -1,12 +1,9 @@
-package io.epona.cluster;
+package io.epona.cluster.log;
 
 import io.epona.broker.replica.LastCommittedJournalBatch;
 import io.epona.broker.replica.NodeResyncRequiredException;
 import io.epona.broker.replica.Place;
 import io.epona.broker.replica.ReplicationBatchAssembler;
-import io.epona.cluster.log.RaftEntryDecoder;
-import io.epona.cluster.log.RaftLogStartupRepair;
-import io.epona.cluster.log.RaftProposalFragment;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,7 +11,7 @@ import java.util.List;
 import org.agrona.DirectBuffer;
 
 /** Reads the batches with which a node's Raft log continues its journal, committed or not. For one thread, and one run. */
-final class RaftTailReplay implements RaftEntryDecoder.Handler {
+public final class RaftTailReplay implements RaftEntryDecoder.Handler {
     private final LastCommittedJournalBatch head;
     private final Target target;
     private final ReplicationBatchAssembler assembler;
@@ -23,20 +20,20 @@ final class RaftTailReplay implements RaftEntryDecoder.Handler {
 
     /** Receives the batches in their order. */
     @FunctionalInterface
-    interface Target {
+    public interface Target {
         /** @throws NodeResyncRequiredException if the batch does not continue the journal */
         void apply(Place batchId, DirectBuffer batch, int length, long logPosition);
     }
 
     /** @param head of the journal */
-    RaftTailReplay(LastCommittedJournalBatch head, Target target) {
+    public RaftTailReplay(LastCommittedJournalBatch head, Target target) {
         this.head = head;
         this.target = target;
         assembler = ReplicationBatchAssembler.after(head.batchId());
     }
 
     /** Returns why the Raft log could not be applied to its end; empty if it could. */
-    String run(Path cluster) throws IOException {
+    public String run(Path cluster) throws IOException {
         try {
             RaftLogStartupRepair files = new RaftLogStartupRepair(cluster);
             if (!files.continues(head.batchId(), head.logPosition())) {
@@ -52,7 +49,7 @@ final class RaftTailReplay implements RaftEntryDecoder.Handler {
     }
 
     /** The batches that the target has accepted, one range for each term. */
-    List<BatchRange> ranges() {
+    public List<BatchRange> ranges() {
         return List.copyOf(ranges);
     }
 
