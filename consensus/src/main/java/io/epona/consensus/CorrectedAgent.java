@@ -34,6 +34,20 @@ public final class CorrectedAgent extends ConsensusModuleAgent {
         return election == null ? leadershipTermId : election.leadershipTermId;
     }
 
+    /** Aeron checks the quorum only while it accepts proposals. */
+    @Override
+    public int slowTickWork(long nowNs) {
+        int work = super.slowTickWork(nowNs);
+        if (election == null
+                && role == Cluster.Role.LEADER
+                && state == ConsensusModule.State.SNAPSHOT
+                && context.has(Correction.QUORUM_DURING_SNAPSHOT)
+                && !ClusterMember.hasActiveQuorum(activeMembers, nowNs, leaderHeartbeatTimeoutNs)) {
+            enterElection(false, "inactive follower quorum during a snapshot");
+        }
+        return work;
+    }
+
     @Override
     public void onRequestVote(long logTerm, long logPosition, long term, int candidateId, int protocolVersion) {
         fence.onCandidate(term, candidateId);
@@ -56,11 +70,13 @@ public final class CorrectedAgent extends ConsensusModuleAgent {
             int logSessionId,
             int appVersion,
             boolean isStartup) {
+        // During its election, a leader tells followers of its own term that this ends at its base.
+        boolean isOwnTerm = logTerm == term && context.has(Correction.DELAYED_ANNOUNCEMENTS);
         if (fence.admitsLeader(term, leaderId)) {
             super.onNewLeadershipTerm(
                     logTerm,
                     nextTerm,
-                    nextTermBase,
+                    isOwnTerm ? Aeron.NULL_VALUE : nextTermBase,
                     nextTermEnd,
                     term,
                     termBase,
@@ -148,12 +164,14 @@ public final class CorrectedAgent extends ConsensusModuleAgent {
             context.truncations().onDiverged(details);
             unexpectedTermination(details);
         }
+        context.truncations().onTruncating();
         if (context.has(Correction.TERM_BOUNDARIES) && !recordingLog.isUnknown(logTerm)) {
             // First, or a crash would leave a log that ends before the base of its last term, as a damaged one does.
             recordingLog.commitLogPosition(logTerm, logPosition);
             recordingLog.force(context.fileSyncLevel());
         }
-        super.truncateLogEntry(logTerm, logPosition);
+        // A node can learn of terms before it has a recording for which to list them.
+        super.truncateLogEntry(recordingLog.isUnknown(logTerm) ? Aeron.NULL_VALUE : logTerm, logPosition);
         try {
             // After a power loss, the removed entries would otherwise be back, and pass for those of the next term.
             context.truncations().sync(logRecordingId, logPosition);

@@ -15,6 +15,8 @@ import io.epona.shaded.io.aeron.cluster.client.ClusterEvent;
  */
 public final class CorrectedElection extends Election {
     private final CorrectedContext context;
+    private long lastCycleNs;
+    private long resumedNs;
 
     /** Called by Aeron. */
     public CorrectedElection(
@@ -68,13 +70,29 @@ public final class CorrectedElection extends Election {
 
     private boolean isAbandoned(long nowNs) {
         long timeoutNs = context.leaderHeartbeatTimeoutNs();
-        if (leaderMember == null || state == ElectionState.INIT || nowNs - timeOfLastStateChangeNs < timeoutNs) {
+        // After a slow fsync of this node's own, the others' messages are still in its sockets.
+        resumedNs = nowNs - lastCycleNs > timeoutNs / 2 ? nowNs : resumedNs;
+        lastCycleNs = nowNs;
+        if (leaderMember == null
+                || state == ElectionState.INIT
+                || nowNs - Math.max(timeOfLastStateChangeNs, resumedNs) < timeoutNs) {
             return false;
         } else if (leaderMember != thisMember) {
             return nowNs - consensusModuleAgent.timeOfLastLeaderUpdateNs() >= timeoutNs;
         }
         thisMember.timeOfLastAppendPositionNs(nowNs);
         return !ClusterMember.hasActiveQuorum(clusterMembers, nowNs, timeoutNs);
+    }
+
+    /** A node with a more recent log would deny its vote, which fails the ballot. So that node may stand first. */
+    @Override
+    public int nominate(long nowNs) {
+        for (ClusterMember member : clusterMembers) {
+            if (ClusterMember.compareLog(member, thisMember) > 0 && context.has(Correction.ELECTION_TIMEOUTS)) {
+                nominationDeadlineNs = timeOfLastStateChangeNs + context.electionTimeoutNs();
+            }
+        }
+        return super.nominate(nowNs);
     }
 
     @Override
@@ -102,6 +120,7 @@ public final class CorrectedElection extends Election {
     /** The log now matches the leader's up to the base of its term. This stands in for the first entry of a term in Raft. */
     private void recordTerm(long nowNs) {
         if (context.has(Correction.TERM_BEFORE_ACKNOWLEDGEMENT)
+                && consensusModuleAgent.logRecordingId() != Aeron.NULL_VALUE
                 && context.recordingLog().isUnknown(leadershipTermId)) {
             ensureRecordingLogCoherent(leadershipTermId, appendPosition, Aeron.NULL_VALUE, nowNs);
             logLeadershipTermId = leadershipTermId;

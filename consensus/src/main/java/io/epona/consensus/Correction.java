@@ -17,6 +17,12 @@ public enum Correction {
     /** A term ends where the next one begins, also after a truncation. */
     TERM_BOUNDARIES,
 
+    /** A delayed announcement of a term does not truncate that term's own entries. */
+    DELAYED_ANNOUNCEMENTS,
+
+    /** A leader that loses its quorum steps down, also while it waits for a snapshot to be committed. */
+    QUORUM_DURING_SNAPSHOT,
+
     /** A node starts its election over when its leader, or its quorum, stays silent. */
     ELECTION_TIMEOUTS,
 

@@ -38,8 +38,8 @@ final class AeronAgentLauncher {
     private static final int DEFAULT_TERM_LENGTH = 1 << 20;
     private static final int ERROR_COUNTER_TYPE = 1001;
 
-    /** The minimum time for which a starting node waits for a missing one. */
-    private static final long MIN_CANVASS_MS = 2_000;
+    /** The minimum time for which the nodes of a new cluster wait for the last one. */
+    private static final long FIRST_CANVASS_MS = 5_000;
 
     /**
      * The agents share a thread, so none can miss another. But they watch each other by the clock, and a paused process must
@@ -77,14 +77,15 @@ final class AeronAgentLauncher {
     }
 
     /** The caller has locked the node's data. {@link #close} must follow, also after a failure. */
-    void launch(MediaDriver.Context network, RaftCommitReceiver log, CorrectedContext module) throws IOException {
+    void launch(MediaDriver.Context network, RaftCommitReceiver log, CorrectedContext module, boolean isNewCluster)
+            throws IOException {
         for (String mark : MARK_FILES) {
             Files.deleteIfExists(settings.directory().resolve(mark));
         }
         launchDriver(network);
         launchArchive();
         launchService(log);
-        launchConsensus(module);
+        launchConsensus(module, isNewCluster ? FIRST_CANVASS_MS : 0);
     }
 
     private IntSupplier dutyCycle(AgentInvoker invoker) {
@@ -218,7 +219,7 @@ final class AeronAgentLauncher {
         });
     }
 
-    private void launchConsensus(CorrectedContext module) {
+    private void launchConsensus(CorrectedContext module, long minCanvassMs) {
         long timeoutMs = settings.heartbeatTimeoutMs();
         Aeron client = connect();
         module.aeron(client)
@@ -242,7 +243,7 @@ final class AeronAgentLauncher {
                 .leaderHeartbeatIntervalNs(TimeUnit.MILLISECONDS.toNanos(100))
                 .electionTimeoutNs(TimeUnit.MILLISECONDS.toNanos(300))
                 .electionStatusIntervalNs(TimeUnit.MILLISECONDS.toNanos(30))
-                .startupCanvassTimeoutNs(TimeUnit.MILLISECONDS.toNanos(Math.max(MIN_CANVASS_MS, 2 * timeoutMs)))
+                .startupCanvassTimeoutNs(TimeUnit.MILLISECONDS.toNanos(Math.max(minCanvassMs, 2 * timeoutMs)))
                 .idleStrategySupplier(() -> loop)
                 .errorHandler(errors);
         consensus = module.launch();

@@ -64,6 +64,7 @@ public final class AeronNodeLifecycle implements AutoCloseable {
     private final int datagramLength;
     private final NanoClock clock;
     private final CorrectedContext module;
+    private final RaftLogTruncations truncations;
     private Aeron client;
     private ReplicationMonitor replication;
     private long electedNs;
@@ -74,7 +75,6 @@ public final class AeronNodeLifecycle implements AutoCloseable {
     private volatile RaftStatus status;
     private volatile long statusDueNs;
     private volatile long leaderTerm = NOT_LEADER;
-    private volatile long restartedElections;
     private volatile Throwable fault;
     private volatile boolean isStopping;
 
@@ -119,10 +119,8 @@ public final class AeronNodeLifecycle implements AutoCloseable {
             throws IOException {
         clock = platform.clock();
         statusDueNs = clock.nanoTime();
-        module = new CorrectedContext(
-                platform.corrections(),
-                log.committed(),
-                new RaftLogTruncations(settings.directory(), cause -> fault = cause));
+        truncations = new RaftLogTruncations(settings.directory(), cause -> fault = cause);
+        module = new CorrectedContext(platform.corrections(), log.committed(), truncations);
         module.random(platform.random());
         this.settings = settings;
         this.clusterSocketFactory = clusterSocketFactory;
@@ -201,7 +199,8 @@ public final class AeronNodeLifecycle implements AutoCloseable {
         agents.launch(
                 driver,
                 new RaftCommitReceiver(events, onCommitted.andThen(proposals::onCommitted), cause -> fault = cause),
-                module);
+                module,
+                status.log().lastTerm() < 0);
         client = agents.connect();
         archive = new RaftLogArchive(settings, agents, client, status.log());
         List<String> endpoints =
@@ -245,8 +244,6 @@ public final class AeronNodeLifecycle implements AutoCloseable {
         LOGGER.debug("election: from={} to={}", election, next);
         if (election == ElectionState.CLOSED) {
             counters.elections.incrementAndGet();
-        } else if (next == ElectionState.INIT) {
-            restartedElections++;
         }
         election = next;
         electedNs = clock.nanoTime();
@@ -325,13 +322,12 @@ public final class AeronNodeLifecycle implements AutoCloseable {
     /** Pins the Raft log for another node to copy. Blocks shortly. */
     public ResyncPinnedFiles pin() throws IOException {
         return tasks.call(() -> {
-            // Aeron truncates its log only when it starts an election over.
-            long before = restartedElections;
+            long before = truncations.count();
             ResyncPinnedFiles pinned = archive.pin();
             return new ResyncPinnedFiles(
                     pinned.files(),
                     pinned.logEnd(),
-                    () -> pinned.release().getAsBoolean() && !isStopping && restartedElections == before);
+                    () -> pinned.release().getAsBoolean() && !isStopping && truncations.count() == before);
         });
     }
 

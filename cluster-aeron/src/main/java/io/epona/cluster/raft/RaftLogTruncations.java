@@ -9,7 +9,26 @@ import java.nio.file.Path;
 import java.util.function.Consumer;
 
 /** Syncs a truncation of the Raft log, and takes the node out of the cluster if one fails or is refused. */
-record RaftLogTruncations(Path directory, Consumer<Throwable> onFault) implements TruncationListener {
+final class RaftLogTruncations implements TruncationListener {
+    private final Path directory;
+    private final Consumer<Throwable> onFault;
+    private volatile long count;
+
+    RaftLogTruncations(Path directory, Consumer<Throwable> onFault) {
+        this.directory = directory;
+        this.onFault = onFault;
+    }
+
+    /** Any thread. */
+    long count() {
+        return count;
+    }
+
+    @Override
+    public void onTruncating() {
+        count++;
+    }
+
     @Override
     public void sync(long recordingId, long position) throws IOException {
         RaftLogStartupRepair.cut(directory, recordingId, position);

@@ -34,6 +34,8 @@ final class RaftFaults {
         PARTITION,
         BROKEN_LINK,
         ONE_WAY_LINK,
+        /** Only the consensus messages, or only the log. */
+        ONE_WAY_CHANNEL,
         BROKEN_CHANNEL,
         HELD_DATAGRAMS,
         PACKET_LOSS,
@@ -134,7 +136,8 @@ final class RaftFaults {
             case ISOLATION -> network.separate(List.of(node.id), SimulatedNetwork.ALL_CHANNELS, Effect.DROP);
             case PARTITION -> network.separate(List.of(node.id, other), SimulatedNetwork.ALL_CHANNELS, Effect.DROP);
             case BROKEN_LINK -> network.cut(node.id, other, SimulatedNetwork.ALL_CHANNELS, Effect.DROP);
-            case ONE_WAY_LINK -> cutOneWay(node.id);
+            case ONE_WAY_LINK -> cutOneWay(node.id, SimulatedNetwork.ALL_CHANNELS, Effect.DROP);
+            case ONE_WAY_CHANNEL -> cutOneWay(node.id, 1 + random.nextInt(2), pick(List.of(Effect.DROP, Effect.HOLD)));
             case BROKEN_CHANNEL ->
                 network.separate(List.of(node.id), random.nextInt(MemberEndpoints.PORTS), Effect.DROP);
             case HELD_DATAGRAMS -> network.separate(List.of(node.id), SimulatedNetwork.ALL_CHANNELS, Effect.HOLD);
@@ -177,17 +180,32 @@ final class RaftFaults {
         }
     }
 
-    private void cutOneWay(int node) {
+    private void cutOneWay(int node, int channel, Effect effect) {
         boolean isInbound = random.nextBoolean();
         for (SimulatedNode other : nodes) {
             if (random.nextInt(4) > 0) {
-                network.add(new LinkFault(
-                        isInbound ? other.id : node,
-                        isInbound ? node : other.id,
-                        SimulatedNetwork.ALL_CHANNELS,
-                        Effect.DROP));
+                network.add(new LinkFault(isInbound ? other.id : node, isInbound ? node : other.id, channel, effect));
             }
         }
+    }
+
+    /** Unless a disk is lost, leaves one node deaf, mute or isolated; the others must serve without it. Returns whether it does. */
+    boolean leaveMinorityCutOff() {
+        if (resync != null) {
+            return false;
+        }
+        SimulatedNode node = pickNode();
+        int kind = random.nextInt(3);
+        cluster.trace(node.id, "stays cut off: kind=" + kind);
+        for (SimulatedNode other : nodes) {
+            if (kind != 0) {
+                network.add(new LinkFault(node.id, other.id, SimulatedNetwork.ALL_CHANNELS, Effect.DROP));
+            }
+            if (kind != 1) {
+                network.add(new LinkFault(other.id, node.id, SimulatedNetwork.ALL_CHANNELS, Effect.DROP));
+            }
+        }
+        return true;
     }
 
     /** Heals all links, and resumes the paused nodes. */

@@ -20,6 +20,7 @@ final class RaftScenario {
     /** More than the load adds to a log during a scenario. */
     private static final int TAIL_ENTRIES = 30;
 
+    private static final int CONSENSUS_CHANNEL = 1;
     private static final int MAX_SESSIONS = 10;
     private static final int MAX_ELECTIONS = 40;
     private static final long VOTE_NS = TimeUnit.MILLISECONDS.toNanos(20);
@@ -51,6 +52,8 @@ final class RaftScenario {
             case TERM_BEFORE_ACKNOWLEDGEMENT -> this::earlierTermIsCommittedByCounting;
             case MONOTONIC_LOG_TERM -> this::replayIsInterrupted;
             case TERM_BOUNDARIES -> this::truncatedNodeLeads;
+            case DELAYED_ANNOUNCEMENTS -> this::announcementArrivesLate;
+            case QUORUM_DURING_SNAPSHOT -> this::leaderTurnsDeafDuringSnapshot;
             case ELECTION_TIMEOUTS -> this::leaderDiesBeforeItsFirstCommit;
             case STALE_SESSIONS -> this::leadersChangeQuickly;
         };
@@ -113,9 +116,14 @@ final class RaftScenario {
         follower.kill();
         restartKilled();
         await(node -> node == follower && node.commitPosition() > 0);
-        isolate(follower);
-        follower.pause(2 * cluster.electionTimeoutNs());
-        runTimeouts(3);
+        follower.pause(STEP_LIMIT_NS);
+        SimulatedNode leader = await(SimulatedNode::isServing);
+        SimulatedNode third = await(node -> node != leader && node != follower);
+        network.add(new LinkFault(third.id, leader.id, CONSENSUS_CHANNEL, Effect.HOLD));
+        await(() -> !leader.isServing());
+        network.heal();
+        await(SimulatedNode::isServing);
+        follower.pause(0);
     }
 
     /** A node whose own term was cut off whole would tell another to keep the tail that they both had. */
@@ -138,6 +146,29 @@ final class RaftScenario {
             cluster.startAll();
         }
         await(second::isServing);
+    }
+
+    /** The follower gets the log, but no commit position. It would then take an old announcement for an order to truncate. */
+    private void announcementArrivesLate() throws Exception {
+        SimulatedNode former = await(SimulatedNode::isServing);
+        isolate(former);
+        SimulatedNode follower = await(node -> node.election() == ElectionState.FOLLOWER_LOG_AWAIT);
+        SimulatedNode leader = await(node -> node != former && node != follower);
+        network.add(new LinkFault(leader.id, follower.id, CONSENSUS_CHANNEL, Effect.HOLD));
+        await(() -> follower.election() == ElectionState.CANVASS);
+        isolate(former);
+        runTimeouts(1);
+    }
+
+    /** Its heartbeats would keep the followers from electing another. */
+    private void leaderTurnsDeafDuringSnapshot() throws Exception {
+        SimulatedNode leader = await(SimulatedNode::isServing);
+        for (SimulatedNode other : nodes) {
+            network.add(new LinkFault(other.id, leader.id, SimulatedNetwork.ALL_CHANNELS, Effect.DROP));
+        }
+        leader.takeSnapshot();
+        await(() -> !leader.isServing());
+        await(SimulatedNode::isServing);
     }
 
     /** The follower would wait for the commit position for ever, and neither canvass nor vote. */

@@ -60,6 +60,10 @@ final class RaftSimulation {
                 faults.next();
             }
             faults.end();
+            if (random.nextInt(3) == 0 && faults.leaveMinorityCutOff()) {
+                cluster.awaitService(faults::restartNodes);
+                faults.end();
+            }
             return cluster.awaitRecovery(faults::restartNodes);
         });
     }

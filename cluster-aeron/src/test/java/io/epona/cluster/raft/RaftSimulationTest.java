@@ -97,10 +97,11 @@ class RaftSimulationTest {
         RaftSimulation simulation = new RaftSimulation(2, EnumSet.complementOf(EnumSet.of(correction)));
         String harm =
                 switch (correction) {
-                    case OWN_TERM_ACKNOWLEDGEMENTS, TERM_BOUNDARIES -> "no quorum holds a confirmed batch";
+                    case OWN_TERM_ACKNOWLEDGEMENTS, TERM_BOUNDARIES, DELAYED_ANNOUNCEMENTS ->
+                        "no quorum holds a confirmed batch";
                     case TERM_FENCING, TERM_BEFORE_ACKNOWLEDGEMENT, MONOTONIC_LOG_TERM ->
                         "NodeResyncRequiredException: leader lacks entries that this node has seen committed";
-                    case ELECTION_TIMEOUTS -> "cluster does not reach the scenario's next step";
+                    case ELECTION_TIMEOUTS, QUORUM_DURING_SNAPSHOT -> "cluster does not reach the scenario's next step";
                     case STALE_SESSIONS -> "no leader confirms a new batch";
                 };
 

@@ -193,14 +193,7 @@ final class SimulatedCluster {
      * @return how many milliseconds the first took
      */
     long awaitRecovery(Task supervisor) throws Exception {
-        long startNs = nowNs;
-        int formerCount = invariants.confirmedCount();
-        await(
-                supervisor,
-                "no leader confirms a new batch",
-                () -> invariants.confirmedCount() > formerCount
-                        && nodes.stream().anyMatch(SimulatedNode::hasAllConfirmed));
-        long recoveryMs = TimeUnit.NANOSECONDS.toMillis(nowNs - startNs);
+        long recoveryMs = awaitService(supervisor);
         int count = invariants.confirmedCount();
         await(
                 supervisor,
@@ -210,6 +203,18 @@ final class SimulatedCluster {
                                 && node.journalCount() >= count
                                 && node.status().role().isHealthy()));
         return recoveryMs;
+    }
+
+    /** The first part of {@link #awaitRecovery}. */
+    long awaitService(Task supervisor) throws Exception {
+        long startNs = nowNs;
+        int formerCount = invariants.confirmedCount();
+        await(
+                supervisor,
+                "no leader confirms a new batch",
+                () -> invariants.confirmedCount() > formerCount
+                        && nodes.stream().anyMatch(SimulatedNode::hasAllConfirmed));
+        return TimeUnit.NANOSECONDS.toMillis(nowNs - startNs);
     }
 
     private void await(Task supervisor, String problem, BooleanSupplier condition) throws Exception {

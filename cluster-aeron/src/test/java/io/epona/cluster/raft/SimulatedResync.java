@@ -6,7 +6,7 @@ import java.util.Optional;
 
 /**
  * Follows the protocol of {@code Resync}, whose own threads and TCP connections are not simulated: a node that has lost its disk
- * copies another's files, and accepts them if the leader of that moment still leads two election timeouts later.
+ * copies another's files, and accepts them if a quorum is still in the same term two election timeouts later.
  */
 final class SimulatedResync {
     private final SimulatedCluster cluster;
@@ -30,7 +30,10 @@ final class SimulatedResync {
     boolean poll() throws IOException {
         if (cluster.nowNs() < dueNs || !node.isDown()) {
             return false;
-        } else if (copy != null && leads(leader) && leader.status().term() == term) {
+        } else if (copy != null
+                && isInTerm(leader)
+                && cluster.nodes().stream().filter(this::isInTerm).count()
+                        > cluster.nodes().size() / 2) {
             node.accept(copy, term);
             return true;
         }
@@ -48,9 +51,17 @@ final class SimulatedResync {
     }
 
     private boolean leads(SimulatedNode other) {
-        return other.isUp()
-                && !other.isPaused()
-                && cluster.network().isConnected(node.id, other.id)
-                && other.status().role() == Role.LEADER;
+        return responds(other) && other.status().role() == Role.LEADER;
+    }
+
+    private boolean isInTerm(SimulatedNode other) {
+        return responds(other)
+                && other.status().role().isHealthy()
+                && other.status().term() == term;
+    }
+
+    /** A paused node responds with its last status, as one does whose Raft thread alone has stalled. */
+    private boolean responds(SimulatedNode other) {
+        return other.isUp() && cluster.network().isConnected(node.id, other.id);
     }
 }
