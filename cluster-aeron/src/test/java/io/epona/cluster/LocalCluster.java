@@ -79,6 +79,22 @@ final class LocalCluster implements AutoCloseable {
         addresses.set(node, FreeMemberPorts.find(1).get(0));
     }
 
+    /** Lets the machine that a member was moved from start again, with its former settings, and waits until it has read its log. */
+    Role roleOfFormerMachine(ClusterSettings former, Path data) {
+        AeronAgreement agreement = new AeronAgreement(new ClusterSettings(
+                former.node(),
+                former.members(),
+                data.resolve("cluster"),
+                former.logLength(),
+                former.heartbeatTimeoutMs()));
+        BrokerNode machine =
+                BrokerNode.start(EponaBroker.builder().dataDirectory(data).port(0), agreement, serving -> {});
+        try (machine) {
+            await(() -> agreement.view().orElseThrow().self().term() >= 0, "it has read its log");
+            return agreement.view().orElseThrow().self().role();
+        }
+    }
+
     Path data(int node) {
         return directory.resolve("node" + node);
     }

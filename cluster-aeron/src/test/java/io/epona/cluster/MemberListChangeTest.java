@@ -111,6 +111,20 @@ class MemberListChangeTest {
     }
 
     @Test
+    void shouldKeepAReplacedMachineOut() throws Exception {
+        startCluster(3);
+        cluster.stop(0, 1, 2);
+        ClusterSettings former = cluster.settings(2);
+        Path data = Files.move(cluster.data(2), directory.resolve("former"));
+        cluster.moveMember(2);
+        cluster.start(0, 1, 2);
+        cluster.awaitHealthy();
+
+        assertEquals(Role.STARTING, cluster.roleOfFormerMachine(former, data));
+        assertTrue(Files.readString(data.resolve("cluster/members")).contains("OUTSIDE"));
+    }
+
+    @Test
     void shouldMoveCopiesOfAllDirectoriesToOtherAddresses() throws Exception {
         startCluster(3);
         cluster.stop(0);

@@ -149,7 +149,6 @@ class ResyncTest {
         assertEquals(List.of("the-first", "second"), cluster.browse());
     }
 
-    /** As when a virtual machine is rolled back, which no file shows. */
     /** No term tells the two histories apart, and the node resyncs only because it cannot follow. */
     @Test
     void shouldKeepCommittedDataOfATermThatTheQuorumHasUsedAgain() throws Exception {
@@ -171,6 +170,7 @@ class ResyncTest {
         assertDiverged(leader, List.of("the-first", "forgotten", "forgotten, too"));
     }
 
+    /** As when a virtual machine is rolled back, which no file shows. */
     @Test
     void shouldKeepCommittedDataThatTheQuorumHasForgotten() throws Exception {
         cluster.stop(second, first);

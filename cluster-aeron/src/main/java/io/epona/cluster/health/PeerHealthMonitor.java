@@ -39,6 +39,7 @@ public final class PeerHealthMonitor implements AutoCloseable {
     private final NodeDiskSpaceMonitor disk;
     private final ReplicaConsistencyChecker checks;
     private final FormatVersionNegotiator formats;
+    private final MemberListGuard memberList;
     private final ClusterWarningLogger warnings = new ClusterWarningLogger();
     private final ClockOffsetMonitor clockOffset = new ClockOffsetMonitor();
     private final ChangedConditionLogger failureLogger = new ChangedConditionLogger();
@@ -72,6 +73,7 @@ public final class PeerHealthMonitor implements AutoCloseable {
         this.commonSettings = commonSettings;
         disk = new NodeDiskSpaceMonitor(settings, directory);
         checks = new ReplicaConsistencyChecker(settings, directory);
+        memberList = new MemberListGuard(settings, directory, peers);
         formats = new FormatVersionNegotiator(settings);
     }
 
@@ -143,6 +145,11 @@ public final class PeerHealthMonitor implements AutoCloseable {
         checks.run(membership, lastCommitted, reports, view);
         directory.remember(lastCommitted.clusterId());
         MemberListGuard.recordOnceProven(directory, own, reports);
+        if (memberList.learnLaterList(reports)) {
+            membership.fail(new IOException(
+                    "cluster.members was changed without this node; retire it, or start it with the new list: recorded="
+                            + directory.members().orElseThrow().current()));
+        }
     }
 
     @Override

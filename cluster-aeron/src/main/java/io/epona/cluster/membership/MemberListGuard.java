@@ -48,7 +48,7 @@ public final class MemberListGuard {
 
     private record RaftFiles(RaftLogExtent log, long vote) {}
 
-    MemberListGuard(NodeSettings settings, NodeDataDirectories directory, PeerStatusPoller peers) {
+    public MemberListGuard(NodeSettings settings, NodeDataDirectories directory, PeerStatusPoller peers) {
         this.settings = settings;
         this.directory = directory;
         this.peers = peers;
@@ -89,13 +89,14 @@ public final class MemberListGuard {
         return reason.get() == NodeResyncReason.RESTORED ? RaftState.COPY : RaftState.LOST;
     }
 
-    /** Whether the node may go on to start Aeron, or to resync. Asks no other node if its list is the recorded one. */
+    /** Whether the node may go on to start Aeron, or to resync. */
     boolean permitsStart(List<NodeStatusReport> others) throws IOException {
         if (!directory.isMember()) {
             return inherit(others);
         } else if (directory.members().isEmpty() && !learnFirstRecord(others)) {
             return false;
         }
+        learnLaterList(others);
         while (directory.members().filter(known -> !known.admits(configured)).isPresent()) {
             readFiles();
             MemberListRule.Step step = ask().next();
@@ -108,6 +109,28 @@ public final class MemberListGuard {
         }
         files = null;
         return true;
+    }
+
+    /**
+     * Records a change that was completed without this node, if a peer runs with another list; returns whether there was one. A
+     * machine that was replaced would otherwise canvass under the number of its successor.
+     */
+    public boolean learnLaterList(List<NodeStatusReport> others) throws IOException {
+        Optional<RecordedMembers> own = directory.members();
+        if (own.isEmpty()
+                || others.stream()
+                        .filter(NodeStatusReport::isParticipating)
+                        .allMatch(other -> other.state().members().equals(settings.describe()))) {
+            return false;
+        }
+        MemberListRule rule = ask();
+        Optional<RecordedMembers> later = rule.latest()
+                .filter(latest -> latest.generation() > own.get().generation()
+                        && !latest.current().equals(configured));
+        if (later.isPresent()) {
+            directory.recordMembers(rule.learn(later.get()));
+        }
+        return later.isPresent();
     }
 
     /** An empty node votes only after a resync from a leader with its list, and takes the others' record along. */
