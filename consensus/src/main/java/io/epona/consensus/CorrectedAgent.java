@@ -6,6 +6,7 @@ import io.epona.shaded.io.aeron.cluster.ClusterMember;
 import io.epona.shaded.io.aeron.cluster.ConsensusModule;
 import io.epona.shaded.io.aeron.cluster.ConsensusModuleAgent;
 import io.epona.shaded.io.aeron.cluster.client.ClusterEvent;
+import io.epona.shaded.io.aeron.cluster.codecs.ClusterAction;
 import io.epona.shaded.io.aeron.cluster.service.Cluster;
 import java.io.IOException;
 import java.util.Arrays;
@@ -137,6 +138,15 @@ public final class CorrectedAgent extends ConsensusModuleAgent {
     public void electionComplete(long nowNs) {
         election.isLeaderStartup |= context.has(Correction.STALE_SESSIONS);
         super.electionComplete(nowNs);
+    }
+
+    /** Aeron would skip the action if this node has meanwhile joined a later term, whose leader then appended nothing. */
+    @Override
+    public void onReplayClusterAction(long term, long logPosition, long timestamp, ClusterAction action, int flags) {
+        if (election != null && context.has(Correction.REPLAYED_SNAPSHOTS)) {
+            leadershipTermId(term);
+        }
+        super.onReplayClusterAction(term, logPosition, timestamp, action, flags);
     }
 
     @Override

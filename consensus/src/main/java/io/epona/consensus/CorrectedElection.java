@@ -17,6 +17,7 @@ public final class CorrectedElection extends Election {
     private final CorrectedContext context;
     private long lastCycleNs;
     private long resumedNs;
+    private boolean isDeferred;
 
     /** Called by Aeron. */
     public CorrectedElection(
@@ -84,21 +85,32 @@ public final class CorrectedElection extends Election {
         return !ClusterMember.hasActiveQuorum(clusterMembers, nowNs, timeoutNs);
     }
 
-    /** A node with a more recent log would deny its vote, which fails the ballot. So that node may stand first. */
+    /** A node with a more recent log may stand first, which saves the ballot that this one would likely lose. */
     @Override
     public int nominate(long nowNs) {
         for (ClusterMember member : clusterMembers) {
-            if (ClusterMember.compareLog(member, thisMember) > 0 && context.has(Correction.ELECTION_TIMEOUTS)) {
-                nominationDeadlineNs = timeOfLastStateChangeNs + context.electionTimeoutNs();
+            if (!isDeferred
+                    && ClusterMember.compareLog(member, thisMember) > 0
+                    && context.has(Correction.MAJORITY_VOTE)) {
+                isDeferred = true;
+                nominationDeadlineNs += context.electionTimeoutNs();
             }
         }
         return super.nominate(nowNs);
     }
 
     @Override
+    public void onVote(long logTerm, long logEnd, long term, int candidateId, int voterId, boolean isGranted) {
+        if (isGranted || !context.has(Correction.MAJORITY_VOTE)) {
+            super.onVote(logTerm, logEnd, term, candidateId, voterId, isGranted);
+        }
+    }
+
+    @Override
     public void state(ElectionState next, long nowNs, String reason) {
         super.state(next, nowNs, reason);
         switch (next) {
+            case NOMINATE -> isDeferred = false;
             case LEADER_LOG_REPLICATION -> {
                 forgetCanvassedPositions();
                 recordTerm(nowNs);

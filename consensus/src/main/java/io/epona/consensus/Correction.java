@@ -23,6 +23,12 @@ public enum Correction {
     /** A leader that loses its quorum steps down, also while it waits for a snapshot to be committed. */
     QUORUM_DURING_SNAPSHOT,
 
+    /** The consensus module takes part in every snapshot that its service takes, also in one of an earlier term. */
+    REPLAYED_SNAPSHOTS,
+
+    /** A quorum of votes wins a ballot, whoever denies theirs. */
+    MAJORITY_VOTE,
+
     /** A node starts its election over when its leader, or its quorum, stays silent. */
     ELECTION_TIMEOUTS,
 

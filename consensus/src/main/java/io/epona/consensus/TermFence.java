@@ -66,7 +66,7 @@ final class TermFence {
     /**
      * Tells a node of an earlier term about the current one, or this node could never follow it. Aeron has no message for that,
      * but a request for votes with an empty log does it, also for an uncorrected node: the receiver steps down, records the term
-     * and denies its vote. Only while canvassing, since that denial would spoil a ballot.
+     * and denies its vote. Only while canvassing: otherwise this node has a leader, or asks for real votes.
      */
     private void announceTerm(int memberId) {
         ClusterMember member = agent.clusterMemberByIdMap.get(memberId);

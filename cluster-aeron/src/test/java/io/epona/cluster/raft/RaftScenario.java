@@ -7,6 +7,7 @@ import io.epona.cluster.simulation.SimulatedNetwork.LinkFault;
 import io.epona.consensus.Correction;
 import io.epona.shaded.io.aeron.cluster.ElectionState;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -20,6 +21,8 @@ final class RaftScenario {
     /** More than the load adds to a log during a scenario. */
     private static final int TAIL_ENTRIES = 30;
 
+    private static final Set<Correction> NEED_FIVE_NODES =
+            Set.of(Correction.TERM_BOUNDARIES, Correction.REPLAYED_SNAPSHOTS, Correction.MAJORITY_VOTE);
     private static final int CONSENSUS_CHANNEL = 1;
     private static final int MAX_SESSIONS = 10;
     private static final int MAX_ELECTIONS = 40;
@@ -37,7 +40,7 @@ final class RaftScenario {
     }
 
     static RaftSimulation.Result run(Correction correction, RaftSimulation simulation) throws Exception {
-        return simulation.run(correction == Correction.TERM_BOUNDARIES ? 5 : 3, ELECTION_TIMEOUT_MS, cluster -> {
+        return simulation.run(NEED_FIVE_NODES.contains(correction) ? 5 : 3, ELECTION_TIMEOUT_MS, cluster -> {
             cluster.awaitRecovery(cluster::startAll);
             new RaftScenario(cluster).stepsOf(correction).run();
             cluster.network().heal();
@@ -54,6 +57,8 @@ final class RaftScenario {
             case TERM_BOUNDARIES -> this::truncatedNodeLeads;
             case DELAYED_ANNOUNCEMENTS -> this::announcementArrivesLate;
             case QUORUM_DURING_SNAPSHOT -> this::leaderTurnsDeafDuringSnapshot;
+            case REPLAYED_SNAPSHOTS -> this::snapshotOutlivesALaterTerm;
+            case MAJORITY_VOTE -> this::longestLogReachesOneNode;
             case ELECTION_TIMEOUTS -> this::leaderDiesBeforeItsFirstCommit;
             case STALE_SESSIONS -> this::leadersChangeQuickly;
         };
@@ -134,6 +139,11 @@ final class RaftScenario {
         first.propose(TAIL_ENTRIES);
         cluster.run(cluster.electionTimeoutNs() / 2, () -> false);
         isolate(first);
+        for (SimulatedNode one : nodes) {
+            nodes.stream()
+                    .filter(other -> one != second && other != second)
+                    .forEach(other -> network.cut(one.id, other.id, SimulatedNetwork.ALL_CHANNELS, Effect.DROP));
+        }
         await(node -> node == second && node.election() == ElectionState.LEADER_LOG_REPLICATION);
         isolate(first, second);
         network.separate(List.of(first.id), SimulatedNetwork.ALL_CHANNELS, Effect.DROP);
@@ -168,6 +178,40 @@ final class RaftScenario {
         }
         leader.takeSnapshot();
         await(() -> !leader.isServing());
+        await(SimulatedNode::isServing);
+    }
+
+    /** Only the follower's service would take the snapshot, and its acknowledgements would then be out of sequence. */
+    private void snapshotOutlivesALaterTerm() throws Exception {
+        SimulatedNode first = await(SimulatedNode::isServing);
+        SimulatedNode witness = await(node -> node != first);
+        isolate(first, witness);
+        first.takeSnapshot();
+        SimulatedNode second = await(node -> node.election() == ElectionState.LEADER_LOG_REPLICATION);
+        SimulatedNode follower = await(node -> node != first && node != witness && node != second);
+        isolate(second, follower);
+        await(() -> follower.election() == ElectionState.CLOSED);
+        await(() -> !first.isServing());
+        await(SimulatedNode::isServing);
+        network.heal();
+    }
+
+    /** The former leader would deny its vote to the only node that it reaches, and that node to the three others. */
+    private void longestLogReachesOneNode() throws Exception {
+        SimulatedNode former = await(SimulatedNode::isServing);
+        SimulatedNode link = await(node -> node != former);
+        isolate(former, link);
+        former.propose(1);
+        cluster.run(VOTE_NS * 5, () -> false);
+        nodes.forEach(node -> network.separate(List.of(node.id), SimulatedNetwork.ALL_CHANNELS, Effect.DROP));
+        former.propose(1);
+        runTimeouts(2);
+        network.heal();
+        for (SimulatedNode other : nodes) {
+            if (other != link) {
+                network.cut(former.id, other.id, SimulatedNetwork.ALL_CHANNELS, Effect.DROP);
+            }
+        }
         await(SimulatedNode::isServing);
     }
 

@@ -101,7 +101,9 @@ class RaftSimulationTest {
                         "no quorum holds a confirmed batch";
                     case TERM_FENCING, TERM_BEFORE_ACKNOWLEDGEMENT, MONOTONIC_LOG_TERM ->
                         "NodeResyncRequiredException: leader lacks entries that this node has seen committed";
-                    case ELECTION_TIMEOUTS, QUORUM_DURING_SNAPSHOT -> "cluster does not reach the scenario's next step";
+                    case ELECTION_TIMEOUTS, QUORUM_DURING_SNAPSHOT, MAJORITY_VOTE ->
+                        "cluster does not reach the scenario's next step";
+                    case REPLAYED_SNAPSHOTS -> "a node does not catch up";
                     case STALE_SESSIONS -> "no leader confirms a new batch";
                 };
 
