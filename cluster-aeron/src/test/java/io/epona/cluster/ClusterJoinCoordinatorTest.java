@@ -144,8 +144,10 @@ class ClusterJoinCoordinatorTest {
 
     @Test
     void shouldRejectInconsistentMemberLists() throws IOException {
-        open(1, new NodeJoinState(1, "others", Phase.FOLLOWS, 0, 0, 0, 0));
-        assertTrue(refusal(0).startsWith("nodes differ in cluster.members"));
+        open(1, new NodeJoinState(1, "0,localhost:7670,a:7671,a:7672,a:7673,a:7674", Phase.FOLLOWS, 0, 0, 0, 0));
+        String refusal = refusal(0);
+        assertTrue(refusal.startsWith("nodes differ in cluster.members"));
+        assertTrue(refusal.contains(" there=a:7670 "), refusal);
     }
 
     @Test

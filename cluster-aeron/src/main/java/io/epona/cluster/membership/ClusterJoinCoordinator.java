@@ -5,6 +5,7 @@ import io.epona.broker.replica.ResyncJournalFile;
 import io.epona.broker.replica.ResyncPinnedJournal;
 import io.epona.cluster.base.ChangedConditionLogger;
 import io.epona.cluster.base.ClusterNodeCounters;
+import io.epona.cluster.base.MemberList;
 import io.epona.cluster.base.NodeSettings;
 import io.epona.cluster.files.NodeDataDirectories;
 import io.epona.cluster.files.RecordedMembers;
@@ -127,7 +128,8 @@ public final class ClusterJoinCoordinator {
                 .filter(other -> !other.state().members().equals(settings.describe()))
                 .findFirst()
                 .map(other -> "nodes differ in cluster.members, which must be the same on all: other=" + other.node()
-                        + " there=" + other.state().members() + " here=" + settings.describe());
+                        + " there=" + MemberList.ofDescription(other.state().members()) + " here="
+                        + settings.memberList());
         List<Integer> numbers = others.stream().map(NodeStatusReport::node).toList();
         if (problem.isEmpty()
                 && (numbers.contains(settings.node()) || Set.copyOf(numbers).size() < numbers.size())) {
@@ -181,7 +183,8 @@ public final class ClusterJoinCoordinator {
         } else if (PeerStatusPoller.leader(others).isEmpty()) {
             report(
                     "node waits, since it has no data of its own to trust and others have: a majority of them must serve"
-                            + " before it may join; if a majority has lost its data, recover with epona cluster detach",
+                            + " before it may join; if a majority has lost its data, recover from the"
+                            + " node that epona cluster inspect shows to have the most, with epona cluster detach",
                     others);
         }
         return false;

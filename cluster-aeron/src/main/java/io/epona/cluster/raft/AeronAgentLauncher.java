@@ -1,6 +1,7 @@
 package io.epona.cluster.raft;
 
 import io.aeron.Aeron;
+import io.aeron.CncFileDescriptor;
 import io.aeron.RethrowingErrorHandler;
 import io.aeron.archive.Archive;
 import io.aeron.archive.ArchiveThreadingMode;
@@ -18,6 +19,7 @@ import io.epona.shaded.io.aeron.cluster.service.ClusteredServiceContainer;
 import io.epona.shaded.io.aeron.cluster.service.RecoveryState;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -108,6 +110,12 @@ final class AeronAgentLauncher {
 
     /** A client whose conductor the caller invokes. */
     Aeron connect() {
+        // Aeron would wait for the file for as long as the liveness timeout.
+        if (!Files.exists(Path.of(memory, CncFileDescriptor.CNC_FILE))) {
+            throw new IllegalStateException(
+                    "shared memory was deleted; does another node on this machine have the same port? directory="
+                            + memory);
+        }
         Aeron client = Aeron.connect(new Aeron.Context()
                 .aeronDirectoryName(memory)
                 .epochClock(clock)

@@ -32,7 +32,10 @@ import org.agrona.concurrent.NanoClock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One run of Aeron, from its launch to its end, and the Raft thread on which all of it happens. Public methods are for any thread; the simulation calls the others in place of the Raft thread. */
+/**
+ * One run of Aeron, from its launch to its end, and the Raft thread on which all of it happens. Public methods are for any thread;
+ * the simulation calls the others in place of the Raft thread.
+ */
 public final class AeronNodeLifecycle implements AutoCloseable {
     public static final long NOT_LEADER = -1;
 
