@@ -5,8 +5,6 @@ import io.epona.broker.replica.OfflineReplicationPreview;
 import io.epona.broker.replica.Place;
 import io.epona.broker.replica.ResyncJournalFile;
 import io.epona.cluster.files.NodeDataDirectories;
-import io.epona.cluster.log.BatchRange;
-import io.epona.cluster.log.RaftTailReplay;
 import io.epona.journal.JournalOpenException;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -4,8 +4,6 @@ import io.epona.broker.replica.LastCommittedJournalBatch;
 import io.epona.broker.replica.OfflineReplicationApplier;
 import io.epona.broker.replica.ResyncJournalFile;
 import io.epona.cluster.files.NodeDataDirectories;
-import io.epona.cluster.log.BatchRange;
-import io.epona.cluster.log.RaftTailReplay;
 import io.epona.journal.JournalOpenException;
 import io.epona.journal.disk.DurableFileOperations;
 import java.io.Closeable;

@@ -275,7 +275,7 @@ public final class RaftLogStartupRepair {
      * Whether the log agrees with the end of a journal. It does not if it was truncated below that, and continued by a later
      * leader. This reads the entries, since the list of terms may let an empty term begin too early.
      */
-    boolean continues(Place lastBatch, long journalEnd) throws IOException {
+    public boolean continues(Place lastBatch, long journalEnd) throws IOException {
         if (log == null || lastBatch.term() > lastTermId() || journalEnd < log.start()) {
             return log == null && lastBatch.term() < 0;
         }

@@ -12,9 +12,9 @@ import io.epona.cluster.base.MemberEndpoints;
 import io.epona.cluster.base.NodeSettings;
 import io.epona.cluster.files.JournalIntegrityCheck;
 import io.epona.cluster.files.NodeDataDirectories;
+import io.epona.cluster.log.CommittedBatchSearch;
 import io.epona.cluster.log.RaftLogExtent;
 import io.epona.cluster.log.RaftLogStartupRepair;
-import io.epona.cluster.log.RaftTailReplay;
 import io.epona.cluster.log.RaftVoteFile;
 import io.epona.cluster.peer.NodeJoinState;
 import io.epona.cluster.peer.NodeStatusReport;
@@ -278,11 +278,11 @@ final class Resync {
             LOGGER.info("old journal cannot be compared with the copy: cause={}", e.getMessage());
             return;
         }
-        if (journal.head().logPosition() >= new RaftLogStartupRepair(directory.clusterDraft()).start()) {
-            String problem = new RaftTailReplay(journal.head(), journal::apply).run(directory.clusterDraft());
-            if (!problem.isEmpty()) {
-                directory.requireResync(new NodeResyncRequiredException(NodeResyncReason.DIVERGED, problem));
-            }
+        if (CommittedBatchSearch.isMissing(journal, directory.clusterDraft())) {
+            directory.requireResync(new NodeResyncRequiredException(
+                    NodeResyncReason.DIVERGED,
+                    "journal has committed batches that the copy lacks: lastBatch="
+                            + journal.head().batchId()));
         }
     }
 

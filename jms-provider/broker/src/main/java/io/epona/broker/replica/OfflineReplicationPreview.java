@@ -43,6 +43,13 @@ public final class OfflineReplicationPreview {
         return damage;
     }
 
+    /** Whether a batch with the head's id also has its running hash. */
+    public boolean endsWith(DirectBuffer batch, int length) {
+        reader.wrap(batch, 0, length);
+        ReplicationBatchHeader link = reader.readLink();
+        return head.hash() == (link == null ? 0 : link.hash());
+    }
+
     /**
      * Moves the head past the next batch.
      *

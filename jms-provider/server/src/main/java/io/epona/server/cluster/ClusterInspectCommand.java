@@ -1,8 +1,8 @@
 package io.epona.server.cluster;
 
 import io.epona.broker.replica.Place;
+import io.epona.cluster.BatchRange;
 import io.epona.cluster.NodeInspection;
-import io.epona.cluster.log.BatchRange;
 import io.epona.logging.FileErrors;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandFailedException;

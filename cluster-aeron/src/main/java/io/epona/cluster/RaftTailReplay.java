@@ -1,9 +1,12 @@
-package io.epona.cluster.log;
+package io.epona.cluster;
 
 import io.epona.broker.replica.LastCommittedJournalBatch;
 import io.epona.broker.replica.NodeResyncRequiredException;
 import io.epona.broker.replica.Place;
 import io.epona.broker.replica.ReplicationBatchAssembler;
+import io.epona.cluster.log.RaftEntryDecoder;
+import io.epona.cluster.log.RaftLogStartupRepair;
+import io.epona.cluster.log.RaftProposalFragment;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -11,7 +14,7 @@ import java.util.List;
 import org.agrona.DirectBuffer;
 
 /** Reads the batches with which a node's Raft log continues its journal, committed or not. For one thread, and one run. */
-public final class RaftTailReplay implements RaftEntryDecoder.Handler {
+final class RaftTailReplay implements RaftEntryDecoder.Handler {
     private final LastCommittedJournalBatch head;
     private final Target target;
     private final ReplicationBatchAssembler assembler;
@@ -20,20 +23,20 @@ public final class RaftTailReplay implements RaftEntryDecoder.Handler {
 
     /** Receives the batches in their order. */
     @FunctionalInterface
-    public interface Target {
+    interface Target {
         /** @throws NodeResyncRequiredException if the batch does not continue the journal */
         void apply(Place batchId, DirectBuffer batch, int length, long logPosition);
     }
 
     /** @param head of the journal */
-    public RaftTailReplay(LastCommittedJournalBatch head, Target target) {
+    RaftTailReplay(LastCommittedJournalBatch head, Target target) {
         this.head = head;
         this.target = target;
         assembler = ReplicationBatchAssembler.after(head.batchId());
     }
 
     /** Returns why the Raft log could not be applied to its end; empty if it could. */
-    public String run(Path cluster) throws IOException {
+    String run(Path cluster) throws IOException {
         try {
             RaftLogStartupRepair files = new RaftLogStartupRepair(cluster);
             if (!files.continues(head.batchId(), head.logPosition())) {
@@ -49,7 +52,7 @@ public final class RaftTailReplay implements RaftEntryDecoder.Handler {
     }
 
     /** The batches that the target has accepted, one range for each term. */
-    public List<BatchRange> ranges() {
+    List<BatchRange> ranges() {
         return List.copyOf(ranges);
     }
 

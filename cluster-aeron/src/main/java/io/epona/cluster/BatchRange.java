@@ -1,4 +1,4 @@
-package io.epona.cluster.log;
+package io.epona.cluster;
 
 import io.epona.broker.replica.Place;
 
