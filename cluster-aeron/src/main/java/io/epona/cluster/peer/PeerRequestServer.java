@@ -74,6 +74,7 @@ public final class PeerRequestServer implements AutoCloseable {
     private final Node node;
     private final ChangedConditionLogger rejectionLogger = new ChangedConditionLogger();
     private final Set<Socket> callers = ConcurrentHashMap.newKeySet();
+    private final Thread acceptor = ClusterNodeThreads.daemon("epona-node-port", this::accept);
 
     /** The node that is asked. Any thread. */
     public interface Node {
@@ -116,7 +117,7 @@ public final class PeerRequestServer implements AutoCloseable {
                     e);
         }
         PeerRequestServer peerRequestServer = new PeerRequestServer(server, sockets, node);
-        ClusterNodeThreads.daemon("epona-node-port", peerRequestServer::accept).start();
+        peerRequestServer.acceptor.start();
         return peerRequestServer;
     }
 
@@ -281,6 +282,8 @@ public final class PeerRequestServer implements AutoCloseable {
     public void close() {
         try {
             server.close();
+            // The port stays bound until the call that waits on it has returned.
+            ClusterNodeThreads.join(acceptor);
         } catch (IOException e) {
             LOGGER.warn("port for other nodes cannot be closed: cause={}", e.getMessage());
         }
