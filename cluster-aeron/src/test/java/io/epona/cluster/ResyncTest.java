@@ -173,9 +173,12 @@ class ResyncTest {
     /** As when a virtual machine is rolled back, which no file shows. */
     @Test
     void shouldKeepCommittedDataThatTheQuorumHasForgotten() throws Exception {
-        cluster.stop(second, first);
+        // The leader keeps its quorum, and so its term: the test above has two histories that share one.
+        cluster.stop(first);
         LocalCluster.copy(cluster.data(first), directory.resolve("backup"));
         cluster.start(first);
+        cluster.awaitHealthy();
+        cluster.stop(second);
         cluster.send("forgotten");
         awaitJournal(leader);
         cluster.stop(leader, first);
