@@ -133,6 +133,15 @@ public final class CorrectedAgent extends ConsensusModuleAgent {
         }
     }
 
+    /** A node that has started without a log, and copied one since, would publish its own from position 0, and wait for ever. */
+    @Override
+    public int addLogPublication(long logEnd) {
+        if (recoveryPlan.log() == null && logRecordingId != Aeron.NULL_VALUE) {
+            recoveryPlan = recordingLog.createRecoveryPlan(archive, serviceCount, logRecordingId);
+        }
+        return super.addLogPublication(logEnd);
+    }
+
     /** Only a leader opens a session, and a new one for each term. Aeron closes all only in a leader that has just started. */
     @Override
     public void electionComplete(long nowNs) {

@@ -120,6 +120,11 @@ class RaftSimulationTest {
     }
 
     @Test
+    void shouldLetANodeLeadThatHasOnlyJustCopiedItsFirstLog() throws Exception {
+        assertTrue(new RaftSimulation(969_949_307_743_013_076L, ALL).runFaults().terms() > 2);
+    }
+
+    @Test
     void shouldRepeatARunExactly() throws Exception {
         assertEquals(stepsOf(new RaftSimulation(201, ALL)), stepsOf(new RaftSimulation(201, ALL)));
     }
