@@ -5,6 +5,7 @@ import io.epona.broker.users.Users;
 import io.epona.protocol.LoginMechanism;
 import io.epona.protocol.gateway.Gateway;
 import io.epona.protocol.gateway.GatewayHost;
+import io.epona.protocol.gateway.GatewayPlatform;
 import io.epona.protocol.gateway.GatewayProvider;
 import io.epona.protocol.gateway.GatewaySettings;
 import io.epona.protocol.transport.GatewayClient;
@@ -23,13 +24,15 @@ final class BrokerGateways implements GatewayHost, AutoCloseable {
     static final String AMQP = "amqp";
     static final String STOMP = "stomp";
 
+    private final GatewayPlatform platform;
     private final Supplier<Transports.Endpoint> core;
     private final Supplier<Users> users;
     private final Map<String, Integer> ports = new ConcurrentHashMap<>();
     private final List<Gateway> running = new ArrayList<>();
     private boolean isClosed;
 
-    BrokerGateways(Supplier<Transports.Endpoint> core, Supplier<Users> users) {
+    BrokerGateways(GatewayPlatform platform, Supplier<Transports.Endpoint> core, Supplier<Users> users) {
+        this.platform = platform;
         this.core = core;
         this.users = users;
     }
@@ -78,6 +81,11 @@ final class BrokerGateways implements GatewayHost, AutoCloseable {
     @Override
     public void connect(GatewayClient client, Transports.Endpoint gateway) {
         Transports.connectGateway(client, core.get(), gateway);
+    }
+
+    @Override
+    public GatewayPlatform platform() {
+        return platform;
     }
 
     @Override

@@ -25,6 +25,7 @@ import io.epona.logging.AsyncLogger;
 import io.epona.protocol.Durability;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.gateway.GatewayPlatform;
 import io.epona.protocol.gateway.GatewaySettings;
 import io.epona.protocol.loop.NettyThreadLocalCleaner;
 import io.epona.protocol.tls.ReloadingSslContext;
@@ -89,7 +90,7 @@ public final class EponaBroker implements AutoCloseable {
         this.pageFile = brokerBuilder.isDurable() ? new TemporaryScratchFile(brokerBuilder.directory()) : null;
         this.transport = new BrokerTransport(
                 shares.core(), brokerBuilder.tls().isPresent(), brokerBuilder.busyPollUs(), this::onFailed);
-        this.gateways = new BrokerGateways(transport::endpoint, this::users);
+        this.gateways = new BrokerGateways(GatewayPlatform.SYSTEM, transport::endpoint, this::users);
     }
 
     /**

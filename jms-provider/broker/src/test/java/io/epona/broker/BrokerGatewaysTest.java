@@ -15,6 +15,7 @@ import io.epona.broker.users.UserDirectory;
 import io.epona.broker.users.Users;
 import io.epona.protocol.LoginMechanism;
 import io.epona.protocol.gateway.GatewayHost;
+import io.epona.protocol.gateway.GatewayPlatform;
 import io.epona.protocol.gateway.GatewaySettings;
 import io.epona.protocol.scram.ScramVerifier;
 import io.epona.protocol.transport.GatewayClient;
@@ -87,7 +88,7 @@ class BrokerGatewaysTest {
 
     @Test
     void shouldNotStartAGatewayForABrokerThatHasStopped() throws Exception {
-        BrokerGateways gateways = new BrokerGateways(() -> null, Users::none);
+        BrokerGateways gateways = new BrokerGateways(GatewayPlatform.SYSTEM, () -> null, Users::none);
         gateways.close();
 
         gateways.start(
@@ -151,13 +152,13 @@ class BrokerGatewaysTest {
         Users users = Users.of(List.of(ALICE), false, null)
                 .with(hasLdap || hasOidc ? new DirectoryAuthenticator(settings) : null);
 
-        assertEquals(expected, new BrokerGateways(() -> null, () -> users).mechanismFor(user));
+        assertEquals(expected, new BrokerGateways(GatewayPlatform.SYSTEM, () -> null, () -> users).mechanismFor(user));
     }
 
     @Test
     void shouldFollowAReloadOfTheUsers() {
         AtomicReference<Users> users = new AtomicReference<>(Users.none());
-        GatewayHost host = new BrokerGateways(() -> null, users::get);
+        GatewayHost host = new BrokerGateways(GatewayPlatform.SYSTEM, () -> null, users::get);
         assertTrue(host.isAnonymousAllowed());
 
         users.set(Users.of(List.of(ALICE), false, null));

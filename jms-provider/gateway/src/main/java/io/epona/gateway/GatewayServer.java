@@ -8,7 +8,6 @@ import io.epona.protocol.gateway.Gateway;
 import io.epona.protocol.gateway.GatewayHost;
 import io.epona.protocol.gateway.GatewaySettings;
 import io.epona.protocol.transport.TlsAcceptor;
-import io.epona.protocol.transport.Transports;
 import io.epona.shaded.io.netty.channel.Channel;
 import io.epona.shaded.io.netty.channel.ChannelFuture;
 import io.epona.shaded.io.netty.channel.ChannelInitializer;
@@ -43,8 +42,8 @@ public final class GatewayServer implements Gateway {
         this.host = host;
         this.settings = settings;
         this.handlers = handlers;
-        this.group = Transports.newServerLoop("epona-" + protocol);
-        this.passwordKeys = new PasswordKeys("epona-" + protocol + "-login");
+        this.group = host.platform().newLoop("epona-" + protocol);
+        this.passwordKeys = new PasswordKeys(host.platform().newWorker("epona-" + protocol + "-login"));
         this.tls = settings.tls() == null ? null : new TlsAcceptor(settings.tls(), "epona-" + protocol + "-tls");
         this.budget = new SocketBudget(settings.socketLimit(), settings.bufferBytes());
     }
@@ -62,12 +61,13 @@ public final class GatewayServer implements Gateway {
             Function<GatewaySocket, ProtocolHandler> handlers)
             throws IOException {
         GatewayServer server = new GatewayServer(protocol, host, settings, handlers);
-        ChannelFuture binding = Transports.listen(settings.address(), server.group.next(), new ChannelInitializer<>() {
+        ChannelInitializer<Channel> sockets = new ChannelInitializer<>() {
             @Override
             protected void initChannel(Channel channel) {
                 server.accept(channel);
             }
-        });
+        };
+        ChannelFuture binding = host.platform().listen(settings.address(), server.group.next(), sockets);
         server.serverChannel = binding.channel();
         if (!binding.awaitUninterruptibly().isSuccess()) {
             server.close();

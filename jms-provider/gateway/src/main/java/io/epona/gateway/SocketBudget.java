@@ -6,7 +6,7 @@ import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +32,7 @@ final class SocketBudget {
 
     private final int socketLimit;
     private final long bufferBytes;
-    private final Map<GatewaySocket, long[]> heldBySocket = new HashMap<>();
+    private final Map<GatewaySocket, long[]> heldBySocket = new LinkedHashMap<>();
     private final Set<GatewaySocket> handshakes = new LinkedHashSet<>();
     private final Deque<WaitingDelivery> waiting = new ArrayDeque<>();
     private long heldBytes;

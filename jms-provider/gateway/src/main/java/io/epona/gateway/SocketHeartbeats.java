@@ -1,6 +1,7 @@
 package io.epona.gateway;
 
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.loop.LoopClock;
 import io.epona.shaded.io.netty.util.concurrent.Future;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,7 +36,7 @@ final class SocketHeartbeats {
                 if (!socket.channel().config().isAutoRead()) {
                     // Backpressure makes a live client seem silent.
                     onRead();
-                } else if (System.nanoTime() - lastReadNs > TimeUnit.MILLISECONDS.toNanos(timeoutMs)) {
+                } else if (nowNs() - lastReadNs > TimeUnit.MILLISECONDS.toNanos(timeoutMs)) {
                     socket.fail(ErrorCode.PEER_SILENT, "nothing received: silentMs=" + timeoutMs);
                 }
             });
@@ -50,7 +51,11 @@ final class SocketHeartbeats {
     }
 
     void onRead() {
-        lastReadNs = System.nanoTime();
+        lastReadNs = nowNs();
+    }
+
+    private long nowNs() {
+        return LoopClock.nanoTime(socket.channel().eventLoop());
     }
 
     void onWrite() {

@@ -22,7 +22,6 @@ import io.epona.stomp.transport.ClientTransport;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
-import java.util.UUID;
 
 /**
  * One client's connection: it reads the frames, handles {@code CONNECT} and {@code DISCONNECT}, and reports errors.
@@ -139,7 +138,7 @@ final class StompConnection extends ChannelInboundHandlerAdapter implements Prot
     }
 
     private void onOpened(ConnectRequest request, Completion outcome) {
-        String id = UUID.randomUUID().toString();
+        String id = socket.host().platform().newUuid().toString();
         Subscriptions subscriptions = new Subscriptions(socket, transport, version);
         session = new StompSession(socket.core(), gate, subscriptions, id, request.clientId());
         reader.configure(version, socket.core().maxMessageLength());

@@ -92,7 +92,7 @@ final class StompSession {
                     destinations.addressOf(target),
                     replyTo == null ? null : destinations.addressOf(replyTo),
                     messageIdPrefix + ++sentCount,
-                    StompClock.nowMs());
+                    core.nowMs());
             if (transaction == null) {
                 sends.send(message, outcome);
             } else {

@@ -83,7 +83,7 @@ final class Subscription {
 
     /** Writes the messages that have arrived, as far as the socket takes them. */
     void deliver() {
-        long nowMs = StompClock.nowMs();
+        long nowMs = socket.core().nowMs();
         while (socket.isWritable()) {
             CoreDelivery delivery = consumer.poll();
             if (delivery == null) {

@@ -5,18 +5,25 @@ import io.epona.amqp.message.EponaToAmqp;
 import io.epona.gateway.core.CoreDelivery;
 import io.epona.gateway.message.Address;
 import io.epona.gateway.message.InvalidMessageException;
+import java.time.InstantSource;
 
 /** Converts the messages of all connections of a gateway, at the current time. */
 public final class MessageConverter {
     private final AmqpToEpona inbound = new AmqpToEpona();
     private final EponaToAmqp outbound = new EponaToAmqp();
+    private final InstantSource clock;
+
+    /** @param clock for the times in messages */
+    public MessageConverter(InstantSource clock) {
+        this.clock = clock;
+    }
 
     /** @param target null on the anonymous relay */
     byte[] toEpona(byte[] payload, Address target) throws InvalidMessageException {
-        return inbound.convert(payload, target, AmqpClock.nowMs());
+        return inbound.convert(payload, target, clock.millis());
     }
 
     byte[] toAmqp(CoreDelivery delivery) throws InvalidMessageException {
-        return outbound.convert(delivery.message(), delivery.deliveryCount(), AmqpClock.nowMs());
+        return outbound.convert(delivery.message(), delivery.deliveryCount(), clock.millis());
     }
 }

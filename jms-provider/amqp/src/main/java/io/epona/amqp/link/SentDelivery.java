@@ -76,7 +76,8 @@ final class SentDelivery implements AmqpTransaction.Delivery {
             return Settlement.ACKNOWLEDGE;
         } else if (outcome instanceof Modified modified && modified.isUndeliverableHere()) {
             // Qpid JMS reports a message that has expired in its prefetch buffer like this.
-            return expirationMs != 0 && expirationMs <= AmqpClock.nowMs() ? Settlement.EXPIRE : Settlement.DEAD_LETTER;
+            long nowMs = link.context().core().nowMs();
+            return expirationMs != 0 && expirationMs <= nowMs ? Settlement.EXPIRE : Settlement.DEAD_LETTER;
         } else if (outcome instanceof Modified modified && modified.isDeliveryFailed()) {
             return Settlement.REDELIVER;
         }

@@ -11,7 +11,6 @@ import io.epona.protocol.transport.GatewayClient;
 import io.epona.protocol.transport.Transports;
 import io.epona.shaded.io.netty.channel.EventLoop;
 import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
-import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -33,11 +32,10 @@ public final class CoreConnection {
     private static final long BUFFERED_PER_PREFETCHED = 32;
 
     private static final int MAX_PENDING_REQUESTS = 1_024;
-    private static final SecureRandom PRODUCER_IDS = new SecureRandom();
     private static final CoreError LINK_CLOSED =
             new CoreError(ErrorCode.BROKER_CLOSING, "the broker has closed the connection");
 
-    private final UUID id = UUID.randomUUID();
+    private final UUID id;
     private final EventLoop loop;
     private final GatewayHost host;
     private final Owner owner;
@@ -87,13 +85,19 @@ public final class CoreConnection {
 
     /** Connects to nothing yet. */
     public CoreConnection(EventLoop loop, GatewayHost host, PasswordKeys passwordKeys, Owner owner) {
+        this.id = host.platform().newUuid();
         this.loop = loop;
         this.host = host;
         this.owner = owner;
         this.frames = new CoreFrameWriter(owner::requestFlush);
         this.login = new CoreLogin(this, frames, host, passwordKeys);
         this.consumers = new CoreConsumers(new Context(), frames, requests);
-        this.destinations = new CoreDestinations(frames, requests);
+        this.destinations = new CoreDestinations(frames, requests, host.platform());
+    }
+
+    /** The wall clock, for the times in messages. */
+    public long nowMs() {
+        return host.platform().clock().millis();
     }
 
     /** For use before {@link #open}. */
@@ -165,7 +169,8 @@ public final class CoreConnection {
     }
 
     private void openSession(int number, Result<Long> credit) {
-        frames.openSession(requests.add(Long.class, credit), number, PRODUCER_IDS.nextLong() | 1);
+        long producerId = host.platform().random().nextLong() | 1;
+        frames.openSession(requests.add(Long.class, credit), number, producerId);
     }
 
     void closeSession(CoreSession session) {

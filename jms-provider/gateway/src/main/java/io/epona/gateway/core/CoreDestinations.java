@@ -3,10 +3,10 @@ package io.epona.gateway.core;
 import io.epona.gateway.message.Address;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.gateway.GatewayPlatform;
 import io.epona.protocol.wire.DestinationKind;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.UUID;
 
 /** A connection's requests about destinations and durable subscriptions. */
 public final class CoreDestinations {
@@ -14,15 +14,17 @@ public final class CoreDestinations {
 
     private final CoreFrameWriter frames;
     private final PendingRequests requests;
+    private final GatewayPlatform platform;
     /** What the names of the latest messages without a destination kind stand for. */
     private final Map<String, DestinationKind> resolvedKinds = new HashMap<>();
 
     /** The only row of a report; without cells if there is none. */
     record ReportRow(Map<String, String> cells) {}
 
-    CoreDestinations(CoreFrameWriter frames, PendingRequests requests) {
+    CoreDestinations(CoreFrameWriter frames, PendingRequests requests, GatewayPlatform platform) {
         this.frames = frames;
         this.requests = requests;
+        this.platform = platform;
     }
 
     /** Finds the kind of an address that has none: an existing queue, else an existing topic, else a new queue. */
@@ -65,7 +67,7 @@ public final class CoreDestinations {
 
     /** Creates a temporary queue or topic, which lasts as long as the connection at most. */
     public void createTemporary(DestinationKind kind, Result<Address> result) {
-        Address address = new Address(kind, Protocol.TEMPORARY_PREFIX + UUID.randomUUID());
+        Address address = new Address(kind, Protocol.TEMPORARY_PREFIX + platform.newUuid());
         frames.createTemporary(requests.add(error -> result.done(error == null ? address : null, error)), address);
     }
 

@@ -1,6 +1,5 @@
 package io.epona.gateway.core;
 
-import io.epona.protocol.loop.SharedDaemonThreadFactory;
 import io.epona.protocol.scram.ScramKeys;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -10,9 +9,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.ExecutorService;
 
 /**
  * Derives the SCRAM keys for passwords that clients send in the clear, on a thread of its own. It caches the latest
@@ -20,25 +17,16 @@ import java.util.concurrent.TimeUnit;
  */
 public final class PasswordKeys implements AutoCloseable {
     private static final int MAX_CACHED = 1_024;
-    private static final long IDLE_S = 10;
 
     private final Map<String, ScramKeys> cache = new ConcurrentHashMap<>();
     /** Salts the cache's keys, so that they cannot be looked up in a table of hashes. */
     private final String pepper = UUID.randomUUID().toString();
 
-    private final ThreadPoolExecutor thread;
+    private final ExecutorService thread;
 
-    /** @param threadName of a daemon thread, which exits when it is idle */
-    public PasswordKeys(String threadName) {
-        // A socket has one task at most, and those of closed sockets are skipped.
-        thread = new ThreadPoolExecutor(
-                1,
-                1,
-                IDLE_S,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(),
-                task -> SharedDaemonThreadFactory.newThread(task, threadName));
-        thread.allowCoreThreadTimeOut(true);
+    /** @param thread needs no limit: a socket has one task at most, and those of closed sockets are skipped */
+    public PasswordKeys(ExecutorService thread) {
+        this.thread = thread;
     }
 
     Executor executor() {

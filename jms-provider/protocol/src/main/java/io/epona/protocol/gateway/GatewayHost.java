@@ -13,6 +13,9 @@ public interface GatewayHost {
      */
     void connect(GatewayClient client, Transports.Endpoint gateway);
 
+    /** Where the gateway gets its threads, sockets, time and randomness. */
+    GatewayPlatform platform();
+
     /** Whether the broker has users. Without any, it accepts everybody. */
     boolean hasUsers();
 

@@ -4,6 +4,7 @@ import io.epona.buffer.NioBuffer;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.loop.EventLoops;
+import io.epona.protocol.loop.LoopClock;
 import io.epona.shaded.io.netty.buffer.ByteBuf;
 import io.epona.shaded.io.netty.channel.EventLoop;
 import java.nio.ByteBuffer;
@@ -39,7 +40,7 @@ final class InJvmFrameLink implements FrameLink, OutboundFrameMemoryBudget.Backl
 
     private FrameListener listener;
     private boolean isReading = true;
-    private volatile long lastReadNs = System.nanoTime();
+    private volatile long lastReadNs;
     private boolean isClosedByPeer;
     private boolean isClosed;
 
@@ -67,6 +68,8 @@ final class InJvmFrameLink implements FrameLink, OutboundFrameMemoryBudget.Backl
         InJvmFrameLink client = new InJvmFrameLink(server.name, List.of(), connecting.loop());
         server.peer = client;
         client.peer = server;
+        server.lastReadNs = LoopClock.nanoTime(server.loop);
+        client.lastReadNs = server.lastReadNs;
         server.loop.execute(() -> {
             if (accepting.budgets() != null) {
                 server.budget = accepting.budgets().outbound();
@@ -97,7 +100,7 @@ final class InJvmFrameLink implements FrameLink, OutboundFrameMemoryBudget.Backl
     }
 
     private void receive(ByteBuf frames) {
-        lastReadNs = System.nanoTime();
+        lastReadNs = LoopClock.nanoTime(loop);
         if (isClosed) {
             frames.release();
         } else {
@@ -160,7 +163,7 @@ final class InJvmFrameLink implements FrameLink, OutboundFrameMemoryBudget.Backl
 
     private void deliverHeld() {
         while (isReading && !held.isEmpty()) {
-            lastReadNs = System.nanoTime();
+            lastReadNs = LoopClock.nanoTime(loop);
             deliver(held.poll());
             listener.onFramesEnd();
         }
@@ -222,7 +225,7 @@ final class InJvmFrameLink implements FrameLink, OutboundFrameMemoryBudget.Backl
     @Override
     public long lastReadNs() {
         // A gateway watches its client by that protocol's own heartbeats.
-        return gatewayClient == null ? lastReadNs : System.nanoTime();
+        return gatewayClient == null ? lastReadNs : LoopClock.nanoTime(loop);
     }
 
     @Override
