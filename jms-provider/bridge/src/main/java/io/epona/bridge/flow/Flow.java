@@ -86,6 +86,9 @@ public final class Flow {
                     throw new IllegalArgumentException("selector is invalid: " + e.getMessage(), e);
                 } catch (JMSException | XAException | RuntimeException | LinkageError e) {
                     boolean halts = parkAttempts >= MAX_PARK_ATTEMPTS;
+                    if (halts) {
+                        status.onHalted("cannot park in " + ends.parked() + ": " + Secrets.redact(e.toString()));
+                    }
                     onFailure(
                             halts ? "halted until a restart, cannot park in " + ends.parked() + ": " : "",
                             e,

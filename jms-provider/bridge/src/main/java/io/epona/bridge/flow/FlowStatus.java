@@ -13,6 +13,7 @@ public final class FlowStatus {
     private final LongAdder parked = new LongAdder();
     private final LongAdder failures = new LongAdder();
     private volatile String problem = "not connected yet";
+    private volatile String haltReason;
     private volatile long progressNs = System.nanoTime();
 
     FlowStatus() {}
@@ -28,6 +29,7 @@ public final class FlowStatus {
         parked.add(parkedCount);
         progressNs = System.nanoTime();
         problem = null;
+        haltReason = null;
     }
 
     /** @return whether it differs from the current problem */
@@ -36,6 +38,15 @@ public final class FlowStatus {
         boolean isNew = !reason.equals(problem);
         problem = reason;
         return isNew;
+    }
+
+    void onHalted(String reason) {
+        haltReason = reason;
+    }
+
+    /** Why the flow has halted at a message that it can neither move nor park. That one and those behind it stay in the source. */
+    public Optional<String> haltReason() {
+        return Optional.ofNullable(haltReason);
     }
 
     boolean hasFailed() {
