@@ -154,8 +154,36 @@ class TwoEponasTest {
         FlowStatus there = bridge(provider(east), provider(west), "queue://orders", null);
         FlowStatus back = bridge(provider(west), provider(east), "queue://orders", null);
 
-        Numbers.assertReceived(factory(west), "PARKED.orders", 1, back.problem()::toString);
-        await(() -> there.moved() == 1 && back.parked() == 1 && back.moved() == 0, back);
+        Numbers.assertReceived(factory(east), "PARKED.orders", 1, there.problem()::toString);
+        await(() -> there.moved() == 1 && back.moved() == 1 && there.parked() == 1, there);
+    }
+
+    @Test
+    void shouldMoveABacklogBackAndForthWithOneBridgeAtATime() throws Exception {
+        Numbers.send(factory(east), "orders", 0, 5);
+
+        for (EponaBroker from : List.of(east, west, east)) {
+            FlowStatus status = bridge(provider(from), provider(from == east ? west : east), "queue://orders", null);
+            await(() -> status.moved() + status.parked() == 5, status);
+            bridges.remove(0).stop();
+            assertEquals(0, status.parked());
+        }
+
+        Numbers.assertReceived(factory(west), "orders", 5, () -> "");
+    }
+
+    @Test
+    void shouldNotEchoAMessageToTheTopicThatItCameFrom() throws Exception {
+        FlowStatus there = bridge(provider(east), provider(west), "topic://news", null);
+        FlowStatus back = bridge(provider(west), provider(east), "topic://news", null);
+        await(() -> there.problem().isEmpty() && back.problem().isEmpty(), there);
+
+        try (JMSContext context = factory(east).createContext()) {
+            context.createProducer().send(context.createTopic("news"), "0");
+        }
+
+        await(() -> back.parked() == 1, back);
+        assertEquals(0, back.moved());
     }
 
     @Test

@@ -18,7 +18,7 @@ final class MessageReader {
     static final String DUPLICATE_ID = "JMS_Epona_DuplicateId";
     static final String ARTEMIS_DUPLICATE_ID = "_AMQ_DUPL_ID";
 
-    /** The ids of the destinations that bridges have taken a message from. */
+    /** The flows that have moved a message, for the {@link LoopDetector}. */
     static final String PATH = "EponaBridgePath";
 
     static final String PARK_REASON = "EponaBridgeParkReason";
@@ -53,18 +53,13 @@ final class MessageReader {
 
     private final FlowSettings settings;
     private final FlowEnds ends;
-    private final String sourceId;
-    private final String targetId;
+    private final LoopDetector loops;
 
     /** @throws IllegalArgumentException if source and target are the same */
     MessageReader(FlowSettings settings, FlowEnds ends) {
         this.settings = settings;
         this.ends = ends;
-        sourceId = FlowSettings.hash(settings.source().settings().address(), ends.source());
-        targetId = FlowSettings.hash(settings.target().settings().address(), ends.target());
-        if (sourceId.equals(targetId)) {
-            throw new IllegalArgumentException("source and target are the same: destination=" + ends.source());
-        }
+        loops = new LoopDetector(settings, ends);
     }
 
     /** Never fails: a message that cannot be read is to be parked. */
@@ -127,20 +122,11 @@ final class MessageReader {
         properties.put(
                 TIMESTAMP,
                 message.propertyExists(TIMESTAMP) ? message.getLongProperty(TIMESTAMP) : message.getJMSTimestamp());
-        properties.put(PATH, extend(properties.get(PATH)));
+        properties.put(PATH, loops.extend(properties.get(PATH)));
         if (settings.guarantee() == Guarantee.DUPLICATE_ID) {
             properties.put(DUPLICATE_ID, duplicateId(message, body));
         }
         return properties;
-    }
-
-    /** Another bridge may spell the target's address differently, in which case the loop shows when the message returns here. */
-    private String extend(Object path) throws MessageFormatException {
-        if (path != null
-                && (path.toString().contains(sourceId) || path.toString().contains(targetId))) {
-            throw new MessageFormatException("loop: the message has been in the source or the target before");
-        }
-        return path == null ? sourceId : path + " " + sourceId;
     }
 
     /** A message id alone is not enough: a broker keeps it when it moves or copies a message, which may then come twice. */

@@ -1,0 +1,52 @@
+package io.epona.bridge.flow;
+
+import jakarta.jms.MessageFormatException;
+import java.util.UUID;
+
+/**
+ * Recognizes the messages that bridges pass around in a loop, by a path that each flow extends. An entry has the id of the
+ * flow's source, and that of its run.
+ *
+ * <p>Between queues, a message may return: an operator reverses a bridge to go back, and starts it again later. It is in a
+ * loop once the same run takes it a second time. A topic's subscribers already have a message that returns, so a flow with
+ * a topic rejects the first return.
+ */
+final class LoopDetector {
+    private static final int RUN_ID_LENGTH = 8;
+
+    private final String sourceId;
+    private final String targetId;
+    private final String entry;
+    private final boolean hasTopic;
+
+    /** @throws IllegalArgumentException if source and target are the same */
+    LoopDetector(FlowSettings settings, FlowEnds ends) {
+        sourceId = FlowSettings.hash(settings.source().settings().address(), ends.source());
+        targetId = FlowSettings.hash(settings.target().settings().address(), ends.target());
+        if (sourceId.equals(targetId)) {
+            throw new IllegalArgumentException("source and target are the same: destination=" + ends.source());
+        }
+        entry = sourceId + ":" + UUID.randomUUID().toString().substring(0, RUN_ID_LENGTH);
+        hasTopic = ends.source().isTopic() || ends.target().isTopic();
+    }
+
+    /**
+     * The path of a message after this flow.
+     *
+     * @param path null if no bridge has moved the message
+     * @throws MessageFormatException if the message is in a loop
+     */
+    String extend(Object path) throws MessageFormatException {
+        if (path == null) {
+            return entry;
+        }
+        String entries = path.toString();
+        // Another bridge may spell the target's address differently. The loop then shows when the message returns here.
+        if (hasTopic && (entries.contains(sourceId) || entries.contains(targetId))) {
+            throw new MessageFormatException("loop: the message has been in the source or the target before");
+        } else if (entries.contains(entry)) {
+            throw new MessageFormatException("loop: this bridge has moved the message before, and it has come back");
+        }
+        return entries + " " + entry;
+    }
+}
