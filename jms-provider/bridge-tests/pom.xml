@@ -20,6 +20,8 @@
         <maven.install.skip>true</maven.install.skip>
         <skipTests>false</skipTests>
         <activemq.version>6.3.3</activemq.version>
+        <!-- A release for JMS 1.1. Its one jar includes that API, and a logging library. -->
+        <activemq5.version>5.16.7</activemq5.version>
         <artemis.version>2.57.0</artemis.version>
     </properties>
 
@@ -89,6 +91,24 @@
                                 <artifactItem>
                                     <groupId>javax.jms</groupId>
                                     <artifactId>javax.jms-api</artifactId>
+                                </artifactItem>
+                            </artifactItems>
+                        </configuration>
+                    </execution>
+                    <execution>
+                        <id>copy-classic-5</id>
+                        <phase>process-test-classes</phase>
+                        <goals>
+                            <goal>copy</goal>
+                        </goals>
+                        <configuration>
+                            <skip>${skipTests}</skip>
+                            <outputDirectory>${project.build.directory}/classic5</outputDirectory>
+                            <artifactItems>
+                                <artifactItem>
+                                    <groupId>org.apache.activemq</groupId>
+                                    <artifactId>activemq-all</artifactId>
+                                    <version>${activemq5.version}</version>
                                 </artifactItem>
                             </artifactItems>
                         </configuration>

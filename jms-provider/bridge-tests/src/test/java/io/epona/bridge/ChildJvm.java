@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A Java process with the test's class path, which can be killed and started again. */
+/** A Java process, by default with the test's class path, which can be killed and started again. */
 final class ChildJvm implements AutoCloseable {
     private static final long TIMEOUT_MS = 120_000;
 
@@ -22,6 +22,10 @@ final class ChildJvm implements AutoCloseable {
 
     /** @param readyText what it prints once at each start */
     ChildJvm(Path log, String readyText, Class<?> main, List<String> arguments) throws IOException {
+        this(log, readyText, System.getProperty("java.class.path"), main, arguments);
+    }
+
+    ChildJvm(Path log, String readyText, String classPath, Class<?> main, List<String> arguments) throws IOException {
         this.log = log;
         this.readyText = readyText;
         command.addAll(List.of(
@@ -30,7 +34,7 @@ final class ChildJvm implements AutoCloseable {
                 System.getProperty("epona.jit", "-XX:TieredStopAtLevel=1"),
                 "-XX:+UseSerialGC",
                 "-cp",
-                System.getProperty("java.class.path"),
+                classPath,
                 main.getName()));
         command.addAll(arguments);
         start();

@@ -15,11 +15,15 @@ import javax.naming.NamingException;
 /** The connection factories of another provider, from its jars. Thread-safe. */
 final class ForeignClient {
     private static final String CLASSIC_FACTORY = ClassicProvider.PACKAGE + "ActiveMQConnectionFactory";
-    private static final String CLASSIC_XA_FACTORY = ClassicProvider.PACKAGE + "ActiveMQXAConnectionFactory";
+
+    /** Unlike their superclasses, these two take trust and key stores from the URL. They also connect without TLS. */
+    private static final String CLASSIC_TLS_FACTORY = ClassicProvider.PACKAGE + "ActiveMQSslConnectionFactory";
+
+    private static final String CLASSIC_XA_FACTORY = ClassicProvider.PACKAGE + "ActiveMQXASslConnectionFactory";
 
     /** Artemis is first, since its distribution also contains Classic's client. */
     private static final List<String> KNOWN_FACTORIES =
-            List.of(ArtemisProvider.PACKAGE + "jms.client.ActiveMQConnectionFactory", CLASSIC_FACTORY);
+            List.of(ArtemisProvider.PACKAGE + "jms.client.ActiveMQConnectionFactory", CLASSIC_TLS_FACTORY);
 
     private final ProviderSettings settings;
     private final ClassLoader loader;
@@ -38,11 +42,14 @@ final class ForeignClient {
             factory = JavaxAdapter.toJakarta(
                     withLoader(settings.jndi().isEmpty() ? () -> create(findFactory()) : this::lookUp));
             // The connections of Classic's XA factory have no local transactions.
-            xaFactory = settings.jndi().isEmpty() && factoryClass().equals(CLASSIC_FACTORY)
+            xaFactory = settings.jndi().isEmpty() && List.of(CLASSIC_FACTORY, CLASSIC_TLS_FACTORY).contains(factoryClass())
                     ? JavaxAdapter.toJakarta(withLoader(() -> create(CLASSIC_XA_FACTORY)))
                     : factory;
         } catch (JMSException e) {
-            throw new IllegalArgumentException("connection factory cannot be created: " + e.getMessage(), e);
+            String hint = e.getCause() instanceof NoClassDefFoundError
+                    ? "; the class path needs all of the client's libraries, and the API's jar for javax.jms"
+                    : "";
+            throw new IllegalArgumentException("connection factory cannot be created: " + e.getMessage() + hint, e);
         }
         if (!(factory instanceof ConnectionFactory) && !hasXa()) {
             throw new IllegalArgumentException("not a JMS connection factory: class=" + factoryClass());

@@ -92,11 +92,18 @@ final class JavaxAdapter implements InvocationHandler {
             adapted[i] = adapt(arguments[i], implementation.getParameterTypes()[i]);
         }
         try {
-            Object result = implementation.invoke(target, adapted);
-            return result instanceof Enumeration<?> elements ? adapt(elements) : toJakarta(result);
+            return adaptResult(implementation.invoke(target, adapted), method.getReturnType());
         } catch (InvocationTargetException e) {
             throw toJakartaException(e.getCause());
         }
+    }
+
+    /** The declared type decides, since one object may have several roles: Classic's browser is its own enumeration. */
+    private static Object adaptResult(Object result, Class<?> type) {
+        if (result != null && type == Enumeration.class) {
+            return adapt((Enumeration<?>) result);
+        }
+        return type.getName().startsWith(JAKARTA) ? toJakarta(result) : result;
     }
 
     private static Enumeration<Object> adapt(Enumeration<?> elements) {

@@ -38,8 +38,10 @@ final class ProviderClassLoader extends URLClassLoader {
 
     @Override
     protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-        return SHARED.stream().anyMatch(name::startsWith)
-                ? ProviderClassLoader.class.getClassLoader().loadClass(name)
-                : super.loadClass(name, resolve);
+        ClassLoader bridge = ProviderClassLoader.class.getClassLoader();
+        // A client may bring more of SLF4J than the bridge has, such as org.slf4j.bridge.
+        boolean isShared = SHARED.stream().anyMatch(name::startsWith)
+                && bridge.getResource(name.replace('.', '/') + ".class") != null;
+        return isShared ? bridge.loadClass(name) : super.loadClass(name, resolve);
     }
 }
