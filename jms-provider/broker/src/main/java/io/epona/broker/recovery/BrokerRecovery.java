@@ -98,7 +98,7 @@ public final class BrokerRecovery implements JournalRecoveryHandler {
      */
     private final Int2ObjectHashMap<MessageQueue> unknownQueues = new Int2ObjectHashMap<>();
 
-    private final ExpectedJournalStart logStart = new ExpectedJournalStart();
+    private final ExpectedJournalStart logStart;
 
     private long checkpointPosition;
     private long checkpointLength;
@@ -112,6 +112,7 @@ public final class BrokerRecovery implements JournalRecoveryHandler {
         schedules = state.schedules();
         history = state.history();
         bodies = state.bodies();
+        logStart = state.logStart();
         versions = state.effects().versions();
         largeTransactions = new LargeTransactionRecovery(state.large(), state.bodies(), router);
         branches = new XaBranchRecovery(state.branches(), state.memory(), router, largeTransactions);
@@ -138,7 +139,6 @@ public final class BrokerRecovery implements JournalRecoveryHandler {
     @Override
     public void onRecord(JournalRecordView view) {
         applyOrFail(view.type(), view.buffer(), view.offset(), view.position());
-        logStart.onRecord(view);
     }
 
     @Override
@@ -157,6 +157,7 @@ public final class BrokerRecovery implements JournalRecoveryHandler {
         UnsupportedJournalFormatException.check(header.wrap(buffer, offset).version());
         try {
             apply(type, buffer, offset, position);
+            logStart.onEffect(type, buffer, offset);
         } catch (RuntimeException e) {
             String place = position == 0 ? "checkpoint (without it, the log is read)" : "log";
             throw new IllegalStateException(

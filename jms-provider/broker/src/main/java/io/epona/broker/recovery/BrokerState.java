@@ -17,6 +17,7 @@ import io.epona.broker.runtime.CoreSettings;
 import io.epona.broker.storage.archive.HistoryGaps;
 import io.epona.broker.storage.archive.MessageHistoryMetadata;
 import io.epona.broker.storage.body.ExternalBodyStore;
+import io.epona.broker.storage.effect.ExpectedJournalStart;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournaledState;
 import io.epona.broker.storage.effect.PendingCorruptionReports;
@@ -47,7 +48,8 @@ public record BrokerState(
         LargeTransactionStore large,
         XaBranchStore branches,
         CronScheduleRegistry schedules,
-        MessageHistoryMetadata history) {
+        MessageHistoryMetadata history,
+        ExpectedJournalStart logStart) {
     /**
      * Creates an empty state.
      *
@@ -101,7 +103,8 @@ public record BrokerState(
                 large,
                 new XaBranchStore(settings, memory, large, clock),
                 new CronScheduleRegistry(),
-                history);
+                history,
+                new ExpectedJournalStart());
     }
 
     /**

@@ -123,7 +123,7 @@ final class FollowerJournal {
         // The leader has already copied the live records of that range to the end of the log.
         long unneeded = endOf(batch.dropped());
         if (unneeded >= 0) {
-            ExpectedJournalStart.write(journal, progress.effectsVersion(), unneeded);
+            ExpectedJournalStart.write(new JournalEffectSink(journal), progress.effectsVersion(), unneeded);
         }
         progress.complete(new JournalEffectSink(journal), lastCommitted);
         journal.flush(DurabilityLevel.OS);

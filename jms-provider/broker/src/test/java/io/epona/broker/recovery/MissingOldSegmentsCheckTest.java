@@ -7,6 +7,7 @@ import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueEntryAttributes;
 import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.broker.storage.effect.ExpectedJournalStart;
+import io.epona.broker.storage.effect.JournalEffectSink;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.journal.JournalCorruptException;
 import io.epona.journal.JournalSegment;
@@ -24,7 +25,7 @@ class MissingOldSegmentsCheckTest {
 
     private void check(MessageQueue... nameless) throws JournalCorruptException {
         ExpectedJournalStart start = new ExpectedJournalStart();
-        journal.recover(start::onRecord);
+        journal.recover(view -> start.onEffect(view.type(), view.buffer(), view.offset()));
         new MissingOldSegmentsCheck(new JournalSegment("oldest", BASE, BASE, 0))
                 .requireStart(start.position(), List.of(nameless));
     }
@@ -34,7 +35,7 @@ class MissingOldSegmentsCheckTest {
         effects.open(journal);
         effects.versions().activate(version, effects);
         effects.numbersGiven(1, 1);
-        ExpectedJournalStart.write(journal, version, position);
+        ExpectedJournalStart.write(new JournalEffectSink(journal), version, position);
     }
 
     @Test

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.epona.broker.settings.Limits;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalConfig;
+import io.epona.journal.SegmentJournal;
 import io.epona.testing.driver.BrokerResponse;
 import io.epona.testing.driver.BrokerSetup;
 import io.epona.testing.driver.ModelConsumerSpec;
@@ -225,6 +226,15 @@ final class FullDiskScenario {
             send(List.of(PROBE), 1, 10);
             simulation.disarmCrash();
         }
+    }
+
+    /** Keeps the files of dropped segments until the broker stops. */
+    void delayRemovals() {
+        ((SegmentJournal) journal()).pinSegments();
+    }
+
+    void kill() {
+        simulation.restart(RestartKind.KILL, Set.of());
     }
 
     /** Consumes a queue with an acknowledgement for so many messages at a time, and compares it with the ledger. */

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Whatever clients do, a broker that has filled its disk keeps running, restarts, can be emptied, and accepts sends again. */
 @Tag("slow")
@@ -111,6 +112,29 @@ class FullDiskSimulationTest {
 
         disk.setMemberBehind(false);
         disk.assertAcceptsSends();
+        disk.assertLedgerBalances();
+    }
+
+    @ParameterizedTest(name = "{0} segments later")
+    @ValueSource(ints = {0, 7})
+    void shouldNotCopyTheStateAgainForDroppedSegmentsThatACrashBringsBack(int laterSegments) {
+        FullDiskScenario disk = new FullDiskScenario(Seeds.any(), 80);
+        int stateLength = 200 * disk.createQueues(200);
+        disk.store(List.of(FORGOTTEN), 5_000, 20L * SEGMENT_LENGTH);
+        disk.delayRemovals();
+        disk.delete(FORGOTTEN);
+        disk.settle();
+        disk.store(List.of(KEPT), 5_000, (long) laterSegments * SEGMENT_LENGTH);
+        disk.settle();
+        long start = disk.journal().oldestPosition();
+        long end = disk.journal().appendPosition();
+
+        disk.kill();
+
+        disk.settle();
+        assertTrue(start > 0);
+        assertEquals(start, disk.journal().oldestPosition());
+        assertTrue(disk.journal().appendPosition() - end < stateLength);
         disk.assertLedgerBalances();
     }
 

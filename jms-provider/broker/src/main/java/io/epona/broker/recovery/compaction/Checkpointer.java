@@ -8,6 +8,7 @@ import io.epona.broker.recovery.BrokerRecovery;
 import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.storage.effect.CheckpointEffectSink;
 import io.epona.broker.storage.effect.ConnectionId;
+import io.epona.broker.storage.effect.ExpectedJournalStart;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournaledState;
 import io.epona.journal.CheckpointWriter;
@@ -56,6 +57,7 @@ public final class Checkpointer {
     private final DestinationRegistry destinations;
     private final List<JournaledState> recorded;
     private final JournalEffectWriter effects;
+    private final ExpectedJournalStart logStart;
 
     private long lastPosition;
     private long lastLength;
@@ -76,6 +78,7 @@ public final class Checkpointer {
         this.router = state.router();
         this.destinations = state.destinations();
         this.recorded = recorded;
+        logStart = state.logStart();
         effects = new JournalEffectWriter(Durability.OS, state.effects().versions());
         lastPosition = recovery.checkpointPosition();
         lastLength = recovery.checkpointLength();
@@ -130,6 +133,7 @@ public final class Checkpointer {
         isCommitted = false;
         visitedCount = 0;
         writeNumbers();
+        logStart.writeAtLeast(sink, effects.versions().active(), journal.oldestPosition());
         statements = recorded.stream()
                 .flatMap(part -> part.checkpointSteps().stream())
                 .iterator();

@@ -7,6 +7,7 @@ import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.storage.archive.SegmentMessageNumberRanges;
 import io.epona.broker.storage.body.ExternalBodyStore;
 import io.epona.broker.storage.effect.ExpectedJournalStart;
+import io.epona.broker.storage.effect.JournalEffectSink;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.broker.storage.effect.JournalMessageRecord;
@@ -82,6 +83,7 @@ public final class JournalCompactor {
     private final JournalRetention retention;
     private final LongSupplier nanoTime;
     private final JournalEffectWriter effects;
+    private final ExpectedJournalStart logStart;
     private final DiskReserve reserve;
     private final FullDiskPass pass;
     private final MessageRelocator relocator;
@@ -141,6 +143,7 @@ public final class JournalCompactor {
         this.destinations = state.destinations();
         this.recorded = recorded;
         effects = state.effects();
+        logStart = state.logStart();
         reserve = effects.reserve();
         pass = new FullDiskPass(journal, reserve);
         relocator = new MessageRelocator(router, state.effects(), state.references(), state.origins(), clock);
@@ -201,7 +204,7 @@ public final class JournalCompactor {
             boolean isDone = copyLiveMessages(before + limit)
                     && bodyCompactor.step(before + limit, this::hasRoomFor)
                     && retention.archiveOldest(before + limit, copiedLength + journal.appendPosition() - before)
-                    && rewriteState();
+                    && (logStart.isDropped(segmentEnd) || rewriteState());
             copiedLength += journal.appendPosition() - before;
             copiedRecordsLength += effects.writtenLength() - writtenBefore;
             if (event != null) {
@@ -266,7 +269,7 @@ public final class JournalCompactor {
         long keptLength = bodies.pinnedLength() + retention.length() + stateLength;
         long lengthLimit = LENGTH_FACTOR * (journal.liveLength() + keptLength) + spareLength;
         boolean isInPass = pass.isPossible() && pass.needsOldest(keptLength);
-        boolean isFree = !isStateLarge
+        boolean isFree = (!isStateLarge || logStart.isDropped(journal.oldestEndPosition()))
                 && !journal.isOldestRetained()
                 && !retention.isInOldest()
                 && !bodyCompactor.isOldestNeeded();
@@ -415,7 +418,7 @@ public final class JournalCompactor {
     private void drop() {
         long length = segmentEnd - journal.oldestPosition();
         effects.numbersGiven(router.lastNumber(), router.lastCoarseNumber(), destinations.lastNumber());
-        ExpectedJournalStart.write(journal, effects.versions().active(), segmentEnd);
+        logStart.writeAtLeast(new JournalEffectSink(journal), effects.versions().active(), segmentEnd);
         journal.dropBefore(segmentEnd);
         recorded.forEach(part -> part.forgetBefore(segmentEnd));
         compactedSize.forgetBefore(segmentEnd);

@@ -5,14 +5,13 @@ import io.epona.broker.effects.MessageHeaderEncoder;
 import io.epona.broker.effects.NumbersGivenDecoder;
 import io.epona.broker.effects.SegmentsDroppedDecoder;
 import io.epona.broker.effects.SegmentsDroppedEncoder;
-import io.epona.journal.Journal;
-import io.epona.journal.JournalRecordView;
+import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
  * The position at which the log must start according to its own records, which distinguishes dropped segments from
  * missing ones. Each drop is preceded by a record that lies after everything dropped and is synced before a file is
- * deleted. Confined to the recovery thread.
+ * deleted. Confined to the recovery thread, and then to the event loop.
  */
 public final class ExpectedJournalStart {
     /** The type of that record. It contains a position, so it is valid only in the log it was written to. */
@@ -23,37 +22,47 @@ public final class ExpectedJournalStart {
 
     private static final int SINCE_VERSION = 7;
 
+    private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private long position;
 
     /** Records that the segments before a position are about to be dropped, if the active effects version allows it. */
-    public static void write(Journal journal, int activeVersion, long position) {
+    public static void write(EffectSink sink, int activeVersion, long position) {
         if (activeVersion < SINCE_VERSION) {
             return;
         }
         int length = MessageHeaderEncoder.ENCODED_LENGTH + SegmentsDroppedEncoder.BLOCK_LENGTH;
-        MutableDirectBuffer buffer = journal.claim(TYPE, SINCE_VERSION, length);
+        MutableDirectBuffer buffer = sink.claim(TYPE, SINCE_VERSION, length);
         MessageHeaderEncoder header = new MessageHeaderEncoder();
         new SegmentsDroppedEncoder()
-                .wrapAndApplyHeader(buffer, journal.claimOffset(), header)
+                .wrapAndApplyHeader(buffer, sink.claimOffset(), header)
                 .position(position);
         header.version(SINCE_VERSION);
-        journal.commit(true);
+        sink.commit(true);
     }
 
-    /** The position in a record of this {@link #TYPE}. */
-    private static long read(JournalRecordView view) {
-        return new SegmentsDroppedDecoder()
-                .wrapAndApplyHeader(view.buffer(), view.offset(), new MessageHeaderDecoder())
-                .position();
+    /** Like {@link #write}, but never goes back behind a drop that recovery has found. */
+    public void writeAtLeast(EffectSink sink, int activeVersion, long start) {
+        write(sink, activeVersion, isDropped(start) ? position : start);
     }
 
-    /** Called with every record that recovery reads. */
-    public void onRecord(JournalRecordView view) {
-        if (view.type() == TYPE) {
-            position = read(view);
-        } else if (view.type() == NumbersGivenDecoder.TEMPLATE_ID && view.version() < SINCE_VERSION) {
+    /** Called with every effect that recovery reads, in the log or in a checkpoint. */
+    public void onEffect(int type, DirectBuffer buffer, int offset) {
+        if (type == TYPE) {
+            position = new SegmentsDroppedDecoder()
+                    .wrapAndApplyHeader(buffer, offset, header)
+                    .position();
+        } else if (type == NumbersGivenDecoder.TEMPLATE_ID
+                && header.wrap(buffer, offset).version() < SINCE_VERSION) {
             position = UNKNOWN;
         }
+    }
+
+    /**
+     * Whether the segment with this end was dropped before the broker stopped. If it still exists, its file had not been
+     * removed yet, and the later log has all of its state.
+     */
+    public boolean isDropped(long segmentEnd) {
+        return position != UNKNOWN && segmentEnd <= position;
     }
 
     /** A complete log starts at or before this position, or {@link #UNKNOWN}. Valid once the whole log has been read. */
