@@ -70,6 +70,8 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter implements Proto
     private AmqpException violation;
     private boolean isReading;
     private boolean hasInputEnded;
+    /** Why the input has ended; null if the client has closed it. */
+    private CoreError inputError;
 
     AmqpConnection(GatewaySocket socket, AmqpCodec codec, MessageConverter converter) {
         this.socket = socket;
@@ -86,7 +88,8 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter implements Proto
     }
 
     @Override
-    public void onInputEnded() {
+    public void onInputEnded(CoreError error) {
+        inputError = error;
         hasInputEnded = true;
         readFrames();
     }
@@ -103,13 +106,15 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter implements Proto
             }
             reader.compact();
             if (hasInputEnded && gate.isOpen()) {
-                socket.close();
+                socket.close(inputError);
             }
         } catch (AmqpException e) {
             violation = e;
             boolean isMalformed = e.condition().equals(AmqpError.DECODE_ERROR)
                     || e.condition().equals(ConnectionError.FRAMING_ERROR);
-            socket.fail(isMalformed ? ErrorCode.MALFORMED_FRAME : ErrorCode.PROTOCOL_VIOLATION, e.getMessage());
+            gate.shut();
+            socket.close(new CoreError(
+                    isMalformed ? ErrorCode.MALFORMED_FRAME : ErrorCode.PROTOCOL_VIOLATION, e.getMessage()));
         } finally {
             isReading = false;
         }
@@ -150,7 +155,7 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter implements Proto
         } else if (frame.body() instanceof Close close) {
             gate.shut();
             sessions.values().forEach(session -> session.onClose(close));
-            socket.close();
+            socket.close(null);
         } else if (frame.body() instanceof Begin begin) {
             onBegin(frame.channel(), begin);
         } else {

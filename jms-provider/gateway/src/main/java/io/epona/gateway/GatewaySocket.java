@@ -18,6 +18,7 @@ import io.epona.shaded.io.netty.channel.ChannelHandlerContext;
 import io.epona.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
 import io.epona.shaded.io.netty.channel.ChannelOutboundBuffer;
 import io.epona.shaded.io.netty.channel.ChannelPromise;
+import io.epona.shaded.io.netty.channel.socket.ChannelOutputShutdownEvent;
 import io.epona.shaded.io.netty.channel.socket.DuplexChannel;
 import io.epona.shaded.io.netty.handler.codec.DecoderException;
 import io.epona.shaded.io.netty.handler.ssl.SslHandler;
@@ -55,7 +56,12 @@ public final class GatewaySocket {
     private ProtocolHandler handler;
     private Future<?> deadline;
     private boolean isInHandshake = true;
+    private boolean hasInputEnded;
+    private boolean isOutputOpen = true;
     private boolean isClosing;
+    /** What is reported once the close is complete; null for nothing. */
+    private CoreError closeError;
+
     private boolean isFlushRequested;
 
     GatewaySocket(
@@ -76,6 +82,9 @@ public final class GatewaySocket {
     }
 
     void start(Function<GatewaySocket, ProtocolHandler> handlers) {
+        // A client that closes with unread messages resets its socket. A write then fails, and must not discard
+        // the frames that are still to be read. The end of the input closes the channel.
+        channel.config().setAutoClose(false);
         budget.add(this);
         setHandshakeDeadline(Protocol.HANDSHAKE_TIMEOUT_MS);
         channel.pipeline().addLast(new TrafficHandler());
@@ -117,6 +126,16 @@ public final class GatewaySocket {
         return channel.isWritable();
     }
 
+    /** Whether what is written may still reach the client. Its frames may be unread even if not. */
+    public boolean isOutputOpen() {
+        return isOutputOpen && channel.isActive();
+    }
+
+    /** Whether the client's frames are being read, so that its silence means something. */
+    boolean isReading() {
+        return !hasInputEnded && channel.config().isAutoRead();
+    }
+
     /** Gives the client this long from now to complete its handshake. A new socket has ten seconds. */
     public void setHandshakeDeadline(long timeoutMs) {
         setDeadline(timeoutMs, () -> fail(ErrorCode.HANDSHAKE_TIMEOUT, "handshake incomplete: waitedMs=" + timeoutMs));
@@ -139,29 +158,63 @@ public final class GatewaySocket {
         heartbeats.start(sendIntervalMs, send, timeoutMs);
     }
 
-    /** Ends the connection once its sends, commits and settlements have completed. Nothing more is read. */
-    public void close() {
+    /** Reads no more, and lets the protocol finish the frames that have arrived. */
+    void endInput(CoreError error) {
+        if (!hasInputEnded && !core.hasEnded()) {
+            hasInputEnded = true;
+            awaitSends();
+            core.guard(() -> handler.onInputEnded(error));
+            requestFlush();
+        }
+    }
+
+    /**
+     * Ends the connection once its sends, commits and settlements have completed. Nothing more is read.
+     *
+     * @param error for the protocol to report then; null for none
+     */
+    public void close(CoreError error) {
         if (!isClosing && !core.hasEnded()) {
             isClosing = true;
-            setDeadline(
-                    CLOSE_TIMEOUT_MS,
-                    () -> fail(ErrorCode.SEND_TIMED_OUT, "sends are still blocked: waitedMs=" + CLOSE_TIMEOUT_MS));
+            hasInputEnded = true;
+            closeError = error;
+            if (error != null) {
+                log(error);
+            }
+            awaitSends();
             core.guard(core::close);
             requestFlush();
         }
     }
 
+    /** The last sends may follow a slow consumer for any time, as long as they advance. */
+    private void awaitSends() {
+        long position = core.sendPosition();
+        setDeadline(CLOSE_TIMEOUT_MS, () -> {
+            if (core.sendPosition() == position) {
+                fail(ErrorCode.SEND_TIMED_OUT, "sends are still blocked: waitedMs=" + CLOSE_TIMEOUT_MS);
+            } else {
+                awaitSends();
+            }
+        });
+    }
+
     /** Ends the connection at once, and has the protocol report this error. */
     public void fail(ErrorCode code, String text) {
         if (!core.hasEnded()) {
-            LOGGER.warn(
-                    "connection rejected or closed: protocol={} peer={} code={} reason={}",
-                    protocol,
-                    address,
-                    code.label(),
-                    text);
-            core.end(new CoreError(code, text));
+            CoreError error = new CoreError(code, text);
+            log(error);
+            core.end(error);
         }
+    }
+
+    private void log(CoreError error) {
+        LOGGER.warn(
+                "connection rejected or closed: protocol={} peer={} code={} reason={}",
+                protocol,
+                address,
+                error.code().label(),
+                error.text());
     }
 
     /** Like {@link #fail}, but frees the socket and its buffers at once. */
@@ -192,7 +245,7 @@ public final class GatewaySocket {
         isFlushRequested = false;
         if (core.hasEnded()) {
             return;
-        } else if (isInHandshake && core.isOpened() && !isClosing) {
+        } else if (isInHandshake && core.isOpened() && !hasInputEnded) {
             isInHandshake = false;
             setDeadline(0, null);
             budget.onHandshakeComplete(this);
@@ -258,7 +311,7 @@ public final class GatewaySocket {
 
         @Override
         public void onCoreEnded(CoreError error) {
-            onEnded(error);
+            onEnded(closeError == null ? error : closeError);
         }
     }
 
@@ -267,7 +320,7 @@ public final class GatewaySocket {
         @Override
         public void channelRead(ChannelHandlerContext context, Object input) {
             heartbeats.onRead();
-            if (isClosing || core.hasEnded()) {
+            if (hasInputEnded || core.hasEnded()) {
                 ReferenceCountUtil.release(input);
             } else {
                 context.fireChannelRead(input);
@@ -299,9 +352,18 @@ public final class GatewaySocket {
         }
 
         @Override
+        public void userEventTriggered(ChannelHandlerContext context, Object event) {
+            if (event instanceof ChannelOutputShutdownEvent) {
+                isOutputOpen = false;
+                requestFlush();
+            }
+            context.fireUserEventTriggered(event);
+        }
+
+        @Override
         public void channelInactive(ChannelHandlerContext context) {
             context.fireChannelInactive();
-            core.guard(handler::onInputEnded);
+            endInput(null);
         }
     }
 
@@ -310,7 +372,7 @@ public final class GatewaySocket {
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
             Throwable reason = cause instanceof DecoderException && cause.getCause() != null ? cause.getCause() : cause;
             if (reason instanceof SSLException) {
-                fail(ErrorCode.TLS_FAILED, "TLS failed: cause=" + reason.getMessage());
+                endInput(new CoreError(ErrorCode.TLS_FAILED, "TLS failed: cause=" + reason.getMessage()));
             } else if (reason instanceof IOException) {
                 // The client has reset its socket.
                 context.close();

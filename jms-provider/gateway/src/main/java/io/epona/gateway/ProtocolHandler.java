@@ -8,7 +8,7 @@ public interface ProtocolHandler {
      * The connection has ended: writes the protocol's last frame. The socket is flushed and closed afterwards, and
      * nothing more is read. Called once, also if the client has gone.
      *
-     * @param error null after {@link GatewaySocket#close}
+     * @param error null after an orderly close
      */
     void onEnded(CoreError error);
 
@@ -26,6 +26,10 @@ public interface ProtocolHandler {
         return false;
     }
 
-    /** The client has closed its socket. The protocol closes the {@link GatewaySocket} once it has processed its input. */
-    void onInputEnded();
+    /**
+     * Nothing more will be read. The protocol processes the frames that it has, and then closes the {@link GatewaySocket}.
+     *
+     * @param error null if the client has closed or reset its socket
+     */
+    void onInputEnded(CoreError error);
 }

@@ -1,5 +1,6 @@
 package io.epona.gateway;
 
+import io.epona.gateway.core.CoreError;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.loop.LoopClock;
 import io.epona.shaded.io.netty.util.concurrent.Future;
@@ -33,11 +34,11 @@ final class SocketHeartbeats {
         }
         if (timeoutMs > 0) {
             every(timeoutMs / 4, () -> {
-                if (!socket.channel().config().isAutoRead()) {
+                if (!socket.isReading()) {
                     // Backpressure makes a live client seem silent.
                     onRead();
                 } else if (nowNs() - lastReadNs > TimeUnit.MILLISECONDS.toNanos(timeoutMs)) {
-                    socket.fail(ErrorCode.PEER_SILENT, "nothing received: silentMs=" + timeoutMs);
+                    socket.endInput(new CoreError(ErrorCode.PEER_SILENT, "nothing received: silentMs=" + timeoutMs));
                 }
             });
         }

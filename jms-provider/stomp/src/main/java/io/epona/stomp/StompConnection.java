@@ -27,7 +27,8 @@ import java.util.Optional;
  * One client's connection: it reads the frames, handles {@code CONNECT} and {@code DISCONNECT}, and reports errors.
  *
  * <p>STOMP has one kind of error, which ends the connection. After a frame has failed no further one is processed, but the
- * earlier ones complete and get their receipts before the {@code ERROR} frame is written.
+ * earlier ones complete and get their receipts before the {@code ERROR} frame is written. {@link SendSequence} extends this
+ * to sends, whose failure is known only after later frames have been read.
  */
 final class StompConnection extends ChannelInboundHandlerAdapter implements ProtocolHandler {
     private static final AsyncLogger LOGGER = AsyncLogger.of(StompConnection.class);
@@ -62,7 +63,7 @@ final class StompConnection extends ChannelInboundHandlerAdapter implements Prot
     public void channelRead(ChannelHandlerContext context, Object input) {
         ByteBuf bytes = (ByteBuf) input;
         try {
-            hasInputEnded = hasInputEnded || !transport.read(bytes);
+            hasInputEnded = hasInputEnded || !gate.isShut() && !transport.read(bytes);
         } catch (StompException e) {
             hasInputEnded = true;
             inputError = e.error();
@@ -73,7 +74,8 @@ final class StompConnection extends ChannelInboundHandlerAdapter implements Prot
     }
 
     @Override
-    public void onInputEnded() {
+    public void onInputEnded(CoreError error) {
+        inputError = hasInputEnded ? inputError : error;
         hasInputEnded = true;
         readFrames();
     }
@@ -174,9 +176,16 @@ final class StompConnection extends ChannelInboundHandlerAdapter implements Prot
     }
 
     private void close() {
+        if (gate.isShut()) {
+            return;
+        }
         gate.shut();
         reader.clear();
-        socket.close();
+        if (session == null) {
+            socket.close(null);
+        } else {
+            session.finish(() -> socket.close(null));
+        }
     }
 
     @Override
@@ -225,6 +234,6 @@ final class StompConnection extends ChannelInboundHandlerAdapter implements Prot
     public boolean isCongested() {
         return !gate.isOpen() && reader.unreadBytes() > FrameReader.MAX_HEAD_LENGTH
                 || receipts.isCongested()
-                || unreadReceiptBytes > MAX_UNREAD_RECEIPT_BYTES;
+                || unreadReceiptBytes > MAX_UNREAD_RECEIPT_BYTES && socket.isOutputOpen();
     }
 }

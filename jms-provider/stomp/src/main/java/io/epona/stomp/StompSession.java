@@ -3,7 +3,7 @@ package io.epona.stomp;
 import io.epona.gateway.FrameGate;
 import io.epona.gateway.core.Completion;
 import io.epona.gateway.core.CoreConnection;
-import io.epona.gateway.core.CoreSession;
+import io.epona.gateway.core.CoreConsumer;
 import io.epona.gateway.core.Settlement;
 import io.epona.protocol.ErrorCode;
 import io.epona.stomp.frame.Command;
@@ -29,8 +29,7 @@ final class StompSession {
     private final String messageIdPrefix;
     private final String clientId;
     private final Map<String, StompTransaction> transactions = new HashMap<>();
-    /** For all sends outside transactions, which keeps their order; null before the first. */
-    private CoreSession sends;
+    private final SendSequence sends;
 
     private long sentCount;
 
@@ -39,11 +38,16 @@ final class StompSession {
         this.gate = gate;
         this.subscriptions = subscriptions;
         this.destinations = new Destinations(core.destinations());
+        this.sends = new SendSequence(core);
         this.messageIdPrefix = "ID:" + id + ":";
         this.clientId = clientId;
     }
 
     void onFrame(Frame frame, Completion outcome) {
+        if (!sends.haveSucceeded() && mustFollowSends(frame)) {
+            retryAfter(done -> sends.afterSuccess(() -> done.done(null)), frame, outcome);
+            return;
+        }
         switch (frame.command()) {
             case SEND -> onSend(frame, outcome);
             case SUBSCRIBE -> onSubscribe(frame, outcome);
@@ -54,6 +58,17 @@ final class StompSession {
             case COMMIT, ABORT -> onEnd(frame, outcome);
             default -> throw new IllegalArgumentException("not a session's frame: command=" + frame.command());
         }
+    }
+
+    /**
+     * Whether a frame has to wait until the earlier sends have succeeded. The frequent ones need not, since their effects
+     * wait instead: for the sends, or for a commit.
+     */
+    private static boolean mustFollowSends(Frame frame) {
+        return switch (frame.command()) {
+            case SEND, ACK, BEGIN -> false;
+            default -> true;
+        };
     }
 
     /** Holds back all frames until the core has done something that this one needs, and then performs it again. */
@@ -82,10 +97,6 @@ final class StompSession {
             retryAfter(done -> destinations.create(target, done), frame, outcome);
         } else if (replyTo != null && destinations.isMissing(replyTo)) {
             retryAfter(done -> destinations.create(replyTo, done), frame, outcome);
-        } else if (transaction == null && sends == null) {
-            // Otherwise a later SUBSCRIBE would overtake this send while the session opens.
-            sends = core.openSession();
-            retryAfter(done -> sends.whenIdle(() -> done.done(null)), frame, outcome);
         } else {
             byte[] message = StompToEpona.convert(
                     frame,
@@ -153,22 +164,23 @@ final class StompSession {
     private void onSettle(Frame frame, Settlement settlement, Completion outcome) {
         StompTransaction transaction = transactionOf(frame);
         boolean hasReceipt = frame.header("receipt") != null;
-        String ackId = subscriptions.ackIdOf(frame);
-        Subscription subscription = subscriptions.holderOf(ackId, frame.header("subscription"));
+        AckIds.Match match = subscriptions.findDelivery(frame);
+        Subscription subscription = match == null ? null : match.subscription();
         if (subscription == null) {
-            // A late ACK is common after UNSUBSCRIBE, and harmless unless the client relies on its effect.
+            // A late ACK is common after UNSUBSCRIBE or a reconnect, and harmless unless the client relies on its effect.
             if (hasReceipt || transaction != null) {
                 throw new StompException(
                         ErrorCode.TAKEN_BY_OTHERS,
-                        "message is not awaiting acknowledgement: id=" + StompException.excerpt(ackId));
+                        "message is not awaiting acknowledgement: id=" + StompException.excerpt(subscriptions.ackIds().idOf(frame)));
             }
         } else if (transaction == null) {
-            subscription.take(ackId, deliveryId -> subscription.consumer().settle(deliveryId, settlement));
+            CoreConsumer consumer = subscription.consumer();
+            subscription.take(match, deliveryId -> sends.afterSuccess(() -> consumer.settle(deliveryId, settlement)));
         } else {
-            subscription.take(ackId, deliveryId -> transaction.settle(subscription, deliveryId, settlement));
+            subscription.take(match, deliveryId -> transaction.settle(subscription, deliveryId, settlement));
         }
         if (hasReceipt && transaction == null) {
-            core.consumers().whenSettled(() -> outcome.done(null));
+            sends.afterSuccess(() -> core.consumers().whenSettled(() -> outcome.done(null)));
         } else {
             outcome.done(null);
         }
@@ -187,7 +199,6 @@ final class StompSession {
         outcome.done(null);
     }
 
-    /** A transaction has its own session in the core, so its place among the other sends is kept here. */
     private void onEnd(Frame frame, Completion outcome) {
         String name = frame.required("transaction");
         StompTransaction transaction = transactionOf(frame);
@@ -196,14 +207,8 @@ final class StompSession {
         Completion onEnded = error -> gate.resume(() -> outcome.done(error));
         if (frame.command() == Command.ABORT) {
             transaction.abort(onEnded);
-        } else if (sends == null) {
-            transaction.commit(onEnded);
         } else {
-            sends.whenIdle(() -> {
-                if (!gate.isShut()) {
-                    transaction.commit(onEnded);
-                }
-            });
+            transaction.commit(onEnded);
         }
     }
 
@@ -218,7 +223,13 @@ final class StompSession {
     }
 
     void onDisconnect() {
-        subscriptions.onEndedByClient();
+        sends.afterSuccess(subscriptions::onEndedByClient);
+    }
+
+    /** Stops the deliveries, and runs a task once no frame waits for a send. No frame may follow. */
+    void finish(Runnable task) {
+        subscriptions.stopDeliveries();
+        sends.whenComplete(task);
     }
 
     void onWritable() {
@@ -226,7 +237,7 @@ final class StompSession {
     }
 
     long heldBytes() {
-        long bytes = subscriptions.heldBytes() + destinations.heldBytes();
+        long bytes = subscriptions.heldBytes() + destinations.heldBytes() + sends.heldBytes();
         for (StompTransaction transaction : transactions.values()) {
             bytes += transaction.heldBytes();
         }

@@ -85,7 +85,7 @@ final class Subscription {
     void deliver() {
         long nowMs = socket.core().nowMs();
         while (socket.isWritable()) {
-            CoreDelivery delivery = consumer.poll();
+            CoreDelivery delivery = owner.isDelivering() ? consumer.poll() : null;
             if (delivery == null) {
                 return;
             } else if (delivery.expirationMs() > 0 && delivery.expirationMs() <= nowMs) {
@@ -107,7 +107,7 @@ final class Subscription {
             GatewayMessage message = GatewayMessage.decode(delivery.message());
             FrameEncoder frame = new FrameEncoder("MESSAGE", owner.version());
             EponaToStomp.convert(message, delivery.deliveryCount(), frame);
-            write(delivery.id(), message, frame);
+            write(delivery, message, frame);
         } catch (InvalidMessageException e) {
             LOGGER.warn(
                     "message cannot be converted, and is dead-lettered: destination={} cause={}",
@@ -117,9 +117,11 @@ final class Subscription {
         }
     }
 
-    private void write(long deliveryId, GatewayMessage message, FrameEncoder frame) {
-        String ackId = owner.register(this, isAutomatic() ? null : message.messageId());
-        unacknowledged.put(ackId, deliveryId);
+    private void write(CoreDelivery delivery, GatewayMessage message, FrameEncoder frame) {
+        boolean coversOthers = request.mode() == SubscribeRequest.AckMode.CLIENT && !unacknowledged.isEmpty();
+        String ackId = owner.ackIds()
+                .register(this, isAutomatic() ? null : message.messageId(), coversOthers && delivery.deliveryCount() > 1);
+        unacknowledged.put(ackId, delivery.id());
         boolean hasAckHeader = !isAutomatic() && owner.version() == StompVersion.V1_2;
         boolean keepsMessageId = message.messageId() != null && (isAutomatic() || hasAckHeader);
         Address destination = message.destination();
@@ -143,16 +145,19 @@ final class Subscription {
         consumer.settle(deliveryId, Settlement.ACKNOWLEDGE);
     }
 
-    /** Passes on an unacknowledged delivery for settling, and in the mode {@code client} all earlier ones before it. */
-    void take(String ackId, LongConsumer action) {
+    /** Passes on the deliveries that a client's frame settles: in the mode {@code client}, the earlier ones too. */
+    void take(AckIds.Match match, LongConsumer action) {
+        boolean isCumulative = request.mode() == SubscribeRequest.AckMode.CLIENT && !match.isAlone();
         String taken;
         do {
-            taken = request.mode() == SubscribeRequest.AckMode.CLIENT
-                    ? unacknowledged.keySet().iterator().next()
-                    : ackId;
-            owner.unregister(taken);
-            action.accept(unacknowledged.remove(taken));
-        } while (!taken.equals(ackId));
+            taken = isCumulative ? unacknowledged.keySet().iterator().next() : match.ackId();
+            take(taken, action);
+        } while (!taken.equals(match.ackId()));
+    }
+
+    private void take(String ackId, LongConsumer action) {
+        owner.ackIds().unregister(ackId);
+        action.accept(unacknowledged.remove(ackId));
         updateCredit();
     }
 
@@ -165,7 +170,7 @@ final class Subscription {
         if (!isAutomatic()) {
             List.copyOf(unacknowledged.keySet())
                     .forEach(ackId -> take(ackId, id -> consumer.settle(id, Settlement.RELEASE)));
-        } else if (socket.channel().isActive()) {
+        } else if (socket.isOutputOpen()) {
             List.copyOf(unacknowledged.keySet()).forEach(ackId -> take(ackId, this::acknowledge));
         }
     }
@@ -174,7 +179,7 @@ final class Subscription {
     void close(Completion onClosed) {
         onEndedByClient();
         isClosed = true;
-        unacknowledged.keySet().forEach(owner::unregister);
+        unacknowledged.keySet().forEach(owner.ackIds()::unregister);
         unacknowledged.clear();
         consumer.close(Settlement.ABANDON, onClosed);
     }

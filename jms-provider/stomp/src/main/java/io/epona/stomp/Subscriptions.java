@@ -3,7 +3,6 @@ package io.epona.stomp;
 import io.epona.gateway.GatewaySocket;
 import io.epona.gateway.core.Completion;
 import io.epona.gateway.core.ConsumerSpec;
-import io.epona.protocol.text.JmsNameValidator;
 import io.epona.stomp.frame.Frame;
 import io.epona.stomp.frame.StompException;
 import io.epona.stomp.frame.StompVersion;
@@ -16,21 +15,21 @@ import java.util.Set;
 /** A connection's subscriptions by id, and their unacknowledged messages by ack id. They take turns at a full socket. */
 final class Subscriptions {
     private static final int SUBSCRIPTION_BYTES = 512;
-    private static final int UNACKNOWLEDGED_BYTES = 160;
 
     private final GatewaySocket socket;
     private final ClientTransport transport;
     private final StompVersion version;
     private final Map<String, Subscription> byId = new HashMap<>();
-    private final Map<String, Subscription> byAckId = new HashMap<>();
+    private final AckIds ackIds;
     private final Set<Subscription> waitingForSocket = new LinkedHashSet<>();
-    private long deliveryCount;
     private long heldBytes;
+    private boolean isDelivering = true;
 
     Subscriptions(GatewaySocket socket, ClientTransport transport, StompVersion version) {
         this.socket = socket;
         this.transport = transport;
         this.version = version;
+        this.ackIds = new AckIds(version, socket.host().platform().random().nextLong());
     }
 
     /** Returns the id for a {@code SUBSCRIBE} frame. In STOMP 1.0, the destination stands in for a missing one. */
@@ -78,57 +77,28 @@ final class Subscriptions {
         return version;
     }
 
-    /**
-     * Returns an ack id that no unacknowledged message has. Before STOMP 1.2 that is the message id, which needs a
-     * suffix if another subscription has the same message.
-     *
-     * @param messageId null if the message has none, or no client will acknowledge it
-     */
-    String register(Subscription subscription, String messageId) {
-        String ackId = version == StompVersion.V1_2 || !isUsable(messageId) ? null : messageId;
-        while (ackId == null || byAckId.putIfAbsent(ackId, subscription) != null) {
-            ackId = (ackId == null ? "" : messageId + "#") + ++deliveryCount;
-        }
-        heldBytes += UNACKNOWLEDGED_BYTES + ackId.length();
-        return ackId;
+    AckIds ackIds() {
+        return ackIds;
     }
 
-    /** Whether a client can return this id unchanged. */
-    private static boolean isUsable(String messageId) {
-        return JmsNameValidator.findProblem(messageId) == null && messageId.equals(messageId.strip());
-    }
-
-    void unregister(String ackId) {
-        byAckId.remove(ackId);
-        heldBytes -= UNACKNOWLEDGED_BYTES + ackId.length();
-    }
-
-    /** Returns the ack id of an {@code ACK} or {@code NACK} frame. */
-    String ackIdOf(Frame frame) {
-        if (version != StompVersion.V1_2) {
-            return frame.required("message-id");
-        }
-        long number = Frame.parseNumber(frame.required("id"));
-        if (number < 1 || number > deliveryCount) {
-            throw frame.invalid("id", "the ack header of a MESSAGE frame");
-        }
-        return Long.toString(number);
-    }
-
-    /**
-     * Returns null unless the message awaits the client's acknowledgement.
-     *
-     * @param id of the subscription, or null. Before STOMP 1.2, another one may have the same ack id by now
-     */
-    Subscription holderOf(String ackId, String id) {
-        Subscription subscription = byAckId.get(ackId);
-        boolean isOther = version != StompVersion.V1_2 && id != null && byId.get(id) != subscription;
-        return subscription == null || subscription.isAutomatic() || isOther ? null : subscription;
+    /** Returns the delivery that an {@code ACK} or {@code NACK} frame names; null unless it awaits acknowledgement. */
+    AckIds.Match findDelivery(Frame frame) {
+        String id = frame.header("subscription");
+        return ackIds.find(frame, subscription -> id == null || byId.get(id) == subscription);
     }
 
     /** See {@link Subscription#onEndedByClient}. */
     void onEndedByClient() {
         byId.values().forEach(Subscription::onEndedByClient);
+    }
+
+    /** The connection is about to close. */
+    void stopDeliveries() {
+        isDelivering = false;
+    }
+
+    boolean isDelivering() {
+        return isDelivering;
     }
 
     void awaitSocket(Subscription subscription) {
@@ -144,6 +114,6 @@ final class Subscriptions {
     }
 
     long heldBytes() {
-        return heldBytes;
+        return heldBytes + ackIds.heldBytes();
     }
 }

@@ -139,16 +139,19 @@ class ConnectionTest {
     }
 
     @Test
-    void shouldRejectAReplyToARequesterThatHasGoneUnlessItIsTransacted() throws Exception {
+    void shouldRejectAReplyToARequesterThatHasGoneOnlyIfItIsPersistentAndNotTransacted() throws Exception {
         BROKER.connect().send(BROKER.queue(), "ping", "reply-to:/temp-queue/r").call("DISCONNECT");
         RawClient responder = BROKER.connect().subscribe(BROKER.queue());
         String replyTo = responder.message("ping").header("reply-to");
 
         responder
                 .post("BEGIN", "transaction:t")
-                .send(replyTo, "dropped", "transaction:t")
+                .send(replyTo, "dropped", "transaction:t", "persistent:true")
                 .call("COMMIT", "transaction:t");
-        responder.post("SEND", "destination:" + replyTo);
+        responder.post("SEND", "destination:" + replyTo).send(replyTo, "dropped");
+        responder.send(replyTo.substring("/queue/".length()), "dropped");
+        responder.post("SEND", "destination:" + BROKER.queue()).message("");
+        responder.post("SEND", "destination:" + replyTo, "persistent:1");
 
         responder.expectError(ErrorCode.INVALID_DESTINATION);
     }
@@ -273,8 +276,8 @@ class ConnectionTest {
             "SUBSCRIBE|id:%|destination:/topic/f|durable:true",
             "SUBSCRIBE|id:%|destination:/temp-queue/f",
             "UNSUBSCRIBE|id:%",
-            "ACK|id:1",
-            "NACK|id:2|transaction:t",
+            "ACK|id:a-1",
+            "NACK|id:a-2|transaction:t",
             "COMMIT|transaction:t||\0BEGIN|transaction:t",
             "ABORT|transaction:t||\0BEGIN|transaction:t"
         };

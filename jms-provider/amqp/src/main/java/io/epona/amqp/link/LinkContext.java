@@ -7,6 +7,7 @@ import io.epona.gateway.GatewaySocket;
 import io.epona.gateway.core.CoreConnection;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import java.util.random.RandomGenerator;
 
 /** What the sessions and links of one open connection share. */
 public final class LinkContext {
@@ -36,11 +37,15 @@ public final class LinkContext {
         this.codec = codec;
         this.converter = converter;
         this.containerId = containerId;
-        this.transactions = new Transactions(socket.core());
+        this.transactions = new Transactions(socket.core(), random().nextLong());
     }
 
     CoreConnection core() {
         return socket.core();
+    }
+
+    RandomGenerator random() {
+        return socket.host().platform().random();
     }
 
     FrameWriter writer() {

@@ -18,6 +18,9 @@ import org.apache.qpid.protonj2.types.transport.Transfer;
  * the client's window, and passes on the client's dispositions.
  */
 final class OutgoingTransfers {
+    /** Leaves a billion deliveries until an id has its sign bit set, which not every client may expect. */
+    private static final int FIRST_DELIVERY_ID_BOUND = 1 << 30;
+
     private final LinkContext context;
     private final int channel;
     private final NavigableMap<Integer, SentDelivery> unsettled = new TreeMap<>();
@@ -38,6 +41,8 @@ final class OutgoingTransfers {
         this.context = context;
         this.channel = channel;
         this.window = window;
+        // After a reconnect, a client such as rhea sends a late outcome with its old id, which must match no delivery.
+        this.nextDeliveryId = context.random().nextInt(FIRST_DELIVERY_ID_BOUND);
     }
 
     int nextTransferId() {

@@ -25,8 +25,10 @@ final class Transactions {
     private final Map<Binary, AmqpTransaction> byId = new LinkedHashMap<>();
     private long lastId;
 
-    Transactions(CoreConnection core) {
+    /** @param firstId random, so that an id of an earlier connection names no transaction */
+    Transactions(CoreConnection core, long firstId) {
         this.core = core;
+        this.lastId = firstId - 1;
     }
 
     static Rejected unknown() {

@@ -213,6 +213,9 @@ public final class SendPipeline {
             if (isDiskFull && (mode != SendMode.UNCONFIRMED || memory.isFull())) {
                 throw new RequestRejectedException(ErrorCode.RESOURCES_EXHAUSTED, throttle.describeFullDisk());
             }
+            if (confirmer.isStopped()) {
+                throw new RequestRejectedException(ErrorCode.ILLEGAL_STATE, "an earlier send was rejected");
+            }
             validator.checkLimit(first);
             // 1. Authorize. Nobody would learn that an unconfirmed send was for another shard, and consumers find it
             // here too.
@@ -372,17 +375,23 @@ public final class SendPipeline {
 
     /**
      * A rejected transacted send marks its transaction rollback-only, unless it is a reply to a requester that has gone: see
-     * {@link SendDestination#failsTransactions}.
+     * {@link SendDestination#failsTransactions}. A gateway has all its sends confirmed, so such a reply is dropped for it
+     * if it is non-persistent, as a JMS client's unconfirmed one is.
      */
     private void reject(
             long sequence, SendMode mode, StoredMessage message, RequestRejectedException reason, boolean isDiskFull) {
-        if (mode == SendMode.CONFIRMED && isDiskFull) {
+        boolean isLateReply = reason.code() == ErrorCode.INVALID_DESTINATION && router.isForTemporary(message);
+        if (mode == SendMode.CONFIRMED && (isDiskFull || confirmer.isStopped())) {
             confirmer.rejectUnjournaled(sequence, reason.code(), reason.getMessage());
+        } else if (mode == SendMode.CONFIRMED && isLateReply && confirmer.isForGateway() && !router.isPersistent(message)) {
+            router.logRejection(sender.name(), reason);
+            confirmer.advance(sequence, effects.lastPosition());
+            confirmer.confirm(0, sequence, 0);
         } else if (mode == SendMode.CONFIRMED) {
             confirmer.reject(sequence, reason.code(), reason.getMessage());
         } else if (mode == SendMode.UNCONFIRMED) {
             router.logRejection(sender.name(), reason);
-        } else if (reason.code() == ErrorCode.INVALID_DESTINATION && router.isForTemporary(message)) {
+        } else if (isLateReply) {
             router.logRejection(sender.name(), reason);
             transaction.addDropped();
         } else {

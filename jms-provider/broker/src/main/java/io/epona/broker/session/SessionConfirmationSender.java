@@ -9,6 +9,7 @@ import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.producer.DuplicateSendDetector;
 import io.epona.broker.storage.producer.ProducerOutcomes;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.transport.GatewayClient;
 import java.util.function.Consumer;
 
 /**
@@ -37,6 +38,7 @@ final class SessionConfirmationSender implements ResponsesAwaitingDurability.Lis
     /** The generation of the last socket on which the session's open was confirmed. */
     private int openGeneration = -1;
 
+    private boolean hasRejected;
     private long acknowledgedSequence;
     private boolean isConfirmDue;
     private boolean isAcknowledgeDue;
@@ -110,6 +112,16 @@ final class SessionConfirmationSender implements ResponsesAwaitingDurability.Lis
         return sequence <= duplicateDetector.lastSequence(producerId);
     }
 
+    /** Whether a gateway serves the client. */
+    boolean isForGateway() {
+        return socket.isGateway();
+    }
+
+    /** Whether the session accepts no more sends: see {@link GatewayClient#stopsAtFirstError}. */
+    boolean isStopped() {
+        return hasRejected && GatewayClient.stopsAtFirstError(socket.protocol());
+    }
+
     /** Journals the rejections that were deferred. Must precede the producer's next effect. */
     void recordDeferredRejections() {
         duplicateDetector.recordPendingRejections(producerId, effects);
@@ -143,6 +155,7 @@ final class SessionConfirmationSender implements ResponsesAwaitingDurability.Lis
      * is written before the producer's next effect.
      */
     void rejectUnjournaled(long sequence, ErrorCode code, String text) {
+        hasRejected = true;
         duplicateDetector.rejectUnrecorded(producerId, sequence, code);
         socket.write(clientSocket -> frames.sendRejected(clientSocket, number, sequence, code, text));
     }
@@ -175,6 +188,7 @@ final class SessionConfirmationSender implements ResponsesAwaitingDurability.Lis
 
     /** Journals the rejection of a sequence, and reports it once it is durable. */
     void reject(long sequence, ErrorCode code, String text) {
+        hasRejected = true;
         recordDeferredRejections();
         effects.sequenceRejected(producerId, sequence, code);
         duplicateDetector.reject(producerId, sequence, code, effects.lastPosition());

@@ -221,6 +221,11 @@ public final class CoreConnection {
         }
     }
 
+    /** A number that changes whenever a send advances. */
+    public long sendPosition() {
+        return sessions.values().stream().mapToLong(CoreSession::position).sum();
+    }
+
     /**
      * Ends the connection at once. The core still processes the frames that were written.
      *

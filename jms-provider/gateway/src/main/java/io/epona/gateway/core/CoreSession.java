@@ -1,6 +1,7 @@
 package io.epona.gateway.core;
 
 import io.epona.buffer.NioBuffer;
+import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.DestinationKind;
 import io.epona.protocol.wire.MessageDecoder;
@@ -98,6 +99,10 @@ public final class CoreSession {
         return !isTransacted && !(waiting.isEmpty() && unconfirmed.isEmpty());
     }
 
+    long position() {
+        return settledSequence + transactedSends;
+    }
+
     boolean isTransacted() {
         return isTransacted;
     }
@@ -178,6 +183,9 @@ public final class CoreSession {
             isResolving = false;
             if (error == null) {
                 message[offset] = (byte) address.kind().value();
+            } else if (error.code() == ErrorCode.INVALID_DESTINATION && name.startsWith(Protocol.TEMPORARY_PREFIX)) {
+                // The core decides whether a reply to a requester that has gone is dropped or rejected.
+                message[offset] = (byte) DestinationKind.QUEUE.value();
             } else {
                 takeFirst().done(error);
             }

@@ -2,6 +2,7 @@ package io.epona.stomp.frame;
 
 import io.epona.protocol.text.JmsNameValidator;
 import java.util.Arrays;
+import java.util.Locale;
 import java.util.Map;
 
 /**
@@ -49,10 +50,12 @@ public record Frame(Command command, Map<String, String> headers, byte[] body) {
     /** Like {@link #header}, for a boolean, which is false if absent. */
     public boolean flag(String... names) {
         String value = header(names);
-        if (value != null && !value.equalsIgnoreCase("true") && !value.equalsIgnoreCase("false")) {
-            throw invalid(present(names), "true,false");
-        }
-        return Boolean.parseBoolean(value);
+        return switch (value == null ? "false" : value.toLowerCase(Locale.ROOT)) {
+            // Perl has no other booleans than numbers.
+            case "true", "1" -> true;
+            case "false", "0" -> false;
+            default -> throw invalid(present(names), "true,false,1,0");
+        };
     }
 
     /** Like {@link #header}, for a number that is not negative. */

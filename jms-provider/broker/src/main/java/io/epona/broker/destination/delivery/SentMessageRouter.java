@@ -182,6 +182,12 @@ public final class SentMessageRouter {
         return TemporaryDestinations.isTemporary(encoded.text(MessagePart.DESTINATION));
     }
 
+    /** Whether a well-formed message is persistent. */
+    public boolean isPersistent(StoredMessage message) {
+        read(message);
+        return encoded.isPersistent();
+    }
+
     /** Rejects a malformed message. May be called before the message is due to be processed. */
     public void requireWellFormed(StoredMessage message) {
         read(message);
