@@ -15,6 +15,7 @@ import io.epona.gateway.GatewaySocket;
 import io.epona.gateway.ProtocolHandler;
 import io.epona.gateway.core.CoreError;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.gateway.IdleTimeouts;
 import io.epona.shaded.io.netty.buffer.ByteBuf;
 import io.epona.shaded.io.netty.channel.ChannelHandlerContext;
 import io.epona.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
@@ -33,9 +34,7 @@ import org.apache.qpid.protonj2.types.transport.Open;
 /** One client's connection: the protocol headers, SASL, {@code open} and {@code close}, and its sessions by channel. */
 final class AmqpConnection extends ChannelInboundHandlerAdapter implements ProtocolHandler {
     private static final int MAX_CHANNEL = 8_191;
-    /** The client is dropped after twice this silence, as the specification recommends. */
-    private static final int IDLE_TIMEOUT_MS = 30_000;
-
+    private static final long DEFAULT_IDLE_TIMEOUT_MS = 60_000;
     private static final int MIN_HEARTBEAT_MS = 50;
     /** Qpid JMS sends its {@code open} only once the application has had the chance to set a client id. */
     private static final long OPEN_TIMEOUT_MS = 300_000;
@@ -175,17 +174,30 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter implements Proto
             links = new LinkContext(socket, writer, gate, codec, converter, containerId);
             writer.write(0, open(Map.of(Symbol.valueOf("product"), "Epona")));
             long heartbeatMs = open.getIdleTimeout() == 0 ? 0 : Math.max(MIN_HEARTBEAT_MS, open.getIdleTimeout() / 2);
-            socket.startHeartbeats(heartbeatMs, writer::heartbeat, 2L * IDLE_TIMEOUT_MS);
+            socket.startHeartbeats(heartbeatMs, writer::heartbeat, idleTimeoutMs(heartbeatMs > 0));
             gate.resume();
         });
     }
 
-    private static Open open(Map<Symbol, Object> properties) {
+    /**
+     * Returns how long a client may be silent; 0 for any time. Blocking clients ask for no heartbeats, and send none
+     * while their application works.
+     */
+    private long idleTimeoutMs(boolean usesHeartbeats) {
+        long configuredMs = socket.settings().timeouts().silenceMs();
+        if (configuredMs != IdleTimeouts.BY_HEARTBEATS) {
+            return configuredMs;
+        }
+        return usesHeartbeats ? DEFAULT_IDLE_TIMEOUT_MS : 0;
+    }
+
+    /** Advertises half of the idle timeout, as the specification recommends. Heartbeats also keep proxies open. */
+    private Open open(Map<Symbol, Object> properties) {
         return new Open()
                 .setContainerId("epona")
                 .setMaxFrameSize(FrameReader.MAX_FRAME_LENGTH)
                 .setChannelMax(MAX_CHANNEL)
-                .setIdleTimeout(IDLE_TIMEOUT_MS)
+                .setIdleTimeout((idleTimeoutMs(true) + 1) / 2)
                 .setOfferedCapabilities(CAPABILITIES)
                 .setProperties(properties);
     }

@@ -15,6 +15,7 @@ import io.epona.journal.DurabilityLevel;
 import io.epona.journal.JournalConfig;
 import io.epona.protocol.Durability;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.gateway.IdleTimeouts;
 import io.epona.protocol.loop.NettyThreadLocalCleaner;
 import io.epona.protocol.tls.ReloadingSslContext;
 import io.epona.protocol.tls.ServerTls;
@@ -48,6 +49,8 @@ public final class BrokerBuilder {
     private Integer tlsPort;
     private final Map<String, Integer> gatewayPorts = new TreeMap<>();
     private List<String> stompOrigins = List.of();
+    private final Map<String, Long> idleTimeoutsMs = new TreeMap<>();
+    private long gatewayKeepAliveMs = IdleTimeouts.DEFAULT.keepAliveMs();
     private String vmName;
     private Durability durability = Durability.FSYNC;
     private DestinationSettings destinations = DestinationSettings.DEFAULT;
@@ -138,6 +141,42 @@ public final class BrokerBuilder {
         }
         stompOrigins = List.copyOf(origins);
         return this;
+    }
+
+    /**
+     * Sets how long any AMQP client may be silent, at most 12 hours; zero for no limit. By default a client that asks
+     * for heartbeats has a minute, and the others have no limit.
+     */
+    public BrokerBuilder amqpIdleTimeout(Duration timeout) {
+        idleTimeoutsMs.put(BrokerGateways.AMQP, gatewayTimeoutMs(timeout, 0));
+        return this;
+    }
+
+    /**
+     * Like {@link #amqpIdleTimeout}, for STOMP clients. One that sends heartbeats has at least three of its intervals.
+     * By default the others have no limit.
+     */
+    public BrokerBuilder stompIdleTimeout(Duration timeout) {
+        idleTimeoutsMs.put(BrokerGateways.STOMP, gatewayTimeoutMs(timeout, 0));
+        return this;
+    }
+
+    /**
+     * Sets how long the host of an AMQP or STOMP client may not respond to TCP, from 4 seconds to 12 hours. The default is
+     * a minute.
+     */
+    public BrokerBuilder gatewayKeepAlive(Duration timeout) {
+        gatewayKeepAliveMs = gatewayTimeoutMs(timeout, IdleTimeouts.MIN_KEEP_ALIVE_MS);
+        return this;
+    }
+
+    private static long gatewayTimeoutMs(Duration timeout, long minMs) {
+        long timeoutMs = timeout.toMillis();
+        if (timeoutMs < minMs || timeoutMs > IdleTimeouts.MAX_MS) {
+            throw new IllegalArgumentException(
+                    "timeout is out of range: timeoutMs=" + timeoutMs + " allowed=" + minMs + ".." + IdleTimeouts.MAX_MS);
+        }
+        return timeoutMs;
     }
 
     /** Disables the main TCP port, so that only clients in this JVM and those of gateways can connect. */
@@ -484,6 +523,10 @@ public final class BrokerBuilder {
     /** By protocol. */
     Map<String, Integer> gatewayPorts() {
         return gatewayPorts;
+    }
+
+    IdleTimeouts gatewayTimeouts(String protocol) {
+        return new IdleTimeouts(idleTimeoutsMs.getOrDefault(protocol, IdleTimeouts.BY_HEARTBEATS), gatewayKeepAliveMs);
     }
 
     List<String> stompOrigins() {

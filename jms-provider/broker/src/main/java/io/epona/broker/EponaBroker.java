@@ -291,7 +291,8 @@ public final class EponaBroker implements AutoCloseable {
                     !isPlain,
                     shares.socketLimit(),
                     shares.bufferBytes(),
-                    brokerBuilder.stompOrigins());
+                    brokerBuilder.stompOrigins(),
+                    brokerBuilder.gatewayTimeouts(gateway.getKey()));
             gateways.start(gateway.getKey(), settings);
         }
     }

@@ -17,6 +17,7 @@ import io.epona.protocol.LoginMechanism;
 import io.epona.protocol.gateway.GatewayHost;
 import io.epona.protocol.gateway.GatewayPlatform;
 import io.epona.protocol.gateway.GatewaySettings;
+import io.epona.protocol.gateway.IdleTimeouts;
 import io.epona.protocol.scram.ScramVerifier;
 import io.epona.protocol.transport.GatewayClient;
 import io.epona.protocol.transport.Transports;
@@ -92,7 +93,7 @@ class BrokerGatewaysTest {
         gateways.close();
 
         gateways.start(
-                "amqp", new GatewaySettings(new InetSocketAddress("127.0.0.1", 0), null, false, 1, 1, List.of()));
+                "amqp", new GatewaySettings(new InetSocketAddress("127.0.0.1", 0), null, false, 1, 1, List.of(), IdleTimeouts.DEFAULT));
 
         assertEquals(0, gateways.port("amqp"));
     }

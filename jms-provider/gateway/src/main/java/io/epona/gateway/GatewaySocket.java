@@ -87,6 +87,11 @@ public final class GatewaySocket {
         channel.config().setAutoClose(false);
         budget.add(this);
         setHandshakeDeadline(Protocol.HANDSHAKE_TIMEOUT_MS);
+        long keepAliveMs = settings.timeouts().keepAliveMs();
+        TcpKeepAlive.start(
+                channel,
+                keepAliveMs,
+                () -> endInput(new CoreError(ErrorCode.PEER_SILENT, "host does not respond: waitedMs=" + keepAliveMs)));
         channel.pipeline().addLast(new TrafficHandler());
         handler = handlers.apply(this);
         channel.pipeline().addLast(new FailureHandler());

@@ -2,6 +2,7 @@ package io.epona.stomp;
 
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.gateway.IdleTimeouts;
 import io.epona.stomp.frame.Frame;
 import io.epona.stomp.frame.StompException;
 
@@ -13,6 +14,7 @@ import io.epona.stomp.frame.StompException;
  */
 record ConnectRequest(String login, String passcode, String clientId, long sendIntervalMs, long receiveIntervalMs) {
     private static final long MIN_HEARTBEAT_MS = 100;
+    private static final int MISSED_HEARTBEATS = 3;
     private static final String HEARTBEAT = "heart-beat";
 
     static ConnectRequest of(Frame frame) {
@@ -37,6 +39,15 @@ record ConnectRequest(String login, String passcode, String clientId, long sendI
 
     private static long interval(long wantedMs) {
         return wantedMs == 0 ? 0 : Math.min(Math.max(wantedMs, MIN_HEARTBEAT_MS), Integer.MAX_VALUE);
+    }
+
+    /** How long the client may be silent; 0 for any time. */
+    long idleTimeoutMs(IdleTimeouts settings) {
+        long byHeartbeatsMs = MISSED_HEARTBEATS * receiveIntervalMs;
+        if (settings.silenceMs() == IdleTimeouts.BY_HEARTBEATS) {
+            return byHeartbeatsMs;
+        }
+        return settings.silenceMs() == 0 ? 0 : Math.max(settings.silenceMs(), byHeartbeatsMs);
     }
 
     boolean hasCredentials() {

@@ -32,7 +32,6 @@ import java.util.Optional;
  */
 final class StompConnection extends ChannelInboundHandlerAdapter implements ProtocolHandler {
     private static final AsyncLogger LOGGER = AsyncLogger.of(StompConnection.class);
-    private static final int MISSED_HEARTBEATS = 3;
     private static final int MAX_UNREAD_RECEIPT_BYTES = 1024 * 1024;
     private static final int RECEIPT_BYTES = 128;
 
@@ -151,7 +150,7 @@ final class StompConnection extends ChannelInboundHandlerAdapter implements Prot
                 .header("session", id)
                 .header("server", "Epona"));
         socket.startHeartbeats(
-                request.sendIntervalMs(), transport::writeHeartbeat, MISSED_HEARTBEATS * request.receiveIntervalMs());
+                request.sendIntervalMs(), transport::writeHeartbeat, request.idleTimeoutMs(socket.settings().timeouts()));
         outcome.done(null);
     }
 

@@ -7,6 +7,7 @@ import io.epona.gateway.GatewayServer;
 import io.epona.gateway.GatewaySocket;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.gateway.GatewaySettings;
+import io.epona.protocol.gateway.IdleTimeouts;
 import io.epona.shaded.io.netty.channel.ChannelHandlerContext;
 import io.epona.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
 import io.epona.stomp.transport.AllowedOrigins;
@@ -144,7 +145,7 @@ class WebSocketTest {
     @CsvSource({"false,CONNECT,ERROR", "true,Cookie: a,HTTP/1.1 408", "true,'',ERROR"})
     void shouldEndAStalledHandshake(boolean isHttp, String lastLine, String expected) throws Exception {
         InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-        GatewaySettings settings = new GatewaySettings(address, null, false, 10, 1 << 20, List.of());
+        GatewaySettings settings = new GatewaySettings(address, null, false, 10, 1 << 20, List.of(), IdleTimeouts.DEFAULT);
         try (GatewayServer server = GatewayServer.start("stomp", null, settings, WebSocketTest::withShortDeadline);
                 RawClient client = new RawClient(server.port())) {
             String replies =

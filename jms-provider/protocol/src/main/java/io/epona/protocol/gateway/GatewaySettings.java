@@ -19,4 +19,5 @@ public record GatewaySettings(
         boolean requiresTls,
         int socketLimit,
         long bufferBytes,
-        List<String> origins) {}
+        List<String> origins,
+        IdleTimeouts timeouts) {}

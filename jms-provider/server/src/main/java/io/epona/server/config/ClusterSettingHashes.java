@@ -51,6 +51,9 @@ final class ClusterSettingHashes implements Supplier<Map<String, Integer>> {
     /** Older releases lack these. They are left out at their defaults, or every rolling upgrade would log a difference. */
     private static final Set<ConfigKey> ADDED = EnumSet.of(
             ConfigKey.STOMP_ORIGINS,
+            ConfigKey.AMQP_IDLE_TIMEOUT_MS,
+            ConfigKey.STOMP_IDLE_TIMEOUT_MS,
+            ConfigKey.GATEWAY_KEEP_ALIVE_MS,
             ConfigKey.BUSY_POLL_US,
             ConfigKey.MAX_HEAP,
             ConfigKey.QUEUE_CACHE,

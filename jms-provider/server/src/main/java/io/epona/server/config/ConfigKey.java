@@ -1,6 +1,7 @@
 package io.epona.server.config;
 
 import io.epona.protocol.Protocol;
+import io.epona.protocol.gateway.IdleTimeouts;
 import java.util.Arrays;
 import java.util.Optional;
 
@@ -34,6 +35,24 @@ public enum ConfigKey {
             "",
             ConfigValueRule.text(),
             "comma-separated origins of the web pages that may open a WebSocket, such as `https://shop.example.com`; `*`: all; if unset, only pages of the same host"),
+    /** Idle timeout of AMQP clients. */
+    AMQP_IDLE_TIMEOUT_MS(
+            "amqp.idleTimeoutMs",
+            "",
+            ConfigValueRule.number(0, IdleTimeouts.MAX_MS, "ms"),
+            "how long an AMQP client may be [silent](../guide/amqp.md#idle-clients); 0: no limit; if unset, 60 s for clients that ask for heartbeats, and no limit for others"),
+    /** Idle timeout of STOMP clients. */
+    STOMP_IDLE_TIMEOUT_MS(
+            "stomp.idleTimeoutMs",
+            "",
+            ConfigValueRule.number(0, IdleTimeouts.MAX_MS, "ms"),
+            "how long a STOMP client may be [silent](../guide/stomp.md#idle-clients), but at least three of its heartbeat intervals; 0: no limit; if unset, no limit for clients without heartbeats"),
+    /** TCP keepalive of both gateways. */
+    GATEWAY_KEEP_ALIVE_MS(
+            "gateways.keepAliveMs",
+            "60000",
+            ConfigValueRule.number(IdleTimeouts.MIN_KEEP_ALIVE_MS, IdleTimeouts.MAX_MS, "ms"),
+            "TCP keepalive: how long the host of an AMQP or STOMP client may not respond"),
     /** Address for monitoring. */
     HTTP_HOST(
             "http.host",

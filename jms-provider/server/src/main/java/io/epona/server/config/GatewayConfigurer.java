@@ -1,6 +1,7 @@
 package io.epona.server.config;
 
 import io.epona.broker.BrokerBuilder;
+import java.time.Duration;
 import java.util.List;
 
 /** Translates the settings of the AMQP and STOMP gateways. */
@@ -27,6 +28,13 @@ public final class GatewayConfigurer {
             builder.stompOrigins(
                     List.of(configuration.text(ConfigKey.STOMP_ORIGINS).split("\\s*,\\s*")));
         }
+        if (configuration.has(ConfigKey.AMQP_IDLE_TIMEOUT_MS)) {
+            builder.amqpIdleTimeout(Duration.ofMillis(configuration.number(ConfigKey.AMQP_IDLE_TIMEOUT_MS)));
+        }
+        if (configuration.has(ConfigKey.STOMP_IDLE_TIMEOUT_MS)) {
+            builder.stompIdleTimeout(Duration.ofMillis(configuration.number(ConfigKey.STOMP_IDLE_TIMEOUT_MS)));
+        }
+        builder.gatewayKeepAlive(Duration.ofMillis(configuration.number(ConfigKey.GATEWAY_KEEP_ALIVE_MS)));
     }
 
     /** A cluster node would otherwise notice a clash only at a failover, when it begins to listen. */
