@@ -151,9 +151,8 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter implements Proto
             throw new AmqpException(AmqpError.ILLEGAL_STATE, "open must be the first frame, and come only once");
         } else if (frame.body() instanceof Open open) {
             onOpen(open);
-        } else if (frame.body() instanceof Close close) {
+        } else if (frame.body() instanceof Close) {
             gate.shut();
-            sessions.values().forEach(session -> session.onClose(close));
             socket.close(null);
         } else if (frame.body() instanceof Begin begin) {
             onBegin(frame.channel(), begin);

@@ -166,7 +166,7 @@ class DataPathTest {
     }
 
     @Test
-    void shouldApplyTheDefaultOutcomeReleasedWhenTheConnectionIsClosed() throws IOException {
+    void shouldCountAnAbandonedDeliveryDespiteTheDefaultOutcomeReleased() throws IOException {
         client.sendText(OUT, "m");
         Attach link = receiver(IN, queue);
         link.getSource().setDefaultOutcome(Released.getInstance());
@@ -179,7 +179,7 @@ class DataPathTest {
         client.close();
         connect();
         client.attach(link);
-        assertEquals(0, client.receive(IN).failedDeliveries());
+        assertEquals(1, client.receive(IN).failedDeliveries());
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.EponaBroker;
 import jakarta.jms.InvalidClientIDRuntimeException;
@@ -92,7 +93,7 @@ class QpidJmsTest {
                 JMSConsumer consumer = amqp.createConsumer(queue);
                 Message message = consumer.receive(WAIT_MS);
                 assertEquals("m" + i, message.getBody(String.class));
-                assertEquals(1, message.getIntProperty("JMSXDeliveryCount"));
+                assertTrue(message.getIntProperty("JMSXDeliveryCount") <= 2, "at most marked as redelivered");
                 if (i % 2 == 0) {
                     consumer.close();
                 }

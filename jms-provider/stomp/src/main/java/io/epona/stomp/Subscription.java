@@ -163,14 +163,10 @@ final class Subscription {
 
     /**
      * The client unsubscribes or disconnects. In the mode {@code auto} it reads the messages that still wait for the
-     * socket before its receipt, so requeuing them would duplicate them. In the other modes, they have probably only been
-     * prefetched, so they must not move towards the dead-letter queue.
+     * socket before its receipt, so requeuing them would duplicate them.
      */
     void onEndedByClient() {
-        if (!isAutomatic()) {
-            List.copyOf(unacknowledged.keySet())
-                    .forEach(ackId -> take(ackId, id -> consumer.settle(id, Settlement.RELEASE)));
-        } else if (socket.isOutputOpen()) {
+        if (isAutomatic() && socket.isOutputOpen()) {
             List.copyOf(unacknowledged.keySet()).forEach(ackId -> take(ackId, this::acknowledge));
         }
     }
@@ -181,6 +177,6 @@ final class Subscription {
         isClosed = true;
         unacknowledged.keySet().forEach(owner.ackIds()::unregister);
         unacknowledged.clear();
-        consumer.close(Settlement.ABANDON, onClosed);
+        consumer.close(onClosed);
     }
 }

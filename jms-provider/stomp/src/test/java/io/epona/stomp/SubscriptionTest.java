@@ -43,19 +43,6 @@ class SubscriptionTest {
     }
 
     @Test
-    void shouldNotCountPrefetchedMessagesAsFailedWhenTheClientLeaves() throws Exception {
-        BROKER.fill("a");
-        for (int i = 0; i < 4; i++) {
-            RawClient client = BROKER.connect().subscribe(BROKER.queue(), INDIVIDUAL);
-            assertEquals("1", client.message("a").header("JMSXDeliveryCount"));
-            if (i % 2 == 0) {
-                client.call("UNSUBSCRIBE", "id:0");
-            }
-            client.call("DISCONNECT");
-        }
-    }
-
-    @Test
     void shouldRedeliverAfterALostConnection() throws Exception {
         BROKER.fill("a");
         RawClient client = BROKER.connect().subscribe(BROKER.queue(), INDIVIDUAL);

@@ -88,6 +88,10 @@ final class TestBroker implements BeforeAllCallback, AfterAllCallback, BeforeEac
         }
     }
 
+    String uri() {
+        return broker.uri();
+    }
+
     int port() {
         return broker.stompPort();
     }

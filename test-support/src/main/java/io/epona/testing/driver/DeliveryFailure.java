@@ -6,6 +6,6 @@ public enum DeliveryFailure {
     FAILED,
     /** They are to be dead-lettered at once. */
     REJECTED,
-    /** Their consumer has ended, and the application has certainly received only the first. */
+    /** Their consumer has ended, without saying which of them the application has received. */
     LOST
 }

@@ -181,6 +181,7 @@ public final class BrokerReferenceModel {
             consumers.ofClient(client).forEach(consumer -> consumer.held().forEach(consumers::giveBack));
             replaceClient(client);
         }
+        consumers.all().forEach(consumer -> consumer.hasOutlivedBroker = true);
         topology.sources().forEach(consumers::updateExclusivity);
         transactions.onRestart();
         schedules.onRestart();

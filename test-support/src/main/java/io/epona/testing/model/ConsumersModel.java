@@ -138,7 +138,7 @@ public final class ConsumersModel {
         switch (failure) {
             case REJECTED -> copies.forEach(lifecycle::reject);
             case LOST -> requeueLost(copies);
-            default -> copies.forEach(copy -> lifecycle.requeue(copy, MessageLifecycleModel.Return.SEEN));
+            default -> copies.forEach(lifecycle::fail);
         }
     }
 
@@ -160,6 +160,7 @@ public final class ConsumersModel {
         byId.put(spec.id(), loaded);
         for (int i = 0; i < copies.size(); i++) {
             ModelMessageCopy copy = copies.get(i);
+            copy.noteSettled();
             copy.release(ModelMessageCopy.State.DELIVERED);
             copy.holder = loaded;
             copy.delivery = renamed.get(i);
@@ -167,19 +168,17 @@ public final class ConsumersModel {
         }
     }
 
-    /**
-     * Closes the consumer of a client whose state the broker has discarded. Only the first message was certainly seen.
-     */
+    /** Closes the consumer of a client whose state the broker has discarded. */
     void giveUp(ModelConsumer consumer) {
         close(consumer, consumer.held());
         requeueLost(consumer.held());
     }
 
     private void requeueLost(List<ModelMessageCopy> copies) {
-        MessageLifecycleModel.Return reason = MessageLifecycleModel.Return.SEEN;
         for (ModelMessageCopy copy : copies) {
-            lifecycle.requeue(copy, reason);
-            reason = MessageLifecycleModel.Return.PERHAPS_SEEN;
+            boolean isOldest = copy == copies.get(0);
+            lifecycle.requeue(
+                    copy, isOldest ? copy.holder.returnOfOldest(copy) : MessageLifecycleModel.Return.PREFETCHED);
         }
     }
 }

@@ -11,6 +11,9 @@ import java.util.Set;
 /** Models requeueing, delayed delivery, and the ways in which a message leaves its queue without being consumed. */
 final class MessageLifecycleModel {
     private static final long REJECTION_DELAY_MS = 1_000;
+    private static final int EXTRA_SUSPECTED_DELIVERIES = 5;
+    /** By delivery count, from 1. */
+    private static final List<Integer> SUSPECTED_DELAYS_S = List.of(0, 0, 1, 2, 4, 8, 16, 32, 60);
 
     private final DestinationTopologyModel topology;
     /** Where last values have become due in this step, and where some have expired, were evicted or may have been taken. */
@@ -27,8 +30,10 @@ final class MessageLifecycleModel {
     enum Return {
         UNSEEN,
         SEEN,
-        /** Its client is gone, and it was not its consumer's first message. */
-        PERHAPS_SEEN
+        /** Its consumer has ended, probably before it began the message. */
+        PREFETCHED,
+        /** Its consumer has ended, perhaps because of the message. */
+        SUSPECTED
     }
 
     void requeue(ModelMessageCopy copy, Return reason) {
@@ -36,27 +41,42 @@ final class MessageLifecycleModel {
             return;
         }
         long limit = maxDeliveries(copy.source.modelDestinationName);
-        boolean isFarFromLimit = limit == 0 || copy.deliveryCount == 0 || copy.deliveryCount + 1 < limit;
-        if (reason == Return.SEEN || reason == Return.PERHAPS_SEEN && isFarFromLimit) {
+        if (reason != Return.UNSEEN && (reason != Return.PREFETCHED || copy.deliveryCount == 0)) {
             copy.deliveryCount++;
         }
         copy.release(ModelMessageCopy.State.READY);
         copy.readyStep = topology.step;
         ModelDestinationPolicy policy = topology.policy(copy.source.modelDestinationName);
+        long failures = 0;
+        long delayMs = 0;
+        if (reason == Return.SEEN) {
+            failures = copy.deliveryCount;
+            delayMs = policy.redeliveryDelayMs(copy.deliveryCount);
+        } else if (reason == Return.SUSPECTED) {
+            failures = copy.deliveryCount - EXTRA_SUSPECTED_DELIVERIES;
+            delayMs = 1_000L * SUSPECTED_DELAYS_S.get(Math.min(copy.deliveryCount, SUSPECTED_DELAYS_S.size()) - 1);
+        }
         if (copy.isExpired(topology.nowMs)) {
             expire(copy);
-        } else if (reason == Return.SEEN && DestinationTopologyModel.reaches(copy.deliveryCount, limit)) {
+        } else if (DestinationTopologyModel.reaches(failures, limit)) {
             deadLetter(copy, policy.queueOf("deadLetterQueue"), "maxDeliveries");
         } else if (copy.isSuperseded) {
             copy.remove();
-        } else if (reason == Return.SEEN && policy.redeliveryDelayMs(copy.deliveryCount) > 0) {
+        } else if (delayMs > 0) {
             copy.state = ModelMessageCopy.State.AWAITING_REDELIVERY;
-            copy.dueMs = topology.nowMs + policy.redeliveryDelayMs(copy.deliveryCount);
+            copy.dueMs = topology.nowMs + delayMs;
         }
+    }
+
+    /** The application has received the message, and reports a failure. */
+    void fail(ModelMessageCopy copy) {
+        copy.noteSettled();
+        requeue(copy, Return.SEEN);
     }
 
     void reject(ModelMessageCopy copy) {
         ModelDestinationPolicy policy = topology.policy(copy.source.modelDestinationName);
+        copy.noteSettled();
         copy.deliveryCount++;
         copy.release(ModelMessageCopy.State.READY);
         if (copy.isExpired(topology.nowMs)) {

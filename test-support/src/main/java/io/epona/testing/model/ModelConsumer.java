@@ -15,6 +15,11 @@ public final class ModelConsumer {
     int credit;
     boolean isClosed;
 
+    int settledCount;
+    long highestSettledTag;
+    /** It has resumed with a broker that does not know what it has settled. */
+    boolean hasOutlivedBroker;
+
     ModelConsumer(ModelConsumerSpec spec, ModelQueue source) {
         this.spec = spec;
         this.source = source;
@@ -46,6 +51,20 @@ public final class ModelConsumer {
 
     public void setCredit(int newCredit) {
         credit = newCredit;
+    }
+
+    /** How the oldest of the deliveries that it abandons returns. */
+    MessageLifecycleModel.Return returnOfOldest(ModelMessageCopy oldest) {
+        if (hasOutlivedBroker) {
+            return MessageLifecycleModel.Return.SUSPECTED;
+        } else if (highestSettledTag > oldest.delivery.tag()) {
+            return MessageLifecycleModel.Return.SEEN;
+        }
+        return switch (settledCount) {
+            case 0 -> MessageLifecycleModel.Return.SEEN;
+            case 1 -> MessageLifecycleModel.Return.PREFETCHED;
+            default -> MessageLifecycleModel.Return.SUSPECTED;
+        };
     }
 
     @Override

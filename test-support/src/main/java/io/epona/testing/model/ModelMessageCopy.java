@@ -106,6 +106,14 @@ public final class ModelMessageCopy {
                 && (arrival.isReplayed == seen.isReplayed() || arrival.isMarkOptional);
     }
 
+    /** The application settles it. Its consumer, if it still has one, has thereby made progress. */
+    void noteSettled() {
+        if (holder != null) {
+            holder.settledCount++;
+            holder.highestSettledTag = Math.max(holder.highestSettledTag, delivery.tag());
+        }
+    }
+
     /** Takes it from its consumer. */
     void release(State next) {
         if (holder != null) {

@@ -134,6 +134,7 @@ public final class TransactionsModel {
     }
 
     void commit(ModelSessionId session, List<ModelMessageCopy> consumed, ModelConnectionId sender) {
+        consumed.forEach(ModelMessageCopy::noteSettled);
         apply(new Branch(sender, sends(session), consumed, false));
         sends(session).clear();
     }
@@ -152,7 +153,7 @@ public final class TransactionsModel {
     /** Drops what the transaction has sent, and requeues what the application has seen. */
     public void rollBack(ModelSessionId session, List<ModelMessageCopy> seen) {
         sends(session).clear();
-        seen.forEach(copy -> lifecycle.requeue(copy, MessageLifecycleModel.Return.SEEN));
+        seen.forEach(lifecycle::fail);
     }
 
     void prepare(
@@ -163,6 +164,7 @@ public final class TransactionsModel {
             boolean isChecked) {
         prepared.put(id, new Branch(sender, List.copyOf(sends(session)), consumed, isChecked));
         sends(session).clear();
+        consumed.forEach(ModelMessageCopy::noteSettled);
         consumed.forEach(copy -> copy.release(ModelMessageCopy.State.LOCKED));
         if (isChecked) {
             unasked.add(id);
@@ -233,7 +235,7 @@ public final class TransactionsModel {
         switch (decision) {
             case COMMIT, OPERATOR_COMMIT -> apply(branch);
             case DEAD_LETTER -> branch.sent().forEach(this::deadLetter);
-            default -> branch.consumed().forEach(copy -> lifecycle.requeue(copy, MessageLifecycleModel.Return.SEEN));
+            default -> branch.consumed().forEach(lifecycle::fail);
         }
     }
 

@@ -9,7 +9,6 @@ import org.apache.qpid.protonj2.types.transactions.Coordinator;
 import org.apache.qpid.protonj2.types.transport.AmqpError;
 import org.apache.qpid.protonj2.types.transport.Attach;
 import org.apache.qpid.protonj2.types.transport.Begin;
-import org.apache.qpid.protonj2.types.transport.Close;
 import org.apache.qpid.protonj2.types.transport.ConnectionError;
 import org.apache.qpid.protonj2.types.transport.Detach;
 import org.apache.qpid.protonj2.types.transport.Disposition;
@@ -69,7 +68,6 @@ public final class AmqpSession {
         } else if (body instanceof Detach detach) {
             onDetach(detach);
         } else {
-            outgoing.onEndedByClient(((End) body).getError() != null);
             onEnd();
         }
     }
@@ -127,9 +125,6 @@ public final class AmqpSession {
     private void onDetach(Detach detach) {
         LinkEndpoint endpoint = endpoint(detach.getHandle());
         links.remove(detach.getHandle());
-        if (endpoint.link() instanceof ConsumerLink consumer) {
-            consumer.onEndedByClient(detach.getError() != null);
-        }
         endpoint.onDetach(detach);
     }
 
@@ -141,11 +136,6 @@ public final class AmqpSession {
             write(new End());
             context.gate().resume();
         });
-    }
-
-    /** The client has closed the connection. */
-    public void onClose(Close close) {
-        outgoing.onEndedByClient(close.getError() != null);
     }
 
     private void write(Object performative) {

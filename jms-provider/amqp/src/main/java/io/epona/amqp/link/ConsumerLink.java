@@ -71,7 +71,7 @@ final class ConsumerLink implements Link {
         return endpoint.request().getSenderSettleMode() == SenderSettleMode.SETTLED;
     }
 
-    /** Whether a delivery that ends without an outcome keeps its delivery count. */
+    /** Whether a delivery that the client settles without an outcome keeps its delivery count. */
     boolean releasesByDefault() {
         return request.releasesByDefault();
     }
@@ -182,10 +182,6 @@ final class ConsumerLink implements Link {
         }
     }
 
-    void onEndedByClient(boolean hasError) {
-        List.copyOf(unsettled).forEach(delivery -> delivery.onEndedByClient(hasError));
-    }
-
     @Override
     public void release(boolean isClosing, Completion onReleased) {
         List.copyOf(unsettled).forEach(SentDelivery::onLinkEnded);
@@ -194,8 +190,6 @@ final class ConsumerLink implements Link {
             onReleased.done(null);
             return;
         }
-        source.close(
-                releasesByDefault() ? Settlement.RELEASE : Settlement.ABANDON,
-                error -> request.release(spec, isClosing, onReleased));
+        source.close(error -> request.release(spec, isClosing, onReleased));
     }
 }

@@ -136,11 +136,6 @@ final class OutgoingTransfers {
         }
     }
 
-    /** The client ends the session or its connection. */
-    void onEndedByClient(boolean hasError) {
-        List.copyOf(unsettled.values()).forEach(delivery -> delivery.onEndedByClient(hasError));
-    }
-
     void remove(SentDelivery delivery) {
         unsettled.remove(delivery.id(), delivery);
     }

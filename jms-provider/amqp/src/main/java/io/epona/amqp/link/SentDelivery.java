@@ -118,17 +118,6 @@ final class SentDelivery implements AmqpTransaction.Delivery {
         forget();
     }
 
-    /**
-     * The client ends the link, its session or its connection. Without an error, the message has probably only been
-     * prefetched, so it must not move towards the dead-letter queue. Qpid JMS releases it only after its detach.
-     */
-    void onEndedByClient(boolean hasError) {
-        if (transaction == null && (!hasError || link.releasesByDefault())) {
-            link.source().settle(coreId, Settlement.RELEASE);
-            forget();
-        }
-    }
-
     /** A client that has not settled waits for the broker to do so, once the outcome is durable. */
     private void conclude(DeliveryState state) {
         forget();

@@ -2,6 +2,7 @@ package io.epona.broker.session;
 
 import io.epona.broker.destination.SelectorTextParser;
 import io.epona.broker.destination.TemporaryDestinations;
+import io.epona.broker.destination.delivery.ConsumerProgress;
 import io.epona.broker.destination.delivery.DeliveryScheduler;
 import io.epona.broker.destination.delivery.DeliveryTrace;
 import io.epona.broker.destination.delivery.QueuedMessageReader;
@@ -48,6 +49,8 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
 
     /** Tracks the unacknowledged deliveries that a resuming client claims. */
     private final ResumedDeliveryClaims claims = new ResumedDeliveryClaims(this);
+
+    private final ConsumerProgress progress = new ConsumerProgress();
 
     private int generation;
     private boolean isClosed;
@@ -215,6 +218,10 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
         return generation;
     }
 
+    ConsumerProgress progress() {
+        return progress;
+    }
+
     ResumedDeliveryClaims claims() {
         return claims;
     }
@@ -338,12 +345,23 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
         consumer.queue().enqueueConsumer(consumer);
     }
 
+    /** Takes deliveries that the application has settled, or has moved to another session. */
     void takeInFlight(long from, long to, QueueEntryVisitor visitor) {
+        int before = consumer.inFlightCount();
         consumer.takeInFlight(from, to, visitor);
+        progress.onSettled(before - consumer.inFlightCount(), to);
     }
 
     void requeue(long from, long to, RequeueReason reason) {
+        if (reason == RequeueReason.LOST) {
+            deliveries.redelivery().requeueLost(consumer, from, to, progress);
+            return;
+        }
+        int before = consumer.inFlightCount();
         deliveries.redelivery().requeue(consumer, from, to, reason);
+        if (reason != RequeueReason.UNSEEN) {
+            progress.onSettled(before - consumer.inFlightCount(), to);
+        }
     }
 
     void requeueAll(RequeueReason reason) {

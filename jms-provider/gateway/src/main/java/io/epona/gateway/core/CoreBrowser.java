@@ -113,7 +113,7 @@ final class CoreBrowser implements MessageSource {
     }
 
     @Override
-    public void close(Settlement unsettled, Completion onClosed) {
+    public void close(Completion onClosed) {
         isClosed = true;
         page.forEach(delivery -> connection.addPrefetched(-delivery.message().length));
         page.clear();

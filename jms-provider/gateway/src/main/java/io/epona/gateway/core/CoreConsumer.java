@@ -220,7 +220,7 @@ public final class CoreConsumer implements MessageSource {
     }
 
     @Override
-    public void close(Settlement unsettled, Completion onClosed) {
+    public void close(Completion onClosed) {
         if (isClosed) {
             onClosed.done(null);
             return;
@@ -228,7 +228,7 @@ public final class CoreConsumer implements MessageSource {
         connection.loadIntoTransactions(this);
         stop(error -> connection.consumers().whenSettled(() -> onClosed.done(error)));
         if (lastPolledId > 0) {
-            frames.settle(number, 1, lastPolledId, unsettled);
+            frames.settle(number, 1, lastPolledId, Settlement.ABANDON);
         }
     }
 

@@ -18,9 +18,8 @@ public interface MessageSource {
     void settle(long deliveryId, Settlement settlement);
 
     /**
-     * Closes the source, and completes once its settlements are durable.
-     *
-     * @param unsettled what becomes of the polled deliveries that are neither settled nor part of a transaction
+     * Closes the source, and completes once its settlements are durable. It {@linkplain Settlement#ABANDON abandons} the
+     * polled deliveries that are neither settled nor part of a transaction, as the end of the connection does.
      */
-    void close(Settlement unsettled, Completion onClosed);
+    void close(Completion onClosed);
 }

@@ -8,10 +8,7 @@ public enum Settlement {
     RELEASE,
     /** It is requeued with a higher delivery count, after the redelivery delay, or dead-lettered at the limit. */
     REDELIVER,
-    /**
-     * Its consumer has ended without settling it. It is requeued with a higher delivery count, but of several only the
-     * first can be delayed or dead-lettered, since the others may merely have been prefetched.
-     */
+    /** Its consumer has ended without settling it. The core decides whether that counts as a failed delivery. */
     ABANDON,
     /** It is dead-lettered at once. */
     DEAD_LETTER,

@@ -23,6 +23,13 @@ public final class RedeliveryHandler implements QueueEntryVisitor {
     /** Minimum redelivery delay for a message that cannot be dead-lettered. */
     private static final long RETRY_MS = 1_000;
 
+    /** By how many deliveries a suspected message may exceed the limit. */
+    private static final int EXTRA_SUSPECTED_DELIVERIES = 5;
+    /** A good job that is prefetched by one worker and next in line at another has this count, and is not delayed. */
+    private static final int UNDELAYED_SUSPECTED_DELIVERIES = 2;
+
+    private static final long MAX_SUSPECTED_DELAY_MS = 60_000;
+
     private final DeadLetterMover deadLetters;
     private final ExpiredMessageHandler expiry;
     private final MessageRemover removal;
@@ -34,7 +41,6 @@ public final class RedeliveryHandler implements QueueEntryVisitor {
     private RequeueReason reason;
     private DeliveryPolicy policy;
     private boolean mayDeadLetter;
-    private boolean isFirst;
     private long nowMs;
     private int batchCount;
 
@@ -59,15 +65,26 @@ public final class RedeliveryHandler implements QueueEntryVisitor {
         DELIVERED,
         /** The application has rejected them, so they are dead-lettered whatever their delivery count. */
         REJECTED,
-        /**
-         * The client is gone, and the application may have received them. They count as delivered, but only the first
-         * one is assumed to have been received, so only it can be dead-lettered or delayed.
-         */
+        /** They were sent, but probably not processed. They are marked as redelivered, by a count of at least 1. */
+        PREFETCHED,
+        /** Their consumer has ended, either because of them or before it began them. They count, with a higher limit. */
+        SUSPECTED,
+        /** Their consumer has ended without saying which it has processed. {@link ConsumerProgress} decides. */
         LOST
     }
 
-    /** Requeues a consumer's deliveries in this inclusive range of ids. */
+    /** Requeues the deliveries in this inclusive range of ids, which their consumer has abandoned. */
+    public void requeueLost(QueueConsumer consumer, long from, long to, ConsumerProgress progress) {
+        if (consumer.hasAnyInFlight(from, to)) {
+            long oldest = consumer.firstInFlight(from);
+            requeue(consumer, oldest, oldest, progress.judgeOldest(oldest));
+            requeue(consumer, oldest, to, RequeueReason.PREFETCHED);
+        }
+    }
+
+    /** Requeues a consumer's deliveries in this inclusive range of ids. For lost ones, see {@link #requeueLost}. */
     public void requeue(QueueConsumer consumer, long from, long to, RequeueReason newReason) {
+        assert newReason != RequeueReason.LOST;
         begin(consumer.queue(), newReason);
         consumer.takeInFlight(from, to, this);
         endBatch();
@@ -87,7 +104,6 @@ public final class RedeliveryHandler implements QueueEntryVisitor {
         mayDeadLetter = reason == RequeueReason.REJECTED
                 ? deadLetters.routes().deadLettersFailures(queue.fullName())
                 : deadLetters.routes().limitsDeliveries(queue.fullName());
-        isFirst = true;
         nowMs = clock.time();
         beginBatch();
     }
@@ -112,27 +128,44 @@ public final class RedeliveryHandler implements QueueEntryVisitor {
             beginBatch();
         }
         batchCount++;
-        boolean isCertain = reason == RequeueReason.LOST ? isFirst : reason != RequeueReason.UNSEEN;
-        isFirst = false;
-        if (isCertain || reason == RequeueReason.LOST && isFarFromLast(chunk.deliveryCount(index))) {
+        boolean isCounted =
+                reason == RequeueReason.PREFETCHED ? chunk.deliveryCount(index) == 0 : reason != RequeueReason.UNSEEN;
+        if (isCounted) {
             chunk.countDelivery(index);
         }
         if (chunk.isExpired(index, nowMs)) {
             expiry.onEntry(chunk, index);
-        } else if (reason == RequeueReason.UNSEEN) {
-            queue.requeue(chunk, index);
+        } else if (isCounted) {
+            redeliver(chunk, index);
         } else {
-            redeliver(chunk, index, isCertain);
+            queue.requeue(chunk, index);
         }
     }
 
-    /** Whether another delivery would not be the last allowed. The first always counts, for JMSRedelivered. */
-    private boolean isFarFromLast(int deliveryCount) {
-        return !mayDeadLetter || deliveryCount == 0 || deliveryCount + 1 < policy.maxDeliveries();
+    private boolean isAtLimit(int deliveryCount) {
+        int extra = reason == RequeueReason.SUSPECTED ? EXTRA_SUSPECTED_DELIVERIES : 0;
+        return mayDeadLetter && reason != RequeueReason.PREFETCHED && deliveryCount - extra >= policy.maxDeliveries();
+    }
+
+    private long delayMs(long messageNumber, int deliveryCount) {
+        return switch (reason) {
+            case PREFETCHED -> 0;
+            case SUSPECTED -> suspectedDelayMs(deliveryCount);
+            default -> policy.redeliveryDelayMs() > 0 ? configuredDelayMs(messageNumber, deliveryCount) : 0;
+        };
+    }
+
+    /**
+     * When many workers shut down, each may be sent the same job just after it has finished its last one. The backoff
+     * lets them leave before that job reaches the limit.
+     */
+    private static long suspectedDelayMs(int deliveryCount) {
+        int doublings = deliveryCount - UNDELAYED_SUSPECTED_DELIVERIES - 1;
+        return doublings < 0 ? 0 : (long) Math.min(Math.scalb((double) RETRY_MS, doublings), MAX_SUSPECTED_DELAY_MS);
     }
 
     /** The jitter depends only on the delivery, so that simulations are reproducible. */
-    private long delayMs(long messageNumber, int deliveryCount) {
+    private long configuredDelayMs(long messageNumber, int deliveryCount) {
         long seed = (messageNumber * 31 + deliveryCount) * 31 + queue.number();
         return policy.redeliveryDelayMs(deliveryCount, new SplittableRandom(seed).nextDouble());
     }
@@ -180,15 +213,15 @@ public final class RedeliveryHandler implements QueueEntryVisitor {
         };
     }
 
-    private void redeliver(QueueEntryChunk chunk, int index, boolean isCertain) {
+    private void redeliver(QueueEntryChunk chunk, int index) {
         int count = chunk.deliveryCount(index);
-        long delayMs = isCertain && policy.redeliveryDelayMs() > 0 ? delayMs(chunk.number(index), count) : 0;
+        long delayMs = delayMs(chunk.number(index), count);
         long dueMs = delayMs == 0 ? 0 : nowMs + delayMs;
         boolean isRejected = reason == RequeueReason.REJECTED;
         if (isRejected && !mayDeadLetter) {
             // Without a delay, a consumer that rejects everything in a dead-letter queue would spin.
             dueMs = nowMs + Math.max(delayMs, RETRY_MS);
-        } else if (isRejected || isCertain && mayDeadLetter && count >= policy.maxDeliveries()) {
+        } else if (isRejected || isAtLimit(count)) {
             dueMs = deadLetter(
                     chunk, index, isRejected ? DeadLetterCause.REJECTED : DeadLetterCause.MAX_DELIVERIES, delayMs);
             if (dueMs == 0) {

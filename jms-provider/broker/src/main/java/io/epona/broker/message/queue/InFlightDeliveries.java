@@ -73,6 +73,15 @@ final class InFlightDeliveries {
         return false;
     }
 
+    /** The lowest id of a delivery from this one on. There must be one. */
+    long first(long from) {
+        long slot = firstNotBefore(from);
+        while (handles[at(slot)] == HOLE) {
+            slot++;
+        }
+        return deliveryIds[at(slot)];
+    }
+
     /** Removes and visits the deliveries in this inclusive range of ids. */
     void take(long from, long to, QueueEntryVisitor visitor) {
         for (long slot = firstNotBefore(from); slot < tail && deliveryIds[at(slot)] <= to; slot++) {

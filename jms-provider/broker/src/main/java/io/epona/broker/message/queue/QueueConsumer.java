@@ -150,6 +150,11 @@ public final class QueueConsumer {
         return inFlight.hasAny(from, to);
     }
 
+    /** The lowest id in flight from this one on. There must be one. */
+    public long firstInFlight(long from) {
+        return inFlight.first(from);
+    }
+
     /** Takes and visits the deliveries in this inclusive range of ids. The caller removes or requeues the messages. */
     public void takeInFlight(long from, long to, QueueEntryVisitor visitor) {
         boolean wasFull = inFlight.count() >= inFlightLimit;

@@ -1,0 +1,42 @@
+package io.epona.broker.destination.delivery;
+
+import io.epona.broker.destination.delivery.RedeliveryHandler.RequeueReason;
+
+/**
+ * What a consumer has settled, and what that implies for the deliveries that it abandons. This is the rule for all
+ * protocols, and it ignores how the consumer has ended: workers close properly after a failure, and are killed while
+ * healthy. Event loop only.
+ *
+ * <p>A client receives in order, so only the oldest unsettled delivery can be held responsible. Even that may merely have
+ * been prefetched, by a worker that finished its previous job and then left. A poison message gives itself away later:
+ * it returns to the head of its queue, where it is the first delivery to the next worker that starts.
+ */
+public final class ConsumerProgress {
+    private long settledCount;
+    private long highestSettledId;
+    private boolean isIncomplete;
+
+    /** Notes that the application has acknowledged, failed or taken into a transaction some deliveries up to this id. */
+    public void onSettled(int count, long lastId) {
+        if (count > 0) {
+            settledCount += count;
+            highestSettledId = Math.max(highestSettledId, lastId);
+        }
+    }
+
+    /** The consumer is older than the broker's record of it, for example after a failover. */
+    public void markIncomplete() {
+        isIncomplete = true;
+    }
+
+    /** Why the oldest delivery that the consumer has left unsettled is requeued. */
+    RequeueReason judgeOldest(long deliveryId) {
+        if (isIncomplete) {
+            return RequeueReason.SUSPECTED;
+        } else if (settledCount == 0 || highestSettledId > deliveryId) {
+            return RequeueReason.DELIVERED;
+        }
+        // A worker that takes one job per run always leaves the next one behind.
+        return settledCount == 1 ? RequeueReason.PREFETCHED : RequeueReason.SUSPECTED;
+    }
+}
