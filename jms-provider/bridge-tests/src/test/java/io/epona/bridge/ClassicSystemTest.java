@@ -55,9 +55,7 @@ class ClassicSystemTest extends PeerTest {
                 "queue://named");
 
         Migrate.run(options, "--dry-run").expect(4, "name=content-type");
-        Migrate run = Migrate.run(options, "--rename-properties");
-        run.expect(0, " 1 0 0");
-        run.expect(0, "delayed messages cannot be counted");
+        Migrate.run(options, "--rename-properties").expect(0, " 1 0 0");
 
         try (JMSContext context = eponaFactory().createContext()) {
             assertEquals(
@@ -77,7 +75,10 @@ class ClassicSystemTest extends PeerTest {
         options.addAll(List.of("--from-factory", UnknownFactory.class.getName(), "queue://unknown"));
 
         Migrate.run(options, "--dry-run").expect(4, "needs --deserialize");
-        Migrate.run(options, "--deserialize").expect(0, " 7 0 0");
+        Migrate run = Migrate.run(options, "--deserialize");
+        run.expect(0, " 7 0 0");
+        run.expect(0, "delayed messages cannot be counted");
+        run.expect(0, "found=7 moved=7 parked=0 left=0 exact=false");
 
         SampleMessages.assertQueued(eponaFactory(), "unknown", expirationMs);
     }

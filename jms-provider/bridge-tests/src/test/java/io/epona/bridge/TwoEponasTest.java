@@ -218,7 +218,9 @@ class TwoEponasTest {
         Numbers.send(factory(east), "orders", 1, 2);
 
         Migrate.run(List.of("--from", east.uri(), "--to", west.uri()), "queue://#")
-                .expect(4, "queue://orders queue://orders 2 1 1");
+                .expect(
+                        4,
+                        "queue://orders queue://orders 2 1 1\nbalance: source=queue://orders found=4 moved=2 parked=1 left=1\n");
 
         Numbers.assertReceived(factory(west), "orders", 2, () -> "");
     }

@@ -1,15 +1,12 @@
 package io.epona.bridge;
 
 import io.epona.bridge.flow.Flow;
-import io.epona.bridge.flow.FlowEnds;
 import io.epona.bridge.flow.FlowSettings;
-import io.epona.bridge.flow.QueueSurvey;
+import io.epona.bridge.provider.Secrets;
 import jakarta.jms.JMSException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -17,97 +14,108 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Drains queues once, a few at a time. */
+/** Drains queues once, a few at a time. One thread calls {@link #run}, and then {@link #finish} whatever has happened. */
 public final class Migration {
     private static final int PARALLEL_FLOWS = 4;
     private static final long PROGRESS_INTERVAL_MS = 200;
 
-    /** A queue counts as drained when it has delivered nothing for so long. */
-    private static final long IDLE_NS = TimeUnit.SECONDS.toNanos(2);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration COUNT_TIMEOUT = Duration.ofSeconds(15);
 
-    /** Together they outlast Epona's default grace period. */
-    private static final int MAX_FRUITLESS_RUNS = 6;
+    /** The longest that {@link #finish} blocks. */
+    public static final Duration FINISH_TIMEOUT = STOP_TIMEOUT.plus(COUNT_TIMEOUT);
 
-    private final FlowSettings settings;
-    private final List<Flow> flows;
-    private final Set<Flow> running = ConcurrentHashMap.newKeySet();
+    private final List<QueueDrain> drains;
+    private final ExecutorService threads = newThreads();
+    private volatile boolean isStopped;
 
-    /**
-     * The outcome for one queue.
-     *
-     * @param left what the source still has
-     */
-    public record Result(FlowEnds ends, long moved, long parked, QueueSurvey left) {}
+    /** Something that is done to one queue. */
+    private interface Step {
+        void run(QueueDrain drain) throws JMSException;
+    }
 
     /** @throws IllegalArgumentException if a source is a topic */
     public Migration(FlowSettings settings, List<Flow> flows) {
         if (flows.stream().anyMatch(flow -> flow.ends().source().isTopic())) {
             throw new IllegalArgumentException("only queues can be drained; use epona bridge for a topic");
         }
-        this.settings = settings;
-        this.flows = List.copyOf(flows);
+        drains = flows.stream().map(flow -> new QueueDrain(settings, flow)).toList();
     }
 
     /** The number of messages that have been moved so far. Any thread. */
     public long moved() {
-        return flows.stream().mapToLong(flow -> flow.status().moved()).sum();
+        return drains.stream().mapToLong(drain -> drain.flow().status().moved()).sum();
     }
 
     /**
      * Blocks until all queues are drained.
      *
      * @param onProgress called a few times a second
-     * @throws JMSException if a queue makes no progress for the timeout; a later migration continues it
+     * @throws JMSException if a queue makes no progress for the timeout, or after {@link #stop}; a later migration continues
      */
-    public List<Result> run(Duration timeout, Runnable onProgress) throws JMSException, InterruptedException {
-        ExecutorService threads = Executors.newFixedThreadPool(PARALLEL_FLOWS, Migration::newThread);
-        try {
-            List<Future<Result>> pending = flows.stream()
-                    .map(flow -> threads.submit(() -> drain(flow)))
-                    .toList();
-            List<Result> results = new ArrayList<>();
-            while (results.size() < pending.size()) {
-                try {
-                    results.add(pending.get(results.size()).get(PROGRESS_INTERVAL_MS, TimeUnit.MILLISECONDS));
-                } catch (TimeoutException e) {
-                    checkProgress(timeout);
-                } catch (ExecutionException e) {
-                    throw failure(flows.get(results.size()), e.getCause().toString());
-                }
-                onProgress.run();
+    public void run(Duration timeout, Runnable onProgress) throws JMSException, InterruptedException {
+        List<? extends Future<?>> pending =
+                tasks(this::drain).stream().map(threads::submit).toList();
+        for (int done = 0; done < pending.size(); ) {
+            try {
+                pending.get(done).get(PROGRESS_INTERVAL_MS, TimeUnit.MILLISECONDS);
+                done++;
+            } catch (TimeoutException e) {
+                checkProgress(timeout);
+            } catch (ExecutionException e) {
+                throw failure(drains.get(done).flow(), Secrets.redact(e.getCause().toString()));
             }
-            return results;
-        } finally {
-            flows.forEach(Flow::stop);
-            threads.shutdownNow();
+            onProgress.run();
+            if (isStopped) {
+                throw new JMSException("migration was interrupted, run it again to continue");
+            }
         }
     }
 
-    /** Tries again while a browser finds messages: the source may be slow, or still hold them for a consumer that has gone. */
-    private Result drain(Flow flow) throws JMSException {
-        for (int fruitlessRuns = 0; ; ) {
-            long before = flow.status().moved();
-            flow.status().onStarted();
-            running.add(flow);
-            boolean isIdle = flow.run(IDLE_NS);
-            running.remove(flow);
-            QueueSurvey left = QueueSurvey.of(settings, flow.ends());
-            fruitlessRuns = flow.status().moved() == before ? fruitlessRuns + 1 : 0;
-            // Last, so that a target which accepts nothing has not made them due early.
-            boolean releases =
-                    isIdle && settings.movesDelayed() && left.hidden() > 0 && fruitlessRuns < MAX_FRUITLESS_RUNS;
-            if (releases) {
-                settings.source().releaseDelayed(flow.ends().source().name());
-            } else if (!isIdle || left.total() == left.hidden() || fruitlessRuns == MAX_FRUITLESS_RUNS) {
-                return new Result(
-                        flow.ends(), flow.status().moved(), flow.status().parked(), left);
-            }
+    private void drain(QueueDrain drain) throws JMSException {
+        if (!isStopped) {
+            drain.run();
         }
+    }
+
+    /** Makes {@link #run} fail, and ends each flow after its current batch. Any thread. */
+    public void stop() {
+        isStopped = true;
+        drains.forEach(drain -> drain.flow().stop());
+    }
+
+    /** Stops the flows, and returns a balance for each. A queue that cannot be counted in time has no count in it. */
+    public List<Balance> finish() {
+        stop();
+        threads.shutdown();
+        ExecutorService counters = newThreads();
+        try {
+            // An interrupt in a commit would leave its outcome unknown.
+            threads.awaitTermination(STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+            threads.shutdownNow();
+            counters.invokeAll(tasks(QueueDrain::countLeft), COUNT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            threads.shutdownNow();
+            counters.shutdownNow();
+        }
+        return drains.stream().map(QueueDrain::balance).toList();
+    }
+
+    private List<Callable<Void>> tasks(Step step) {
+        return drains.stream()
+                .<Callable<Void>>map(drain -> () -> {
+                    step.run(drain);
+                    return null;
+                })
+                .toList();
     }
 
     private void checkProgress(Duration timeout) throws JMSException {
-        for (Flow flow : running) {
-            if (flow.status().stalledNs() > timeout.toNanos()) {
+        for (QueueDrain drain : drains) {
+            Flow flow = drain.flow();
+            if (drain.isFlowRunning() && flow.status().stalledNs() > timeout.toNanos()) {
                 throw failure(flow, flow.status().problem().orElse("a broker does not respond"));
             }
         }
@@ -118,9 +126,11 @@ public final class Migration {
                 + flow.ends().source() + " reason=" + reason);
     }
 
-    private static Thread newThread(Runnable task) {
-        Thread thread = new Thread(task, "epona-migrate");
-        thread.setDaemon(true);
-        return thread;
+    private static ExecutorService newThreads() {
+        return Executors.newFixedThreadPool(PARALLEL_FLOWS, task -> {
+            Thread thread = new Thread(task, "epona-migrate");
+            thread.setDaemon(true);
+            return thread;
+        });
     }
 }

@@ -7,17 +7,13 @@ import jakarta.jms.MessageFormatException;
 import jakarta.jms.Queue;
 import jakarta.jms.Session;
 import java.util.Enumeration;
-import java.util.OptionalLong;
 
 /**
  * What a flow would do with the messages that its source queue has now. Taking it changes neither broker.
  *
- * @param hidden the messages that are delayed or in flight, as far as the provider tells
- * @param isHiddenKnown false if it does not, or the user may not ask
  * @param firstParkReason null if none would be parked
  */
-public record QueueSurvey(
-        long movable, long unconvertible, long hidden, boolean isHiddenKnown, String firstParkReason) {
+public record QueueSurvey(Backlog backlog, long unconvertible, String firstParkReason) {
     /** Browses and converts every message. Blocks. */
     public static QueueSurvey of(FlowSettings settings, FlowEnds ends) throws JMSException {
         MessageReader reader = new MessageReader(settings, ends);
@@ -43,12 +39,6 @@ public record QueueSurvey(
             }
             source.checkConnected();
         }
-        OptionalLong hidden = settings.source().hiddenCount(ends.source().name());
-        return new QueueSurvey(count - unconvertible, unconvertible, hidden.orElse(0), hidden.isPresent(), firstReason);
-    }
-
-    /** All messages of the queue. */
-    public long total() {
-        return movable + unconvertible + hidden;
+        return new QueueSurvey(Backlog.afterBrowsing(settings, ends, count), unconvertible, firstReason);
     }
 }

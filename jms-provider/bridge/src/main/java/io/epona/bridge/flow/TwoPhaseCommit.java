@@ -57,10 +57,19 @@ final class TwoPhaseCommit implements CommitProtocol {
         Xid[] all = connection.resource().recover(XAResource.TMSTARTRSCAN | XAResource.TMENDRSCAN);
         return Stream.ofNullable(all)
                 .flatMap(Stream::of)
-                .filter(xid -> (xid.getFormatId() == FORMAT_ID || xid.getFormatId() == XidFormat.LEGACY_BRIDGE.id())
+                .filter(xid -> isOfBridge(xid)
                         && new String(xid.getGlobalTransactionId(), StandardCharsets.US_ASCII).startsWith(flowId)
                         && Arrays.equals(xid.getBranchQualifier(), SOURCE) == isSource)
                 .toList();
+    }
+
+    private static boolean isOfBridge(Xid xid) {
+        return xid.getFormatId() == FORMAT_ID || xid.getFormatId() == XidFormat.LEGACY_BRIDGE.id();
+    }
+
+    /** Whether any flow has begun the branch at its source. */
+    static boolean isSourceBranch(Xid xid) {
+        return isOfBridge(xid) && Arrays.equals(xid.getBranchQualifier(), SOURCE);
     }
 
     @Override

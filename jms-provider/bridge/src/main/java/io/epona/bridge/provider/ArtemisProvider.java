@@ -82,6 +82,25 @@ record ArtemisProvider(ForeignClient client) implements ForeignProvider {
         }
     }
 
+    /** Unlike a management request, the core client's query needs no permission. */
+    @Override
+    public OptionalLong depth(String queue) throws JMSException {
+        try (Connection connection = client.connection(false)) {
+            Object core = Reflection.call(connection.createSession(false, Session.AUTO_ACKNOWLEDGE), "getCoreSession");
+            Object name = client.withLoader(() -> core.getClass()
+                    .getClassLoader()
+                    .loadClass(PACKAGE + "api.core.SimpleString")
+                    .getConstructor(String.class)
+                    .newInstance(queue));
+            return OptionalLong.of((Long) Reflection.call(Reflection.call(core, "queueQuery", name), "getMessageCount"));
+        }
+    }
+
+    @Override
+    public boolean countsPreparedReceives() {
+        return true;
+    }
+
     /** The queue of a subscription is named {@code address::queue}, except in management. */
     private static String resourceOf(String queue) {
         return "queue." + queue.replaceFirst(".*::", "");

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.zip.InflaterInputStream;
@@ -24,6 +25,9 @@ record ClassicProvider(ForeignClient client) implements ForeignProvider {
 
     /** The broker sends an advisory for each existing queue at once, but does not mark the last. */
     private static final long ADVISORY_IDLE_MS = 2_000;
+
+    /** The default of the broker's {@code maxBrowsePageSize}. */
+    private static final long DEFAULT_BROWSE_PAGE_SIZE = 400;
 
     ClassicProvider {
         try {
@@ -80,6 +84,17 @@ record ClassicProvider(ForeignClient client) implements ForeignProvider {
                 message.setStringProperty(change.getKey(), change.getValue());
             }
         }
+    }
+
+    /** A browser shows the messages that are in flight. */
+    @Override
+    public OptionalLong hiddenCount(String queue) throws JMSException {
+        return ClassicScheduler.count(client, queue);
+    }
+
+    @Override
+    public long browseLimit() {
+        return DEFAULT_BROWSE_PAGE_SIZE;
     }
 
     @Override

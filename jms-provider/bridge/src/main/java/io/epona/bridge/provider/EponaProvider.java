@@ -13,6 +13,7 @@ import io.epona.jms.shard.ShardedConnection;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.UriOption;
 import jakarta.jms.Connection;
+import jakarta.jms.InvalidDestinationException;
 import jakarta.jms.JMSException;
 import jakarta.jms.JMSSecurityException;
 import jakarta.jms.ObjectMessage;
@@ -75,6 +76,31 @@ record EponaProvider(ProviderSettings settings) implements Provider {
         return find(DestinationName.queue(queue)).stream()
                 .mapToLong(DestinationInfo::delayed)
                 .findFirst();
+    }
+
+    @Override
+    public OptionalLong depth(String queue) throws JMSException {
+        return find(DestinationName.queue(queue)).stream()
+                .mapToLong(DestinationInfo::messages)
+                .findFirst();
+    }
+
+    @Override
+    public boolean countsPreparedReceives() {
+        return true;
+    }
+
+    @Override
+    public boolean lacksSubscriptions(String topic) throws JMSException {
+        try (EponaAdmin admin = admin()) {
+            DestinationInfo info = admin.topic(topic);
+            // Only the second call tells a missing topic from one that the user may not see.
+            return info == null ? admin.subscriptions(topic).isEmpty() : info.subscriptions() == 0;
+        } catch (InvalidDestinationException e) {
+            return true;
+        } catch (JMSSecurityException e) {
+            return false;
+        }
     }
 
     @Override

@@ -76,6 +76,26 @@ public interface Provider {
         return OptionalLong.empty();
     }
 
+    /** The number of all messages of a queue, as the broker counts them; empty if unknown. */
+    default OptionalLong depth(String queue) throws JMSException {
+        return OptionalLong.empty();
+    }
+
+    /** Whether a queue's counts are known to include the messages that prepared XA branches have received. */
+    default boolean countsPreparedReceives() {
+        return false;
+    }
+
+    /** Whether a topic is known to have no subscription. */
+    default boolean lacksSubscriptions(String topic) throws JMSException {
+        return false;
+    }
+
+    /** The number of messages after which a browser may end, although the queue has more. */
+    default long browseLimit() {
+        return Long.MAX_VALUE;
+    }
+
     /** The size above which the broker is known to reject a message. */
     default long messageLimit() throws JMSException {
         return Long.MAX_VALUE;

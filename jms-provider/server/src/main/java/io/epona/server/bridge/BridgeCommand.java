@@ -52,7 +52,8 @@ public final class BridgeCommand implements Callable<Integer> {
             throws CommandFailedException, JMSException, IOException, InterruptedException, ExecutionException {
         options.logging().apply(LogLevel.INFO);
         FlowSettings settings = options.settings(false);
-        FlowOptions.checkLogins(settings, true);
+        FlowOptions.checkLogin("source", settings.source(), settings, true);
+        FlowOptions.checkLogin("target", settings.target(), settings, true);
         List<Flow> flows = options.flows(settings);
         BridgeMonitor monitor = monitor(flows);
         Bridge bridge = Bridge.start(flows);

@@ -224,16 +224,11 @@ final class FlowOptions {
     }
 
     /**
-     * Logs in to both brokers once.
+     * Logs in to a broker once.
      *
-     * @param waitsForBrokers whether only a rejected login is a failure
+     * @param waits whether only a rejected login is a failure
      */
-    static void checkLogins(FlowSettings settings, boolean waitsForBrokers) throws CommandFailedException {
-        checkLogin("source", settings.source(), settings, waitsForBrokers);
-        checkLogin("target", settings.target(), settings, waitsForBrokers);
-    }
-
-    private static void checkLogin(String side, Provider provider, FlowSettings settings, boolean waits)
+    static void checkLogin(String side, Provider provider, FlowSettings settings, boolean waits)
             throws CommandFailedException {
         try {
             provider.connect(settings.guarantee() == Guarantee.XA, null).close();

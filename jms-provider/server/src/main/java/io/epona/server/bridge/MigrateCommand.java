@@ -1,20 +1,21 @@
 package io.epona.server.bridge;
 
+import io.epona.bridge.Balance;
 import io.epona.bridge.Migration;
 import io.epona.bridge.flow.Flow;
-import io.epona.bridge.flow.FlowEnds;
 import io.epona.bridge.flow.FlowSettings;
-import io.epona.bridge.flow.QueueSurvey;
+import io.epona.bridge.provider.DestinationName;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.InterruptHook;
 import io.epona.server.shell.MessageProgressMeter;
-import io.epona.server.text.CliTextTable;
 import jakarta.jms.JMSException;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -26,7 +27,7 @@ import picocli.CommandLine.Spec;
         name = "migrate",
         description = {
             "Move all messages of queues between Epona and another broker, once.",
-            "After a failure, run it again with the same arguments. Messages that cannot be converted go to the source's queue PARKED.<name>."
+            "It ends with a balance for each queue. After a failure, run it again with the same arguments. Messages that cannot be converted go to the source's queue PARKED.<name>."
         },
         exitCodeList = {
             "0:all messages were moved, or would be",
@@ -35,6 +36,8 @@ import picocli.CommandLine.Spec;
             "4:some were parked or are left, or would be"
         })
 public final class MigrateCommand implements Callable<Integer> {
+    private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(5);
+
     @Spec
     private CommandSpec command;
 
@@ -62,7 +65,7 @@ public final class MigrateCommand implements Callable<Integer> {
             throw new CommandFailedException(CliExitCode.USAGE, "--timeout-seconds must be positive", null);
         }
         FlowSettings settings = options.settings(movesDelayed);
-        FlowOptions.checkLogins(settings, false);
+        FlowOptions.checkLogin("source", settings.source(), settings, false);
         List<Flow> flows = options.flows(settings);
         Migration migration;
         try {
@@ -70,44 +73,61 @@ public final class MigrateCommand implements Callable<Integer> {
         } catch (IllegalArgumentException e) {
             throw FlowOptions.usage(e);
         }
+        MigrationReport report = new MigrationReport(
+                settings,
+                flows,
+                command.commandLine().getOut(),
+                command.commandLine().getErr());
+        if (isDryRun) {
+            checkTarget(settings, flows);
+            return report.printDryRun() ? CliExitCode.OK : CliExitCode.INCOMPLETE;
+        }
+        CountDownLatch reported = new CountDownLatch(1);
+        InterruptHook hook = InterruptHook.arm(() -> stopAndAwait(migration, reported));
+        try {
+            return migrate(settings, flows, migration, report) ? CliExitCode.OK : CliExitCode.INCOMPLETE;
+        } finally {
+            reported.countDown();
+            hook.disarm();
+        }
+    }
+
+    private static void checkTarget(FlowSettings settings, List<Flow> flows)
+            throws CommandFailedException, JMSException {
+        FlowOptions.checkLogin("target", settings.target(), settings, false);
         for (Flow flow : flows) {
             flow.checkDuplicateDetection();
-        }
-        return (isDryRun ? survey(settings, flows) : migrate(migration)) ? CliExitCode.OK : CliExitCode.INCOMPLETE;
-    }
-
-    private boolean survey(FlowSettings settings, List<Flow> flows) throws JMSException {
-        CliTextTable table = new CliTextTable("SOURCE", "TARGET", "TO MOVE", "TO PARK", "LEFT");
-        boolean isComplete = true;
-        for (Flow flow : flows) {
-            QueueSurvey survey = QueueSurvey.of(settings, flow.ends());
-            long left = movesDelayed ? 0 : survey.hidden();
-            table.add(
-                    flow.ends().source(),
-                    flow.ends().target(),
-                    survey.movable() + survey.hidden() - left,
-                    survey.unconvertible(),
-                    left);
-            isComplete &= survey.unconvertible() + left == 0;
-            advise(flow.ends(), survey, 0);
-            if (survey.firstParkReason() != null) {
-                command.commandLine()
-                        .getErr()
-                        .println("first message to park: source=" + flow.ends().source() + " reason="
-                                + survey.firstParkReason());
+            DestinationName target = flow.ends().target();
+            boolean isSubscription = flow.ends().source().name().contains("::");
+            if (isSubscription && target.isTopic() && settings.target().lacksSubscriptions(target.name())) {
+                throw new CommandFailedException(
+                        CliExitCode.FAILED,
+                        "topic has no subscription and would drop the backlog, create one first: target=" + target,
+                        null);
             }
         }
-        table.print(command.commandLine().getOut());
-        return isComplete;
     }
 
-    private boolean migrate(Migration migration) throws JMSException, InterruptedException {
+    /** Ends with the balances, whatever happens. Returns whether all messages were moved. */
+    private boolean migrate(FlowSettings settings, List<Flow> flows, Migration migration, MigrationReport report)
+            throws CommandFailedException, JMSException, InterruptedException {
+        List<Balance> balances = null;
+        try {
+            checkTarget(settings, flows);
+            runWithProgress(migration);
+            balances = migration.finish();
+            return report.printResult(balances);
+        } finally {
+            report.printBalances(balances == null ? migration.finish() : balances);
+        }
+    }
+
+    private void runWithProgress(Migration migration) throws JMSException, InterruptedException {
         MessageProgressMeter progress =
                 new MessageProgressMeter(command.commandLine().getErr(), "moved");
-        List<Migration.Result> results;
         progress.start();
         try {
-            results = migration.run(Duration.ofSeconds(timeoutSeconds), () -> {
+            migration.run(Duration.ofSeconds(timeoutSeconds), () -> {
                 long added = migration.moved() - progress.count();
                 if (added > 0) {
                     progress.add(added);
@@ -116,34 +136,15 @@ public final class MigrateCommand implements Callable<Integer> {
         } finally {
             progress.finish();
         }
-        CliTextTable table = new CliTextTable("SOURCE", "TARGET", "MOVED", "PARKED", "LEFT");
-        for (Migration.Result result : results) {
-            table.add(
-                    result.ends().source(),
-                    result.ends().target(),
-                    result.moved(),
-                    result.parked(),
-                    result.left().total());
-            advise(result.ends(), result.left(), result.moved() + result.parked());
-        }
-        table.print(command.commandLine().getOut());
-        return results.stream()
-                .allMatch(result -> result.parked() + result.left().total() == 0);
     }
 
-    /** Prints what the counts do not show. */
-    private void advise(FlowEnds ends, QueueSurvey queued, long takenCount) {
-        PrintWriter err = command.commandLine().getErr();
-        if (takenCount + queued.total() == 0) {
-            err.println("no message was found, check the name: source=" + ends.source());
-        }
-        if (!queued.isHiddenKnown()) {
-            err.println(
-                    "delayed messages cannot be counted with this provider or user, so make sure that none is left: source="
-                            + ends.source());
-        } else if (queued.hidden() > 0 && !movesDelayed) {
-            err.println("messages are delayed or with another consumer; --delayed moves delayed ones: source="
-                    + ends.source() + " count=" + queued.hidden());
+    /** The process exits when this returns. */
+    private static void stopAndAwait(Migration migration, CountDownLatch reported) {
+        migration.stop();
+        try {
+            reported.await(Migration.FINISH_TIMEOUT.plus(REPORT_TIMEOUT).toMillis(), TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
     }
 }

@@ -1,0 +1,32 @@
+package io.epona.bridge;
+
+import io.epona.bridge.flow.Backlog;
+import io.epona.bridge.flow.FlowEnds;
+import java.util.Optional;
+
+/**
+ * What a migration has done with the messages of one queue.
+ *
+ * @param atStart the source's messages before any was moved; empty if they were not counted
+ * @param left those that it has now; empty if it did not tell
+ */
+public record Balance(FlowEnds ends, Optional<Backlog> atStart, long moved, long parked, Optional<Backlog> left) {
+    /** The messages at the start, and those that have turned up since. */
+    public long found() {
+        return Math.max(atStart.map(Backlog::total).orElse(0L), accountedFor());
+    }
+
+    /** The messages that the source no longer has, and that the migration is not known to have moved or parked. */
+    public long gone() {
+        return left.filter(backlog -> !backlog.isTruncated()).isPresent() ? found() - accountedFor() : 0;
+    }
+
+    private long accountedFor() {
+        return moved + parked + left.map(Backlog::total).orElse(0L);
+    }
+
+    /** Whether nothing was parked, and nothing is known to be left. */
+    public boolean isComplete() {
+        return parked == 0 && left.filter(backlog -> backlog.total() == 0).isPresent();
+    }
+}
