@@ -8,8 +8,11 @@ import jakarta.jms.ConnectionFactory;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.MessageProducer;
+import jakarta.jms.QueueBrowser;
 import jakarta.jms.Session;
 import jakarta.jms.TextMessage;
+import java.util.Collections;
+import java.util.Enumeration;
 import java.util.function.Supplier;
 
 /** Messages whose text is a number. */
@@ -24,6 +27,23 @@ public final class Numbers {
                 producer.send(session.createTextMessage(Integer.toString(i)));
             }
             session.commit();
+        }
+    }
+
+    /** Waits until a browser shows so many messages. */
+    static void awaitQueued(ConnectionFactory factory, String queue, int count, Supplier<String> context)
+            throws Exception {
+        try (Connection connection = factory.createConnection()) {
+            connection.start();
+            Session session = connection.createSession(false, Session.AUTO_ACKNOWLEDGE);
+            Await.until(() -> browse(session, queue) == count, Await.TIMEOUT_MS, context);
+        }
+    }
+
+    private static int browse(Session session, String queue) throws JMSException {
+        try (QueueBrowser browser = session.createBrowser(session.createQueue(queue))) {
+            Enumeration<?> messages = browser.getEnumeration();
+            return Collections.list(messages).size();
         }
     }
 

@@ -9,6 +9,6 @@ import java.lang.annotation.Target;
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.METHOD)
 @interface Follows {
-    /** Each as {@link ManualBlock#section}. */
+    /** Each as {@link io.epona.testing.ManualBlock#section}. */
     String[] value();
 }

@@ -2,6 +2,7 @@ package io.epona.distribution;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.epona.testing.ManualBlock;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;

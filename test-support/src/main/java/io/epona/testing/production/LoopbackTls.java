@@ -16,19 +16,24 @@ import javax.net.ssl.TrustManagerFactory;
 
 /** A self-signed certificate for {@code localhost} and {@code 127.0.0.1}. The first use in a JVM runs {@code keytool}. Thread-safe. */
 public final class LoopbackTls {
+    /** Of the {@link #keyStore}. */
+    public static final String STORE_PASSWORD = "changeit";
+
     private static final String ALIAS = "broker";
-    private static final String STORE_PASSWORD = "changeit";
     private static final String KEYTOOL_OPTIONS = "-J-XX:TieredStopAtLevel=1 -J-Dkeystore.pkcs12.keyPbeIterationCount=1"
             + " -genkeypair -keyalg EC -storetype PKCS12 -dname CN=localhost -startdate -1d -validity 30"
             + " -ext san=dns:localhost,ip:127.0.0.1 -ext eku=serverAuth,clientAuth";
 
     private static final LoopbackTls INSTANCE = create();
 
+    private final Path keyStore;
     private final Path certificateAndKey;
     private final Path trust;
     private final SSLContext clientContext;
 
-    private LoopbackTls(KeyStore keys) throws GeneralSecurityException {
+    private LoopbackTls(Path keyStore) throws GeneralSecurityException, IOException {
+        this.keyStore = keyStore;
+        KeyStore keys = KeyStore.getInstance(keyStore.toFile(), STORE_PASSWORD.toCharArray());
         String certificate = pem("CERTIFICATE", keys.getCertificate(ALIAS).getEncoded());
         byte[] key = keys.getKey(ALIAS, STORE_PASSWORD.toCharArray()).getEncoded();
         certificateAndKey = SharedFiles.write("broker.pem", certificate + pem("PRIVATE KEY", key));
@@ -42,6 +47,11 @@ public final class LoopbackTls {
     /** The PEM file for {@code tls.certificate}. */
     public static Path certificateAndKey() {
         return INSTANCE.certificateAndKey;
+    }
+
+    /** The certificate and its key in PKCS #12, for other brokers. */
+    public static Path keyStore() {
+        return INSTANCE.keyStore;
     }
 
     /** The PEM file that clients trust. */
@@ -76,7 +86,7 @@ public final class LoopbackTls {
             if (keytool.onExit().join().exitValue() != 0) {
                 throw new IOException("keytool failed: " + output.strip());
             }
-            return new LoopbackTls(KeyStore.getInstance(store.toFile(), STORE_PASSWORD.toCharArray()));
+            return new LoopbackTls(store);
         } catch (IOException | GeneralSecurityException e) {
             throw new IllegalStateException("cannot create the test certificate", e);
         }

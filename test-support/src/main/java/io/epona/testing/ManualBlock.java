@@ -1,4 +1,4 @@
-package io.epona.distribution;
+package io.epona.testing;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -8,18 +8,18 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * A fenced code block of the operations manual.
+ * A fenced code block of the manual.
  *
- * @param section its page and heading, as {@code backup.md#Restoring}
+ * @param section its page, relative to {@code docs/operations}, and its heading, as {@code backup.md#Restoring}
  * @param line where it starts
  */
-record ManualBlock(String section, int line, String language, String text) {
+public record ManualBlock(String section, int line, String language, String text) {
     private static final String FENCE = "```";
     private static final Set<String> NOT_COMMANDS = Set.of("text", "ini", "java", "xml", "properties");
 
-    static List<ManualBlock> readAll(String page) throws IOException {
+    public static List<ManualBlock> readAll(String page) throws IOException {
         List<ManualBlock> blocks = new ArrayList<>();
-        List<String> lines = Files.readAllLines(Path.of("../../docs/operations", page));
+        List<String> lines = Files.readAllLines(Path.of("../../docs/operations", page).normalize());
         String heading = "";
         for (int i = 0; i < lines.size(); i++) {
             String line = lines.get(i).strip();
@@ -38,7 +38,7 @@ record ManualBlock(String section, int line, String language, String text) {
     }
 
     /** A block without a language counts, too. */
-    boolean hasCommands() {
+    public boolean hasCommands() {
         return !NOT_COMMANDS.contains(language);
     }
 }

@@ -1,0 +1,56 @@
+package io.epona.bridge;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.epona.testing.Extended;
+import io.epona.testing.Ports;
+import jakarta.jms.JMSException;
+import jakarta.jms.Message;
+import jakarta.jms.Session;
+import org.junit.jupiter.api.Test;
+
+/** Broker and client are one jar, which includes the API of JMS 1.1, an older SLF4J, and Log4j. */
+class Classic5SystemTest extends OldBrokerBalanceTest {
+    @Override
+    OldBroker.Product product() {
+        return OldBroker.Product.CLASSIC_5;
+    }
+
+    @Override
+    void sendDelayed(Session session, String queue) throws JMSException {
+        Message message = session.createTextMessage("later");
+        message.setLongProperty("AMQ_SCHEDULED_DELAY", DELAY_MS);
+        session.createProducer(session.createQueue(queue)).send(message);
+    }
+
+    /** Classic's browsers do not show it. */
+    @Override
+    String preparedReceiveCounts() {
+        return "found=0 moved=0 parked=0 left=0";
+    }
+
+    @Test
+    void shouldKeepBodiesAndHeadersInBothDirections() throws Exception {
+        long expirationMs = SampleMessages.send(source(), "samples.in");
+        String row = "queue://samples.in queue://samples.in " + SampleMessages.COUNT + " 0 0";
+
+        migrate("--dry-run", "queue://samples.in").expect(0, row);
+        migrate("queue://samples.#").expect(0, row);
+        SampleMessages.assertQueued(targetFactory(), "samples.in", expirationMs);
+        Migrate.run(old.options("to"), "--from", target.uri(), "queue://samples.in=queue://back")
+                .expect(0, " 7 0 0");
+        SampleMessages.assertQueued(source(), "back", expirationMs);
+    }
+
+    @Test
+    @Extended
+    void shouldNotPresentTheStartOfALongQueueAsAllOfIt() throws Exception {
+        Numbers.send(source(), "long", 0, 1_000);
+        String nowhere = "epona://127.0.0.1:" + Ports.next() + "?connectTimeoutMs=100";
+
+        Migrate run = Migrate.run(sourceOptions(), "--to", nowhere, "queue://long");
+
+        run.expect(1, "cannot connect to the target");
+        assertTrue(run.out().matches("balance: .* moved=0 parked=0 left=\\d+ exact=false\n"), run::toString);
+    }
+}
