@@ -7,6 +7,8 @@ import io.epona.testing.Ports;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.Session;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Broker and client are one jar, which includes the API of JMS 1.1, an older SLF4J, and Log4j. */
@@ -40,6 +42,19 @@ class Classic5SystemTest extends OldBrokerBalanceTest {
         Migrate.run(old.options("to"), "--from", target.uri(), "queue://samples.in=queue://back")
                 .expect(0, " 7 0 0");
         SampleMessages.assertQueued(source(), "back", expirationMs);
+    }
+
+    @Test
+    @Extended
+    void shouldWarnAUserWhoMayNotAskTheScheduler() throws Exception {
+        Numbers.send(source(), "narrow", 0, 1);
+        List<String> options = new ArrayList<>(sourceOptions());
+        options.set(options.indexOf(OldBroker.USER), SecuredClassic.QUEUE_USER);
+
+        Migrate run = Migrate.run(options, "--to", target.uri(), "queue://narrow");
+
+        run.expect(0, "delayed messages cannot be counted");
+        run.expect(0, "found=1 moved=1 parked=0 left=0 exact=false\n");
     }
 
     @Test

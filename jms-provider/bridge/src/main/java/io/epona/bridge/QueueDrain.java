@@ -3,12 +3,16 @@ package io.epona.bridge;
 import io.epona.bridge.flow.Backlog;
 import io.epona.bridge.flow.Flow;
 import io.epona.bridge.flow.FlowSettings;
+import io.epona.bridge.provider.Secrets;
+import io.epona.logging.AsyncLogger;
 import jakarta.jms.JMSException;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /** Runs a flow until its queue is empty, and counts the queue before and after. Runs on one thread; any may read it. */
 final class QueueDrain {
+    private static final AsyncLogger LOG = AsyncLogger.of(QueueDrain.class);
+
     /** A queue counts as drained when it has delivered nothing for so long. */
     private static final long IDLE_NS = TimeUnit.SECONDS.toNanos(2);
 
@@ -39,7 +43,7 @@ final class QueueDrain {
      * slow, or still hold them for a consumer that has gone.
      */
     void run() throws JMSException {
-        atStart = Backlog.count(settings, flow.ends());
+        countAtStart();
         int fruitlessRuns = 0;
         for (long before = 0; runFlow(); before = flow.status().moved()) {
             Backlog backlog = Backlog.browse(settings, flow.ends());
@@ -51,6 +55,18 @@ final class QueueDrain {
                 left = backlog;
                 return;
             }
+        }
+    }
+
+    /** The flow retries after a failure, or reports it, so one in counting need not end the migration. */
+    private void countAtStart() {
+        try {
+            atStart = Backlog.count(settings, flow.ends());
+        } catch (JMSException | RuntimeException e) {
+            LOG.warn(
+                    "queue cannot be counted at the start: source={} cause={}",
+                    flow.ends().source(),
+                    Secrets.redact(e.toString()));
         }
     }
 

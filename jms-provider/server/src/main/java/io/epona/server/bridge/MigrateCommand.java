@@ -82,14 +82,7 @@ public final class MigrateCommand implements Callable<Integer> {
             checkTarget(settings, flows);
             return report.printDryRun() ? CliExitCode.OK : CliExitCode.INCOMPLETE;
         }
-        CountDownLatch reported = new CountDownLatch(1);
-        InterruptHook hook = InterruptHook.arm(() -> stopAndAwait(migration, reported));
-        try {
-            return migrate(settings, flows, migration, report) ? CliExitCode.OK : CliExitCode.INCOMPLETE;
-        } finally {
-            reported.countDown();
-            hook.disarm();
-        }
+        return migrate(settings, flows, migration, report) ? CliExitCode.OK : CliExitCode.INCOMPLETE;
     }
 
     private static void checkTarget(FlowSettings settings, List<Flow> flows)
@@ -112,13 +105,21 @@ public final class MigrateCommand implements Callable<Integer> {
     private boolean migrate(FlowSettings settings, List<Flow> flows, Migration migration, MigrationReport report)
             throws CommandFailedException, JMSException, InterruptedException {
         List<Balance> balances = null;
+        CountDownLatch reported = new CountDownLatch(1);
+        InterruptHook hook = null;
         try {
             checkTarget(settings, flows);
+            // Not earlier: some clients wait for their broker without a limit, and Ctrl-C must end that at once.
+            hook = InterruptHook.arm(() -> stopAndAwait(migration, reported));
             runWithProgress(migration);
             balances = migration.finish();
             return report.printResult(balances);
         } finally {
             report.printBalances(balances == null ? migration.finish() : balances);
+            reported.countDown();
+            if (hook != null) {
+                hook.disarm();
+            }
         }
     }
 

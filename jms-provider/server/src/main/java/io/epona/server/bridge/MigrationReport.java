@@ -5,6 +5,7 @@ import io.epona.bridge.flow.Backlog;
 import io.epona.bridge.flow.Flow;
 import io.epona.bridge.flow.FlowEnds;
 import io.epona.bridge.flow.FlowSettings;
+import io.epona.bridge.flow.Guarantee;
 import io.epona.bridge.flow.InDoubtBranches;
 import io.epona.bridge.flow.QueueSurvey;
 import io.epona.bridge.provider.Secrets;
@@ -31,6 +32,8 @@ final class MigrationReport {
         this.flows = flows;
         this.out = out;
         this.err = err;
+        // A run that fails may leave a batch prepared.
+        isInDoubt = settings.guarantee() == Guarantee.XA && !settings.source().countsPreparedReceives();
     }
 
     /** Browses the source. Returns whether all messages would be moved. */
