@@ -19,7 +19,8 @@ public record ManualBlock(String section, int line, String language, String text
 
     public static List<ManualBlock> readAll(String page) throws IOException {
         List<ManualBlock> blocks = new ArrayList<>();
-        List<String> lines = Files.readAllLines(Path.of("../../docs/operations", page).normalize());
+        List<String> lines =
+                Files.readAllLines(Path.of("../../docs/operations", page).normalize());
         String heading = "";
         for (int i = 0; i < lines.size(); i++) {
             String line = lines.get(i).strip();

@@ -22,7 +22,8 @@ class ArtemisBalanceSystemTest extends OldBrokerBalanceTest {
     @Test
     void shouldMoveASubscriptionForAUserWhoMayNotSeeTheTargetsSubscriptions() throws Exception {
         try (JMSContext context = source().createContext()) {
-            context.createSharedDurableConsumer(context.createTopic("news"), "desk").close();
+            context.createSharedDurableConsumer(context.createTopic("news"), "desk")
+                    .close();
             context.createProducer().send(context.createTopic("news"), "0");
         }
         try (EponaBroker secured = EponaBroker.builder()

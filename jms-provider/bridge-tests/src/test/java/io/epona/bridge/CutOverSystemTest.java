@@ -137,7 +137,8 @@ class CutOverSystemTest {
     }
 
     private ConnectionFactory eponaFactory() {
-        return new EponaConnectionFactory(LoopbackTls.secure("epona://localhost:" + eponaPort), "mover", Login.PASSWORD);
+        return new EponaConnectionFactory(
+                LoopbackTls.secure("epona://localhost:" + eponaPort), "mover", Login.PASSWORD);
     }
 
     /** @param number counts the section's code blocks from 1 */

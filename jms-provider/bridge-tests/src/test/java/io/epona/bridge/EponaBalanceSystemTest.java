@@ -59,7 +59,8 @@ class EponaBalanceSystemTest extends BalanceTest {
     void shouldPrintTheBalanceWhenItIsInterruptedAndContinueInTheNextRun() throws Exception {
         Numbers.send(source(), "stopped", 0, 10);
         limitTarget("stopped", 4);
-        String command = "epona migrate queue://stopped --batch-size 1 --from " + source.uri() + " --to " + target.uri();
+        String command =
+                "epona migrate queue://stopped --batch-size 1 --from " + source.uri() + " --to " + target.uri();
         try (ManualShell shell = new ManualShell(directory, command)) {
             Numbers.awaitQueued(targetFactory(), "stopped", 4, shell::output);
 

@@ -63,7 +63,8 @@ public final class Migration {
             } catch (TimeoutException e) {
                 checkProgress(timeout);
             } catch (ExecutionException e) {
-                throw failure(drains.get(done).flow(), Secrets.redact(e.getCause().toString()));
+                throw failure(
+                        drains.get(done).flow(), Secrets.redact(e.getCause().toString()));
             }
             onProgress.run();
             if (isStopped) {

@@ -92,7 +92,8 @@ record ArtemisProvider(ForeignClient client) implements ForeignProvider {
                     .loadClass(PACKAGE + "api.core.SimpleString")
                     .getConstructor(String.class)
                     .newInstance(queue));
-            return OptionalLong.of((Long) Reflection.call(Reflection.call(core, "queueQuery", name), "getMessageCount"));
+            return OptionalLong.of(
+                    (Long) Reflection.call(Reflection.call(core, "queueQuery", name), "getMessageCount"));
         }
     }
 

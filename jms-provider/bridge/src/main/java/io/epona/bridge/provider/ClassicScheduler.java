@@ -35,7 +35,10 @@ final class ClassicScheduler {
             while (!isEmpty(session, replies)) {
                 for (Message job = consumer.receive(POLL_MS); job != null; job = consumer.receive(POLL_MS)) {
                     Object destination = JavaxAdapter.toJakarta(Reflection.call(job, "getOriginalDestination"));
-                    count += destination instanceof Queue each && each.getQueueName().equals(queue) ? 1 : 0;
+                    count += destination instanceof Queue each
+                                    && each.getQueueName().equals(queue)
+                            ? 1
+                            : 0;
                 }
             }
             return OptionalLong.of(count);

@@ -42,7 +42,8 @@ final class ForeignClient {
             factory = JavaxAdapter.toJakarta(
                     withLoader(settings.jndi().isEmpty() ? () -> create(findFactory()) : this::lookUp));
             // The connections of Classic's XA factory have no local transactions.
-            xaFactory = settings.jndi().isEmpty() && List.of(CLASSIC_FACTORY, CLASSIC_TLS_FACTORY).contains(factoryClass())
+            xaFactory = settings.jndi().isEmpty()
+                            && List.of(CLASSIC_FACTORY, CLASSIC_TLS_FACTORY).contains(factoryClass())
                     ? JavaxAdapter.toJakarta(withLoader(() -> create(CLASSIC_XA_FACTORY)))
                     : factory;
         } catch (JMSException e) {

@@ -65,12 +65,7 @@ final class MigrationReport {
         CliTextTable table = new CliTextTable("SOURCE", "TARGET", "MOVED", "PARKED", "LEFT");
         for (Balance balance : balances) {
             FlowEnds ends = balance.ends();
-            table.add(
-                    ends.source(),
-                    ends.target(),
-                    balance.moved(),
-                    balance.parked(),
-                    left(balance));
+            table.add(ends.source(), ends.target(), balance.moved(), balance.parked(), left(balance));
             balance.left().ifPresent(left -> advise(ends, balance.found(), left));
         }
         boolean isComplete = balances.stream().allMatch(Balance::isComplete);
