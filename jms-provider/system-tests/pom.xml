@@ -362,7 +362,7 @@
                                 <epona.faultMinutes>60</epona.faultMinutes>
                                 <epona.closeMinutes>10</epona.closeMinutes>
                                 <epona.killRounds>1000</epona.killRounds>
-                                <epona.amqpKills>500</epona.amqpKills>
+                                <epona.gatewayKills>500</epona.gatewayKills>
                                 <epona.largeKillRounds>500</epona.largeKillRounds>
                                 <epona.largeSteps>50000</epona.largeSteps>
                                 <epona.hugeMessages>1000000</epona.hugeMessages>

@@ -173,7 +173,7 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter implements Proto
             links = new LinkContext(socket, writer, gate, codec, converter, containerId);
             writer.write(0, open(Map.of(Symbol.valueOf("product"), "Epona")));
             long heartbeatMs = open.getIdleTimeout() == 0 ? 0 : Math.max(MIN_HEARTBEAT_MS, open.getIdleTimeout() / 2);
-            socket.startHeartbeats(heartbeatMs, writer::heartbeat, idleTimeoutMs(heartbeatMs > 0));
+            socket.startHeartbeats(heartbeatMs, writer::heartbeat, idleTimeoutMs(socket.settings().timeouts(), heartbeatMs > 0));
             gate.resume();
         });
     }
@@ -182,10 +182,9 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter implements Proto
      * Returns how long a client may be silent; 0 for any time. Blocking clients ask for no heartbeats, and send none
      * while their application works.
      */
-    private long idleTimeoutMs(boolean usesHeartbeats) {
-        long configuredMs = socket.settings().timeouts().silenceMs();
-        if (configuredMs != IdleTimeouts.BY_HEARTBEATS) {
-            return configuredMs;
+    static long idleTimeoutMs(IdleTimeouts settings, boolean usesHeartbeats) {
+        if (settings.silenceMs() != IdleTimeouts.BY_HEARTBEATS) {
+            return settings.silenceMs();
         }
         return usesHeartbeats ? DEFAULT_IDLE_TIMEOUT_MS : 0;
     }
@@ -196,7 +195,7 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter implements Proto
                 .setContainerId("epona")
                 .setMaxFrameSize(FrameReader.MAX_FRAME_LENGTH)
                 .setChannelMax(MAX_CHANNEL)
-                .setIdleTimeout((idleTimeoutMs(true) + 1) / 2)
+                .setIdleTimeout((idleTimeoutMs(socket.settings().timeouts(), true) + 1) / 2)
                 .setOfferedCapabilities(CAPABILITIES)
                 .setProperties(properties);
     }

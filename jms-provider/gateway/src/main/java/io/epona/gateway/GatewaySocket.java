@@ -257,6 +257,9 @@ public final class GatewaySocket {
         }
         core.guard(handler::beforeFlush);
         channel.flush();
+        if (handler.awaitsAcknowledgements() && isOutputOpen()) {
+            TcpQuickAck.request(channel);
+        }
         ChannelOutboundBuffer unsent = channel.unsafe().outboundBuffer();
         budget.update(
                 this, handler.heldBytes() + core.heldBytes() + (unsent == null ? 0 : unsent.totalPendingWriteBytes()));

@@ -18,6 +18,11 @@ public interface ProtocolHandler {
     /** Writes what the protocol has batched, just before the socket is flushed. */
     default void beforeFlush() {}
 
+    /** Whether the client has messages to acknowledge, and may close its socket right after doing so. */
+    default boolean awaitsAcknowledgements() {
+        return false;
+    }
+
     /** The heap and direct memory in which the protocol holds this client's input and state, in bytes. */
     long heldBytes();
 

@@ -2,19 +2,12 @@ package io.epona.gateway;
 
 import io.epona.logging.AsyncLogger;
 import io.epona.shaded.io.netty.channel.Channel;
-import io.epona.shaded.io.netty.channel.ChannelConfig;
 import io.epona.shaded.io.netty.channel.ChannelException;
 import io.epona.shaded.io.netty.channel.ChannelOption;
 import io.epona.shaded.io.netty.channel.epoll.EpollSocketChannel;
 import io.epona.shaded.io.netty.channel.epoll.EpollTcpInfo;
-import io.epona.shaded.io.netty.channel.socket.nio.NioChannelOption;
 import io.epona.shaded.io.netty.channel.socket.nio.NioSocketChannel;
 import io.epona.shaded.io.netty.util.concurrent.Future;
-import java.io.IOException;
-import java.net.SocketOption;
-import java.nio.channels.SocketChannel;
-import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -25,18 +18,8 @@ final class TcpKeepAlive {
     private static final AsyncLogger LOGGER = AsyncLogger.of(TcpKeepAlive.class);
     private static final int PROBES = 3;
     private static final int CHECKS_PER_TIMEOUT = 4;
-    /** The timers are looked up by name, since the module {@code jdk.net} and the operating system may lack them. */
-    private static final Set<SocketOption<?>> NIO_OPTIONS = nioOptions();
 
     private TcpKeepAlive() {}
-
-    private static Set<SocketOption<?>> nioOptions() {
-        try (SocketChannel unconnected = SocketChannel.open()) {
-            return unconnected.supportedOptions();
-        } catch (IOException e) {
-            return Set.of();
-        }
-    }
 
     /**
      * Watches a socket until it closes. The operating system resets an idle one whose probes get no response.
@@ -56,23 +39,14 @@ final class TcpKeepAlive {
                         .setTcpKeepCnt(PROBES);
                 watchRetransmissions(epoll, timeoutMs, onVanished);
             } else if (channel instanceof NioSocketChannel) {
-                configureNio(
-                        channel.config(),
-                        Map.of("TCP_KEEPIDLE", idleS, "TCP_KEEPINTERVAL", intervalS, "TCP_KEEPCOUNT", PROBES));
+                channel.config().setOption(ChannelOption.SO_KEEPALIVE, true);
+                NioSocketOptions.set(channel, "TCP_KEEPIDLE", idleS);
+                NioSocketOptions.set(channel, "TCP_KEEPINTERVAL", intervalS);
+                NioSocketOptions.set(channel, "TCP_KEEPCOUNT", PROBES);
             }
         } catch (ChannelException e) {
             // Some operating systems reject options once the client has reset the socket, which its next read reports.
             LOGGER.debug("TCP keepalive cannot be set: cause={}", e.getMessage());
-        }
-    }
-
-    @SuppressWarnings("unchecked")
-    private static void configureNio(ChannelConfig config, Map<String, Integer> timers) {
-        config.setOption(ChannelOption.SO_KEEPALIVE, true);
-        for (SocketOption<?> option : NIO_OPTIONS) {
-            if (timers.containsKey(option.name())) {
-                config.setOption(NioChannelOption.of((SocketOption<Integer>) option), timers.get(option.name()));
-            }
         }
     }
 

@@ -133,6 +133,10 @@ final class AckIds {
         return null;
     }
 
+    boolean isEmpty() {
+        return byAckId.isEmpty();
+    }
+
     long heldBytes() {
         return heldBytes;
     }

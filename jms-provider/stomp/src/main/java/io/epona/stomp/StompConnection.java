@@ -221,6 +221,11 @@ final class StompConnection extends ChannelInboundHandlerAdapter implements Prot
     }
 
     @Override
+    public boolean awaitsAcknowledgements() {
+        return session != null && session.awaitsAcknowledgements();
+    }
+
+    @Override
     public long heldBytes() {
         return reader.heldBytes()
                 + transport.heldBytes()

@@ -236,6 +236,10 @@ final class StompSession {
         subscriptions.onWritable();
     }
 
+    boolean awaitsAcknowledgements() {
+        return !subscriptions.ackIds().isEmpty();
+    }
+
     long heldBytes() {
         long bytes = subscriptions.heldBytes() + destinations.heldBytes() + sends.heldBytes();
         for (StompTransaction transaction : transactions.values()) {

@@ -22,6 +22,7 @@ final class RawClient implements AutoCloseable {
 
     private final Socket socket;
     private final InputStream in;
+    private boolean isWebSocket;
 
     record Reply(String command, Map<String, String> headers, byte[] body) {
         String header(String name) {
@@ -44,6 +45,19 @@ final class RawClient implements AutoCloseable {
         this(new Socket(InetAddress.getLoopbackAddress(), port));
     }
 
+    /** Opens a WebSocket. Each later write is one message. */
+    RawClient upgrade() throws IOException {
+        write("GET / HTTP/1.1\r\nHost: h\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n"
+                + "Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\nSec-WebSocket-Version: 13\r\n\r\n");
+        String line = readLine();
+        assertTrue(line.startsWith("HTTP/1.1 101"), line);
+        while (!line.isBlank()) {
+            line = readLine();
+        }
+        isWebSocket = true;
+        return this;
+    }
+
     /** Connects with STOMP 1.2, unless the headers say otherwise. */
     RawClient connect(String... headers) throws IOException {
         write("CONNECT\n" + lines(headers) + "accept-version:1.2\n\n\0").expect("CONNECTED");
@@ -63,7 +77,13 @@ final class RawClient implements AutoCloseable {
     }
 
     RawClient write(byte[] bytes) throws IOException {
-        socket.getOutputStream().write(bytes);
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        if (isWebSocket) {
+            // A final binary frame with a length of 16 bits, and a mask of zeros.
+            out.write(new byte[] {(byte) 0x82, (byte) 0xFE, (byte) (bytes.length >> 8), (byte) bytes.length, 0, 0, 0, 0});
+        }
+        out.write(bytes);
+        out.writeTo(socket.getOutputStream());
         return this;
     }
 
@@ -98,6 +118,12 @@ final class RawClient implements AutoCloseable {
         return message;
     }
 
+    void messages(String... bodies) throws IOException {
+        for (String body : bodies) {
+            message(body);
+        }
+    }
+
     Reply expect(String command) throws IOException {
         Reply reply = read();
         assertEquals(command, reply.command(), reply.headers().toString());
@@ -113,6 +139,10 @@ final class RawClient implements AutoCloseable {
     }
 
     Reply read() throws IOException {
+        if (isWebSocket) {
+            int length = in.readNBytes(2)[1];
+            in.skipNBytes(length == 126 ? Short.BYTES : length == 127 ? Long.BYTES : 0);
+        }
         String command = readLine();
         while (command.isEmpty()) {
             command = readLine();

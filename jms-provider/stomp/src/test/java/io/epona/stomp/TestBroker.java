@@ -1,11 +1,14 @@
 package io.epona.stomp;
 
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.BrokerBuilder;
 import io.epona.broker.EponaBroker;
 import io.epona.broker.settings.Budgets;
 import io.epona.jms.EponaConnectionFactory;
+import io.epona.jms.admin.DestinationInfo;
+import io.epona.jms.admin.EponaAdmin;
 import io.epona.protocol.Durability;
 import io.epona.testing.production.Login;
 import io.epona.testing.production.ProductionConditions;
@@ -20,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.AfterAllCallback;
@@ -127,6 +131,18 @@ final class TestBroker implements BeforeAllCallback, AfterAllCallback, BeforeEac
     void fill(String... bodies) {
         for (String body : bodies) {
             jms.createProducer().send(jms.createQueue(name), body);
+        }
+    }
+
+    /** Waits until the test's queue has this many messages, of which no consumer has any. */
+    void awaitBacklog(long count) throws JMSException {
+        long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(RawClient.WAIT_MS);
+        try (EponaAdmin admin = EponaAdmin.connect(broker.uri(), Login.OPERATOR.user(), Login.PASSWORD)) {
+            List<DestinationInfo> found = List.of();
+            while (found.stream().noneMatch(queue -> queue.messages() == count && queue.consumers() + queue.inFlight() == 0)) {
+                assertTrue(System.nanoTime() < deadlineNs, "expected=" + count + " found=" + found);
+                found = admin.destinations(name);
+            }
         }
     }
 

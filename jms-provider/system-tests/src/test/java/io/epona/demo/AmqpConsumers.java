@@ -7,29 +7,20 @@ import jakarta.jms.MessageConsumer;
 import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.BooleanSupplier;
 
-/** The jobs that receive with Qpid JMS, and their counts of repeated deliveries. Thread-safe. */
+/** The jobs that receive with Qpid JMS. Thread-safe. */
 final class AmqpConsumers {
-    static final String TO_MOVE = "to-move";
-    static final String MOVED = "queue://moved";
-
     private static final int ROLLBACK_INTERVAL = 4;
 
     private final DemoWorkload load;
-    private final Set<Long> seen = new HashSet<>();
-    private final Set<Long> seenSinceOutage = new HashSet<>();
-    private volatile boolean isOutage;
-    private int maxDeliveryCount;
-    private long repeats;
-    private long unmarkedRepeats;
+    private final RepeatedDeliveries repeats;
 
-    AmqpConsumers(DemoWorkload load) {
+    AmqpConsumers(DemoWorkload load, RepeatedDeliveries repeats) {
         this.load = load;
+        this.repeats = repeats;
     }
 
     /** Enters only the first delivery of a message into the ledger, since a kill can lose an acknowledgement. */
@@ -69,8 +60,8 @@ final class AmqpConsumers {
      * that overlaps a reconnect, it drops prefetched messages without releasing them.
      */
     private void moveUntilInterrupted(Session session, BooleanSupplier isRunning) throws JMSException {
-        MessageConsumer consumer = session.createConsumer(session.createQueue(TO_MOVE));
-        MessageProducer producer = session.createProducer(DemoWorkload.destination(session, MOVED));
+        MessageConsumer consumer = session.createConsumer(session.createQueue(GatewayLedgerLoad.TO_MOVE));
+        MessageProducer producer = session.createProducer(DemoWorkload.destination(session, GatewayLedgerLoad.MOVED));
         int open = 0;
         int transactions = 0;
         while (isRunning.getAsBoolean()) {
@@ -83,7 +74,7 @@ final class AmqpConsumers {
             if (open == load.batch() || message == null && open > 0) {
                 boolean isToRollBack = ++transactions % ROLLBACK_INTERVAL == 0;
                 SendOutcome outcome = AmqpProducer.end(session, isToRollBack);
-                if (isToRollBack ? isOutage : outcome != SendOutcome.CONFIRMED) {
+                if (isToRollBack ? repeats.isOutage() : outcome != SendOutcome.CONFIRMED) {
                     return;
                 }
                 open = 0;
@@ -104,30 +95,11 @@ final class AmqpConsumers {
         return message;
     }
 
-    /** Returns whether this is the message's first delivery. */
-    private synchronized boolean count(Message message) throws JMSException {
-        long id = (long) message.getIntProperty("stream") << Integer.SIZE | message.getIntProperty("sequence");
-        if (!isOutage && !seenSinceOutage.add(id) && !message.getJMSRedelivered()) {
-            unmarkedRepeats++;
-        }
-        maxDeliveryCount = Math.max(maxDeliveryCount, message.getIntProperty("JMSXDeliveryCount"));
-        boolean isFirst = seen.add(id);
-        repeats += isFirst ? 0 : 1;
-        return isFirst;
-    }
-
-    /** A crash leaves delivery counts unchanged, so only a repeat with no outage in between must be marked as redelivered. */
-    synchronized void setOutage(boolean isNowOutage) {
-        isOutage = isNowOutage;
-        seenSinceOutage.clear();
-    }
-
-    synchronized long unmarkedRepeats() {
-        return unmarkedRepeats;
-    }
-
-    @Override
-    public synchronized String toString() {
-        return "repeats=" + repeats + " unmarkedRepeats=" + unmarkedRepeats + " maxDeliveryCount=" + maxDeliveryCount;
+    private boolean count(Message message) throws JMSException {
+        return repeats.count(
+                message.getIntProperty("stream"),
+                message.getIntProperty("sequence"),
+                message.getJMSRedelivered(),
+                message.getIntProperty("JMSXDeliveryCount"));
     }
 }

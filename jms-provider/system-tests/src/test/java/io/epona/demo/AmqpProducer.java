@@ -69,8 +69,8 @@ final class AmqpProducer {
     }
 
     private static Queue queue(Session session, SentMessages sent) throws JMSException {
-        return sent.destination().equals(AmqpConsumers.MOVED)
-                ? session.createQueue(AmqpConsumers.TO_MOVE)
+        return sent.destination().equals(GatewayLedgerLoad.MOVED)
+                ? session.createQueue(GatewayLedgerLoad.TO_MOVE)
                 : (Queue) DemoWorkload.destination(session, sent.destination());
     }
 }

@@ -14,16 +14,19 @@ import java.util.stream.Collectors;
 import org.apache.qpid.jms.JmsConnectionFactory;
 
 /**
- * Qpid JMS clients that work across kills of the broker. Their messages take three paths:
+ * Qpid JMS or STOMP clients that work across kills of the broker. Their messages take three paths:
  *
  * <ul>
  *   <li>{@code stored} is read by Epona's client, which shows that each send was stored exactly once;
- *   <li>{@code delivered} is read by Qpid JMS, which must get each message at least once;
- *   <li>{@code moved} is filled from another queue, in transactions of Qpid JMS. Epona's client reads it, which shows that the
+ *   <li>{@code delivered} is read by the gateway's client, which must get each message at least once;
+ *   <li>{@code moved} is filled from another queue, in transactions of the gateway's client. Epona's client reads it, which shows that the
  *       receives and sends of a transaction take effect together, even if the response to its commit was lost.
  * </ul>
  */
-public final class AmqpLedgerLoad implements AutoCloseable {
+public final class GatewayLedgerLoad implements AutoCloseable {
+    static final String TO_MOVE = "to-move";
+    static final String MOVED = "queue://moved";
+
     private static final int BODY_SIZE = 256;
     private static final int BATCH = 9;
     private static final long SEND_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(3);
@@ -34,37 +37,64 @@ public final class AmqpLedgerLoad implements AutoCloseable {
 
     private static final String STORED = "queue://stored";
     private static final String DELIVERED = "queue://delivered";
+    private static final List<String> QUEUES = List.of(STORED, DELIVERED, MOVED);
 
     private final DeliveryLedger ledger = new DeliveryLedger();
     private final WorkerGroup workers = new WorkerGroup(ledger);
-    private final AmqpConsumers consumers;
+    private final RepeatedDeliveries repeats = new RepeatedDeliveries();
+
+    /** What the clients speak. */
+    public enum Protocol {
+        AMQP,
+        STOMP
+    }
 
     /**
-     * Returns when all workers are connected.
+     * Returns when all workers have started.
      *
+     * @param ports the gateway's port on each node
      * @param isSecured whether the brokers have the users and TLS of {@link ProductionConditions}
      */
-    public AmqpLedgerLoad(String eponaUri, List<Integer> amqpPorts, boolean isSecured) throws InterruptedException {
-        String uri = amqpPorts.stream()
+    public GatewayLedgerLoad(Protocol protocol, String eponaUri, List<Integer> ports, boolean isSecured)
+            throws InterruptedException {
+        String user = isSecured ? Login.APPLICATION.user() : null;
+        String password = isSecured ? Login.PASSWORD : null;
+        String uri = isSecured ? LoopbackTls.secure(eponaUri) : eponaUri;
+        // The first TLS handshakes of two cold JVMs take seconds on a busy machine.
+        uri += (uri.contains("?") ? "&" : "?") + "connectTimeoutMs=" + PROGRESS_TIMEOUT_MS;
+        DemoWorkload epona = workload(new EponaConnectionFactory(uri, user, password));
+        workers.startConsumer("stored", new AutoAcknowledgeConsumer(epona, STORED));
+        workers.startConsumer("moved", new AutoAcknowledgeConsumer(epona, MOVED));
+        if (protocol == Protocol.AMQP) {
+            startAmqp(new JmsConnectionFactory(user, password, failoverUri(ports, isSecured)));
+        } else {
+            startStomp(epona, new StompWorkers(epona, repeats, ports, isSecured));
+        }
+        workers.awaitBegun();
+    }
+
+    private static String failoverUri(List<Integer> ports, boolean isSecured) {
+        return ports.stream()
                 .map(port -> (isSecured ? "amqps" : "amqp") + "://127.0.0.1:" + port)
                 .collect(Collectors.joining(
                         ",", "failover:(", ")?failover.maxReconnectDelay=100&failover.warnAfterReconnectAttempts=0"));
-        String user = isSecured ? Login.APPLICATION.user() : null;
-        String password = isSecured ? Login.PASSWORD : null;
-        JmsConnectionFactory qpid = new JmsConnectionFactory(user, password, uri);
+    }
+
+    private void startAmqp(JmsConnectionFactory qpid) {
         qpid.setSslContext(LoopbackTls.clientContext());
-        DemoWorkload epona = workload(
-                new EponaConnectionFactory(isSecured ? LoopbackTls.secure(eponaUri) : eponaUri, user, password));
         DemoWorkload amqp = workload(qpid);
-        consumers = new AmqpConsumers(amqp);
-        workers.startConsumer("stored", new AutoAcknowledgeConsumer(epona, STORED));
-        workers.startConsumer("moved", new AutoAcknowledgeConsumer(epona, AmqpConsumers.MOVED));
+        AmqpConsumers consumers = new AmqpConsumers(amqp, repeats);
         workers.startConsumer("delivered", consumers.autoAcknowledging(DELIVERED));
         workers.startConsumer("mover", consumers::move);
-        List<String> queues = List.of(STORED, DELIVERED, AmqpConsumers.MOVED);
-        workers.startProducer("blocking", new AmqpProducer(amqp, amqp.streams("blocking", queues))::sendBlocking);
-        workers.startProducer("batches", new AmqpProducer(amqp, amqp.streams("batches", queues))::sendInTransactions);
-        workers.awaitBegun();
+        workers.startProducer("blocking", new AmqpProducer(amqp, amqp.streams("blocking", QUEUES))::sendBlocking);
+        workers.startProducer("batches", new AmqpProducer(amqp, amqp.streams("batches", QUEUES))::sendInTransactions);
+    }
+
+    private void startStomp(DemoWorkload load, StompWorkers stomp) {
+        workers.startConsumer("delivered", stomp.acknowledgingLate(DELIVERED));
+        workers.startConsumer("mover", stomp.moving());
+        workers.startProducer("pipelined", stomp.pipelining(load.streams("pipelined", QUEUES)));
+        workers.startProducer("batches", stomp.sendingInTransactions(load.streams("batches", QUEUES)));
     }
 
     private DemoWorkload workload(ConnectionFactory factory) {
@@ -74,7 +104,7 @@ public final class AmqpLedgerLoad implements AutoCloseable {
 
     /** Call this before a kill. */
     public void beginOutage() {
-        consumers.setOutage(true);
+        repeats.setOutage(true);
     }
 
     /** Waits until new messages were confirmed and consumed, which ends an outage. */
@@ -86,7 +116,7 @@ public final class AmqpLedgerLoad implements AutoCloseable {
                 PROGRESS_TIMEOUT_MS);
         assertEquals(List.of(), workers.failures(), "clients have failed");
         assertTrue(isInTime, "clients make no progress");
-        consumers.setOutage(false);
+        repeats.setOutage(false);
     }
 
     /** Stops the producers, consumes the rest, checks the ledger, and returns its totals. */
@@ -95,10 +125,10 @@ public final class AmqpLedgerLoad implements AutoCloseable {
         workers.drain();
         workers.stopConsumers();
         VerificationResult findings = ledger.check();
-        String totals = findings + " " + consumers;
+        String totals = findings + " " + repeats;
         assertEquals(List.of(), workers.failures(), () -> "clients have failed: " + totals);
         assertTrue(findings.isClean(), () -> "ledger does not balance: " + totals);
-        assertEquals(0, consumers.unmarkedRepeats(), () -> "repeats are not marked as redelivered: " + totals);
+        assertEquals(0, repeats.unmarkedRepeats(), () -> "repeats are not marked as redelivered: " + totals);
         return totals;
     }
 

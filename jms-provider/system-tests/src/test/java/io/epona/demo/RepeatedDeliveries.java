@@ -1,0 +1,45 @@
+package io.epona.demo;
+
+import java.util.HashSet;
+import java.util.Set;
+
+/** Counts the deliveries that a gateway's consumers get more than once. Thread-safe. */
+final class RepeatedDeliveries {
+    private final Set<Long> seen = new HashSet<>();
+    private final Set<Long> seenSinceOutage = new HashSet<>();
+    private volatile boolean isOutage;
+    private int maxDeliveryCount;
+    private long repeats;
+    private long unmarkedRepeats;
+
+    /** Returns whether this is the message's first delivery. */
+    synchronized boolean count(int stream, int sequence, boolean isRedelivered, int deliveryCount) {
+        long id = (long) stream << Integer.SIZE | sequence;
+        if (!isOutage && !seenSinceOutage.add(id) && !isRedelivered) {
+            unmarkedRepeats++;
+        }
+        maxDeliveryCount = Math.max(maxDeliveryCount, deliveryCount);
+        boolean isFirst = seen.add(id);
+        repeats += isFirst ? 0 : 1;
+        return isFirst;
+    }
+
+    /** A crash leaves delivery counts unchanged, so only a repeat with no outage in between must be marked as redelivered. */
+    synchronized void setOutage(boolean isNowOutage) {
+        isOutage = isNowOutage;
+        seenSinceOutage.clear();
+    }
+
+    boolean isOutage() {
+        return isOutage;
+    }
+
+    synchronized long unmarkedRepeats() {
+        return unmarkedRepeats;
+    }
+
+    @Override
+    public synchronized String toString() {
+        return "repeats=" + repeats + " unmarkedRepeats=" + unmarkedRepeats + " maxDeliveryCount=" + maxDeliveryCount;
+    }
+}
