@@ -10,6 +10,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.apache.qpid.protonj2.buffer.ProtonBuffer;
 import org.apache.qpid.protonj2.types.Binary;
 import org.apache.qpid.protonj2.types.Symbol;
@@ -26,7 +28,11 @@ final class SaslServer {
     private static final Symbol EXTERNAL = Symbol.valueOf("EXTERNAL");
     private static final Symbol SCRAM = Symbol.valueOf("SCRAM-SHA-256");
     private static final Symbol PLAIN = Symbol.valueOf("PLAIN");
+    private static final Symbol XOAUTH2 = Symbol.valueOf("XOAUTH2");
     private static final Symbol ANONYMOUS = Symbol.valueOf("ANONYMOUS");
+
+    /** The field with the token, among those that {@code XOAUTH2} separates with Control-A. */
+    private static final Pattern BEARER = Pattern.compile("(?:^|\\x01)auth=(?i:Bearer) ([^\\x01]+)");
 
     private final GatewaySocket socket;
     private final FrameWriter writer;
@@ -51,6 +57,9 @@ final class SaslServer {
             offered.add(SCRAM);
         }
         offered.add(PLAIN);
+        if (socket.host().acceptsTokens() && socket.client().isConfidential()) {
+            offered.add(XOAUTH2);
+        }
         if (socket.host().isAnonymousAllowed()) {
             offered.add(ANONYMOUS);
         }
@@ -74,13 +83,20 @@ final class SaslServer {
             // The core identifies the client when the connection opens.
             succeed(null);
         } else {
-            onResponse = mechanism.equals(PLAIN) ? this::onPlain : this::onScramFirst;
+            onResponse = firstStepOf(mechanism);
             if (response.isEmpty()) {
                 challenge("");
             } else {
                 onResponse.accept(response);
             }
         }
+    }
+
+    private Consumer<String> firstStepOf(Symbol mechanism) {
+        if (mechanism.equals(SCRAM)) {
+            return this::onScramFirst;
+        }
+        return mechanism.equals(PLAIN) ? this::onPlain : this::onXoauth2;
     }
 
     private void onPlain(String response) {
@@ -90,10 +106,22 @@ final class SaslServer {
             return;
         }
         gate.suspend();
-        socket.core().login().withPassword(parts[1], parts[2], () -> {
-            succeed(null);
-            gate.resume();
-        });
+        socket.core().login().withPassword(parts[1], parts[2], this::onSecretAccepted);
+    }
+
+    private void onXoauth2(String response) {
+        Matcher token = BEARER.matcher(response);
+        if (!token.find()) {
+            socket.fail(ErrorCode.AUTHENTICATION_FAILED, "SASL XOAUTH2 has no bearer token");
+            return;
+        }
+        gate.suspend();
+        socket.core().login().withToken(token.group(1), this::onSecretAccepted);
+    }
+
+    private void onSecretAccepted() {
+        succeed(null);
+        gate.resume();
     }
 
     private void onScramFirst(String clientFirst) {

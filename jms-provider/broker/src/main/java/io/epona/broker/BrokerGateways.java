@@ -99,8 +99,16 @@ final class BrokerGateways implements GatewayHost, AutoCloseable {
     }
 
     @Override
-    public LoginMechanism mechanismFor(String user) {
+    public boolean acceptsTokens() {
+        return users.get().supports(LoginMechanism.OIDC);
+    }
+
+    @Override
+    public LoginMechanism mechanismFor(String user, String password) {
         Users current = users.get();
+        if (current.tokenIn(password).isPresent()) {
+            return LoginMechanism.OIDC;
+        }
         LoginMechanism ofDirectory = user.isEmpty() ? LoginMechanism.OIDC : LoginMechanism.LDAP;
         return current.user(user) == null && current.supports(ofDirectory) ? ofDirectory : LoginMechanism.SCRAM;
     }

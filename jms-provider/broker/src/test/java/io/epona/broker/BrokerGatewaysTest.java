@@ -139,21 +139,25 @@ class BrokerGatewaysTest {
 
     @ParameterizedTest
     @CsvSource({
-        "alice, true, true, SCRAM",
-        "bob, true, true, LDAP",
-        "bob, false, true, SCRAM",
-        "bob, false, false, SCRAM",
-        "'', true, true, OIDC",
-        "'', true, false, SCRAM"
+        "alice, secret, true, true, SCRAM",
+        "bob, secret, true, true, LDAP",
+        "bob, secret, false, true, SCRAM",
+        "bob, secret, false, false, SCRAM",
+        "'', secret, true, true, OIDC",
+        "'', secret, true, false, SCRAM",
+        "bob, eyJhbGciOiJub25lIn0.e30., true, true, OIDC",
+        "alice, eyJhbGciOiJub25lIn0.e30., true, true, OIDC",
+        "alice, eyJhbGciOiJub25lIn0.e30., true, false, SCRAM",
+        "bob, three.plain.words, true, true, LDAP"
     })
-    void shouldChooseTheMechanismOfAUser(String user, boolean hasLdap, boolean hasOidc, LoginMechanism expected) {
+    void shouldChooseTheMechanismOfAUser(String user, String password, boolean hasLdap, boolean hasOidc, LoginMechanism expected) {
         UserDirectory directory = (name, secret) -> new UserDirectory.Account(name, Set.of());
         DirectorySettings settings =
                 new DirectorySettings(hasLdap ? directory : null, hasOidc ? directory : null, Map.of(), Duration.ZERO);
         Users users = Users.of(List.of(ALICE), false, null)
                 .with(hasLdap || hasOidc ? new DirectoryAuthenticator(settings) : null);
 
-        assertEquals(expected, new BrokerGateways(GatewayPlatform.SYSTEM, () -> null, () -> users).mechanismFor(user));
+        assertEquals(expected, new BrokerGateways(GatewayPlatform.SYSTEM, () -> null, () -> users).mechanismFor(user, password));
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.epona.broker.users;
 
 import io.epona.logging.AsyncLogger;
+import io.epona.protocol.BearerToken;
 import io.epona.protocol.LoginMechanism;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.scram.ScramUnknownUserDecoys;
@@ -9,6 +10,7 @@ import java.io.IOException;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -68,11 +70,16 @@ public final class DirectoryAuthenticator {
         };
     }
 
+    Optional<String> tokenIn(String password) {
+        return supports(LoginMechanism.OIDC) ? BearerToken.find(password) : Optional.empty();
+    }
+
     /** Whether a directory user has logged in with exactly these credentials. */
     public boolean isLoginOf(User user, LoginMechanism mechanism, String name, String secret) {
-        return user.verifier()
-                .text()
-                .equals(fingerprint(mechanism, name, secret).text());
+        ScramVerifier fingerprint = tokenIn(secret)
+                .map(token -> fingerprint(LoginMechanism.OIDC, "", token))
+                .orElseGet(() -> fingerprint(mechanism, name, secret));
+        return user.verifier().text().equals(fingerprint.text());
     }
 
     private ScramVerifier fingerprint(LoginMechanism mechanism, String name, String secret) {
@@ -81,6 +88,7 @@ public final class DirectoryAuthenticator {
 
     /**
      * Verifies a password or token. The name of a user of the file is verified there, and never reaches the directory.
+     * A password in the form of a token is verified as one, whatever the name, and never reaches LDAP.
      *
      * @param name empty with a token
      * @return completes on any thread. See {@link #isRefusal} for its failures.
@@ -90,6 +98,10 @@ public final class DirectoryAuthenticator {
             // LDAP takes a bind without a password for an anonymous one, which succeeds.
             return CompletableFuture.failedFuture(refusal("password is empty"));
         }
+        Optional<String> token = tokenIn(secret);
+        if (token.isPresent()) {
+            return lookUp(LoginMechanism.OIDC, "", token.get()).thenApply(user -> requireOwnName(user, users));
+        }
         User local = users.user(name);
         if (local != null) {
             return submit(LoginMechanism.SCRAM, () -> {
@@ -98,6 +110,8 @@ public final class DirectoryAuthenticator {
                 }
                 return local;
             });
+        } else if (BearerToken.isIn(secret)) {
+            return CompletableFuture.failedFuture(refusal("password is a token, but the broker has no OIDC issuer"));
         }
         return lookUp(mechanism, name, secret).thenApply(user -> requireOwnName(user, users));
     }

@@ -1,5 +1,6 @@
 package io.epona.broker.users;
 
+import io.epona.protocol.BearerToken;
 import io.epona.protocol.LoginMechanism;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.scram.ScramVerifier;
@@ -69,6 +70,9 @@ public record User(String name, ScramVerifier verifier, Set<String> roles, Login
         if (length == 0 || length > Protocol.MAX_USER_LENGTH) {
             throw new IllegalArgumentException(
                     "user name must have 1 to " + Protocol.MAX_USER_LENGTH + " bytes: length=" + length);
+        } else if (BearerToken.isIn(name)) {
+            // Names are logged.
+            throw new IllegalArgumentException("user name is a token, send it as the password");
         }
         boolean isPlain =
                 name.chars().noneMatch(c -> Character.isWhitespace(c) || Character.isISOControl(c) || c == '\u00a0');

@@ -8,6 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -84,6 +85,11 @@ public final class Users {
     /** Whether a directory is configured for this mechanism. */
     public boolean supports(LoginMechanism mechanism) {
         return directory != null && directory.supports(mechanism);
+    }
+
+    /** Returns the token in a password, if the broker accepts tokens. The name that comes with it must then be ignored. */
+    public Optional<String> tokenIn(String password) {
+        return directory == null ? Optional.empty() : directory.tokenIn(password);
     }
 
     /** Returns null unless a directory is configured. */

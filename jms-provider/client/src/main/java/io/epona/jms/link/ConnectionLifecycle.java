@@ -179,12 +179,16 @@ final class ConnectionLifecycle implements FrameReader.Owner {
                 onReachable();
             }
         };
-        if (credentials.isAnonymous() && !usesTokenFile()) {
+        if (credentials.isAnonymous() && !hasToken()) {
             onReachable();
         } else {
             connected.authenticate(newHandshake(onAuthenticated));
         }
         return connected;
+    }
+
+    private boolean hasToken() {
+        return usesTokenFile() || uri.loginMechanism() == LoginMechanism.OIDC && credentials.hasPassword();
     }
 
     private boolean usesTokenFile() {

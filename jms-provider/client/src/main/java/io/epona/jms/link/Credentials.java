@@ -29,13 +29,13 @@ public final class Credentials {
     /**
      * Creates the credentials of a user.
      *
-     * @param user null or empty for an anonymous connection
+     * @param user null or empty for an anonymous connection, or with a token as the password
      * @param password null for an empty password
      * @throws jakarta.jms.JMSSecurityException if the user name is too long
      */
     public static Credentials of(String user, String password) throws JMSException {
         if (user == null || user.isEmpty()) {
-            return ANONYMOUS;
+            return password == null || password.isEmpty() ? ANONYMOUS : new Credentials("", password.toCharArray());
         }
         int length = user.getBytes(StandardCharsets.UTF_8).length;
         if (length > Protocol.MAX_USER_LENGTH) {
@@ -48,6 +48,10 @@ public final class Credentials {
 
     boolean isAnonymous() {
         return user.isEmpty();
+    }
+
+    boolean hasPassword() {
+        return password.length > 0;
     }
 
     String user() {

@@ -28,7 +28,7 @@ final class DirectoryHandshake implements LoginHandshake {
     private final Runnable onDone;
 
     /**
-     * @param tokenFile has the secret if the credentials are anonymous
+     * @param tokenFile has the secret if the credentials are anonymous; null for none
      * @param onDone runs on the event loop once the broker has accepted the secret
      */
     DirectoryHandshake(
@@ -57,7 +57,7 @@ final class DirectoryHandshake implements LoginHandshake {
             // The URI does not settle this: a client in the broker's JVM reaches other shards at the map's addresses.
             reader.end(failure(
                     "directory login requires TLS: broker=" + reader.link().remoteAddress()));
-        } else if (credentials.isAnonymous()) {
+        } else if (credentials.isAnonymous() && tokenFile != null) {
             platform.offload(() -> sendToken(reader), "epona-client-token");
         } else {
             send(reader, credentials.password());

@@ -27,19 +27,26 @@ public final class CoreLogin {
     }
 
     /**
-     * Logs in with a password, or with a token if the user is empty. A broker without users ignores both, because many
-     * clients send a default such as {@code guest}.
+     * Logs in with a password, which {@linkplain GatewayHost#mechanismFor may be a token}. A broker without users ignores
+     * both, because many clients send a default such as {@code guest}.
      */
     public void withPassword(String user, String password, Runnable onAuthenticated) {
         if (!host.hasUsers()) {
             onAuthenticated.run();
-            return;
-        } else if (password.length() > DirectoryLoginRequest.MAX_SECRET_LENGTH) {
-            connection.end(refusal("password or token too long: limit=" + DirectoryLoginRequest.MAX_SECRET_LENGTH));
-            return;
+        } else {
+            logIn(host.mechanismFor(user, password), user, password, onAuthenticated);
         }
-        LoginMechanism mechanism = host.mechanismFor(user);
-        if (mechanism == LoginMechanism.SCRAM) {
+    }
+
+    /** Logs in with a bearer token, which names its own user. */
+    public void withToken(String token, Runnable onAuthenticated) {
+        logIn(LoginMechanism.OIDC, "", token, onAuthenticated);
+    }
+
+    private void logIn(LoginMechanism mechanism, String user, String password, Runnable onAuthenticated) {
+        if (password.length() > DirectoryLoginRequest.MAX_SECRET_LENGTH) {
+            connection.end(refusal("password or token too long: limit=" + DirectoryLoginRequest.MAX_SECRET_LENGTH));
+        } else if (mechanism == LoginMechanism.SCRAM) {
             ScramClient scram = new ScramClient(user);
             scramFirst(
                     scram.first(),

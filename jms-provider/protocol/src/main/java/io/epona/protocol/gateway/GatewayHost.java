@@ -22,6 +22,9 @@ public interface GatewayHost {
     /** Whether the broker accepts clients without credentials. */
     boolean isAnonymousAllowed();
 
-    /** How the broker verifies the password of a user. An empty name stands for the bearer of a token. */
-    LoginMechanism mechanismFor(String user);
+    /** Whether the broker accepts the tokens of an OpenID Connect issuer. */
+    boolean acceptsTokens();
+
+    /** How the broker verifies a password. It is a token if it has the form of one, or if the name is empty. */
+    LoginMechanism mechanismFor(String user, String password);
 }

@@ -80,7 +80,15 @@ final class HttpUserConnectionCache implements AutoCloseable {
         Optional<EponaBroker> broker = local.broker();
         return broker.isEmpty()
                 ? Optional.empty()
-                : directory.authenticate(broker.get().users(), HttpCredentials.parse(header), peer.address());
+                : directory.authenticate(broker.get().users(), credentials(header), peer.address());
+    }
+
+    private Optional<Users> users() {
+        return local.broker().map(EponaBroker::users).or(local::users);
+    }
+
+    private HttpCredentials credentials(String header) throws HttpException {
+        return HttpCredentials.parse(header, users());
     }
 
     /** Returns the login of the built-in monitor, which the caller must close. */
@@ -134,11 +142,8 @@ final class HttpUserConnectionCache implements AutoCloseable {
 
     /** Looks up the user that an already authenticated request names. */
     HttpCaller caller(String header, HttpPeer peer) throws HttpException {
-        Users users = local.broker()
-                .map(EponaBroker::users)
-                .or(local::users)
-                .orElseThrow(() -> new HttpException(HttpException.UNAVAILABLE, local.unavailability()));
-        HttpCredentials credentials = HttpCredentials.parse(header);
+        Users users = users().orElseThrow(() -> new HttpException(HttpException.UNAVAILABLE, local.unavailability()));
+        HttpCredentials credentials = credentials(header);
         return new HttpCaller(
                 credentials.isAnonymous()
                         ? users.ofCertificate(peer.certificateNames())
@@ -161,7 +166,7 @@ final class HttpUserConnectionCache implements AutoCloseable {
     }
 
     private HttpUserBrokerConnection connect(String header, String address, String options) throws HttpException {
-        HttpCredentials credentials = HttpCredentials.parse(header);
+        HttpCredentials credentials = credentials(header);
         throttle.check(address, credentials.user());
         try {
             String uri = "vm://" + vmName + "/" + address + options + "&sendTimeoutMs=" + SEND_TIMEOUT_MS;
@@ -187,7 +192,7 @@ final class HttpUserConnectionCache implements AutoCloseable {
             throw new HttpException(HttpException.NOT_FOUND, "broker is not part of a cluster");
         }
         Supplier<HttpException> starting = () -> new HttpException(HttpException.UNAVAILABLE, "node is starting");
-        nodeAccess.requireMonitor(local.users().orElseThrow(starting), HttpCredentials.parse(header), peer);
+        nodeAccess.requireMonitor(local.users().orElseThrow(starting), credentials(header), peer);
         return local.view().orElseThrow(starting);
     }
 

@@ -125,6 +125,20 @@ class DirectoryLoginTest {
     }
 
     @Test
+    void shouldRecognizeTheLoginOfATokenUnderAnyName() throws Exception {
+        String token = "eyJhbGciOiJFUzI1NiJ9.e30.c2lnbmF0dXJl";
+        directory.add(token, "alice", "shop");
+        Users users = broker.broker().users();
+
+        User alice = users.directory()
+                .authenticate(users, LoginMechanism.LDAP, "bob", token)
+                .get(TIMEOUT_MS, TimeUnit.MILLISECONDS);
+
+        assertTrue(users.directory().isLoginOf(alice, LoginMechanism.LDAP, "bob", token));
+        assertFalse(users.directory().isLoginOf(alice, LoginMechanism.LDAP, "bob", token + "x"));
+    }
+
+    @Test
     void shouldCarrySecretsUpToTheLimit() throws Exception {
         // The first part would end between the halves of a surrogate pair.
         String longest = "x" + "\uD83D\uDD11".repeat(DirectoryLoginRequest.MAX_SECRET_LENGTH / 2 - 1) + "\u20ac";

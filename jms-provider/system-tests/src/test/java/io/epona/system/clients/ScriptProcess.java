@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** A client program in another language. */
-final class ScriptProcess implements AutoCloseable {
+public final class ScriptProcess implements AutoCloseable {
     private static final long TIMEOUT_S = 60;
 
     private final Path out;
@@ -17,7 +17,7 @@ final class ScriptProcess implements AutoCloseable {
     private final Process process;
 
     /** @param directory where it runs, and where its output is kept */
-    ScriptProcess(Path directory, List<String> command) throws IOException {
+    public ScriptProcess(Path directory, List<String> command) throws IOException {
         out = Files.createTempFile(directory, "script", ".out");
         err = Files.createTempFile(directory, "script", ".err");
         process = new ProcessBuilder(command)
@@ -28,7 +28,7 @@ final class ScriptProcess implements AutoCloseable {
     }
 
     /** False also if the program is not installed. */
-    static boolean succeeds(Path directory, String... command) throws InterruptedException {
+    public static boolean succeeds(Path directory, String... command) throws InterruptedException {
         try (ScriptProcess script = new ScriptProcess(directory, List.of(command))) {
             return script.awaitSuccess();
         } catch (IOException e) {
@@ -41,7 +41,7 @@ final class ScriptProcess implements AutoCloseable {
     }
 
     /** Waits for a successful exit, and returns the standard output. */
-    List<String> awaitOutput() throws IOException, InterruptedException {
+    public List<String> awaitOutput() throws IOException, InterruptedException {
         boolean hasSucceeded = awaitSuccess();
         List<String> lines = Files.readAllLines(out);
         assertTrue(hasSucceeded, "script failed: stdout=" + lines + " stderr=" + Files.readString(err));

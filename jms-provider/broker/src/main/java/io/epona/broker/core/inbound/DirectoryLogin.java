@@ -26,6 +26,7 @@ final class DirectoryLogin {
     private StringBuilder secret = new StringBuilder();
 
     private boolean isLookupSkipped;
+    private boolean isToken;
 
     /** @throws ProtocolViolationException if the broker does not accept such a login on this socket */
     DirectoryLogin(
@@ -64,6 +65,7 @@ final class DirectoryLogin {
         String text = secret.toString();
         secret = null;
         Users users = access.users();
+        isToken = request.mechanism() == LoginMechanism.OIDC || users.tokenIn(text).isPresent();
         User held = connections.userOf(connectionId);
         isLookupSkipped = held != null && users.directory().isLoginOf(held, request.mechanism(), request.user(), text);
         return isLookupSkipped
@@ -81,7 +83,7 @@ final class DirectoryLogin {
 
     /** What the client learns of a refusal, whatever its reason. */
     String refusal() {
-        return request.mechanism() == LoginMechanism.OIDC
+        return isToken
                 ? "token is invalid or has expired"
                 : "user or password wrong: user=" + request.user();
     }

@@ -9,6 +9,7 @@ import io.epona.broker.storage.effect.ConnectionId;
 import io.epona.broker.users.BuiltInMonitor;
 import io.epona.broker.users.DirectoryAuthenticator;
 import io.epona.broker.users.User;
+import io.epona.protocol.BearerToken;
 import io.epona.protocol.DirectoryLoginRequest;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.LoginMechanism;
@@ -103,11 +104,11 @@ final class HandshakeAuthenticator {
     }
 
     private void claim(String name) {
-        claimedUser = name;
+        claimedUser = BearerToken.isIn(name) ? null : name;
         User.checkName(name);
     }
 
-    /** Returns the user name that the client claims, verified or not; null if it has sent none. */
+    /** Returns the user name that the client claims, verified or not; null if it has sent none, or a token as its name. */
     String claimedUser() {
         return claimedUser;
     }
@@ -140,13 +141,17 @@ final class HandshakeAuthenticator {
         }
         if (signature == null || access.users().user(server.user()) == null) {
             String reason = "user or password wrong: user=" + claimedUser;
-            String hint = access.users().supports(LoginMechanism.LDAP)
-                    ? "; an LDAP user needs authentication=ldap in the URI, and a client that has this option"
-                    : "";
-            refuse(reason + hint, reason);
+            refuse(reason + directoryHint(), reason);
         } else {
             accept(signature);
         }
+    }
+
+    private String directoryHint() {
+        String ldap = "; an LDAP user needs authentication=ldap in the URI, and a client that has this option";
+        String oidc = "; a token needs authentication=oidc in the URI";
+        return (access.users().supports(LoginMechanism.LDAP) ? ldap : "")
+                + (access.users().supports(LoginMechanism.OIDC) ? oidc : "");
     }
 
     private void onVerified(User user, Throwable failure) {
