@@ -12,12 +12,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
  * Reads a file in {@link Properties} format, and records the line of each key. Unlike {@code Properties}, it reads
- * values as {@link SettingText} does, ignores a leading {@code export}, and keeps the backslashes of a Windows path.
+ * values as {@link SettingText} does, ignores a leading {@code export}, and keeps the backslashes of a Windows path
+ * and of a {@link ValueSyntax}.
  */
 final class ConfigFile {
     private static final Pattern PREFIX = Pattern.compile("^[\\s\\p{Z}\\uFEFF]*(?:export\\s+(?=[^\\s=:]))?");
@@ -29,7 +31,7 @@ final class ConfigFile {
     private ConfigFile() {}
 
     /** Returns all entries in file order, and rejects a duplicate key. */
-    static List<ConfigEntry> read(Path file) throws ConfigException {
+    static List<ConfigEntry> read(Path file, Consumer<String> onWarning) throws ConfigException {
         List<String> lines;
         try {
             lines = TextLineReader.all(file);
@@ -52,7 +54,7 @@ final class ConfigFile {
             while (path.isEmpty() && isContinued(lines.get(i)) && i + 1 < lines.size()) {
                 whole.append('\n').append(lines.get(++i));
             }
-            ConfigEntry entry = path.isPresent() ? path.get() : parse(whole.toString(), origin);
+            ConfigEntry entry = path.isPresent() ? path.get() : parseText(whole.toString(), origin, onWarning);
             Integer former = linesByKey.put(entry.key(), start + 1);
             if (former != null) {
                 throw new ConfigException(
@@ -63,7 +65,7 @@ final class ConfigFile {
         return entries;
     }
 
-    private static boolean isBlankOrComment(String line) {
+    static boolean isBlankOrComment(String line) {
         String text = line.stripLeading();
         return text.isEmpty() || text.startsWith("#") || text.startsWith("!");
     }
@@ -99,12 +101,31 @@ final class ConfigFile {
         return Optional.of(new ConfigEntry(setting.group(1), path, literal, origin));
     }
 
+    private static ConfigEntry parseText(String text, String origin, Consumer<String> onWarning)
+            throws ConfigException {
+        ValueSyntax syntax = ConfigKey.named(text.split("[^\\w.]", 2)[0])
+                .map(ValueSyntax::of)
+                .orElse(ValueSyntax.PLAIN);
+        ConfigEntry entry = parse(syntax.protect(text), origin);
+        String where = "key=" + entry.key() + " " + origin;
+        String written = SettingText.value(text);
+        if (syntax.isMixed(written)) {
+            throw new ConfigException("value has both single and doubled backslashes, double all of them: " + where);
+        } else if (syntax == ValueSyntax.FILTER && syntax.losesBackslash(written)) {
+            throw new ConfigException("backslash in an LDAP filter needs two hexadecimal digits, such as \\5c for a"
+                    + " backslash, \\28 and \\29 for parentheses: " + where);
+        } else if (syntax.losesBackslash(written)) {
+            onWarning.accept(ValueSyntax.LOST_BACKSLASH + ": " + where);
+        }
+        return entry;
+    }
+
     private static ConfigEntry parse(String text, String origin) throws ConfigException {
         Properties one = new Properties();
         try {
             one.load(new StringReader(text));
         } catch (IOException | IllegalArgumentException e) {
-            throw new ConfigException("malformed line: " + origin, e);
+            throw new ConfigException(ValueSyntax.MALFORMED_UNICODE + ": " + origin, e);
         }
         String key = one.stringPropertyNames().iterator().next();
         String value = one.getProperty(key).strip();
@@ -114,6 +135,6 @@ final class ConfigFile {
 
     /** Quotes and escapes a value for a configuration file. */
     static String escape(String value) {
-        return SettingText.quote(value).replace("\\", "\\\\");
+        return SettingText.quote(value).replace("\\", "\\\\").replace("\n", "\\u000a");
     }
 }

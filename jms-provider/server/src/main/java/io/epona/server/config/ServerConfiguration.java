@@ -65,7 +65,7 @@ public final class ServerConfiguration {
         Optional<Path> named = environment.configFile();
         configuration.file = file == null ? named.orElse(null) : file;
         if (configuration.file != null) {
-            for (ConfigEntry entry : ConfigFile.read(configuration.file)) {
+            for (ConfigEntry entry : ConfigFile.read(configuration.file, configuration.warnings::add)) {
                 configuration.addEntry(entry, false);
             }
         }

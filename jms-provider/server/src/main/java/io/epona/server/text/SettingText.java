@@ -21,9 +21,12 @@ public final class SettingText {
     private static final Pattern QUOTED = Pattern.compile(
             "(?:\"(.*?)\"|'(.*?)'|\\u201C(.*?)\\u201D|\\u2018(.*?)\\u2019)" + BLANK + "*(?:#[^\\n]*)?", Pattern.DOTALL);
 
-    /** Neither {@code broker #1} nor the pattern in {@code #.maxDeliveries} has a comment. */
-    private static final Pattern COMMENT =
-            Pattern.compile("(?:^#(?=\\s|$)|(?<=" + BLANK + ")#(?=[\\s#\\p{L}]|$))[^\\n]*");
+    /**
+     * Neither {@code broker #1} nor the pattern in {@code #.maxDeliveries} has a comment. The group matches
+     * a quoted value in a list, which has none either.
+     */
+    private static final Pattern COMMENT = Pattern.compile("(=\\h*(?:\"[^\"\\n]*\"|'[^'\\n]*'))"
+            + "|(?:^#(?=\\s|$)|(?<=" + BLANK + ")#(?=[\\s#\\p{L}]|$))[^\\n]*");
 
     private static final Pattern HOME = Pattern.compile("~(?:[/\\\\].*)?");
 
@@ -33,7 +36,7 @@ public final class SettingText {
     public static String value(String text) {
         Matcher quoted = QUOTED.matcher(strip(text));
         if (!quoted.matches()) {
-            return strip(COMMENT.matcher(strip(text)).replaceAll(""));
+            return strip(COMMENT.matcher(strip(text)).replaceAll("$1"));
         }
         return IntStream.rangeClosed(1, quoted.groupCount())
                 .mapToObj(quoted::group)
