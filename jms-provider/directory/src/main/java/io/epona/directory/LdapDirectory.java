@@ -4,7 +4,6 @@ import com.unboundid.ldap.sdk.DN;
 import com.unboundid.ldap.sdk.Filter;
 import com.unboundid.ldap.sdk.LDAPConnection;
 import com.unboundid.ldap.sdk.LDAPException;
-import com.unboundid.ldap.sdk.ResultCode;
 import com.unboundid.ldap.sdk.SearchRequest;
 import com.unboundid.ldap.sdk.SearchResultEntry;
 import com.unboundid.ldap.sdk.SearchScope;
@@ -14,27 +13,15 @@ import io.epona.protocol.text.TextLineReader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * Verifies a password against LDAP: searches for the user's entry, binds as that entry, and searches for its groups. It holds
  * no connection between logins. Thread-safe.
  */
 public final class LdapDirectory implements UserDirectory {
-    private static final int GROUP_LIMIT = 1_000;
-    private static final Pattern PLACEHOLDER = Pattern.compile("\\{(dn|user)}");
-
-    /** The results with which servers reject a wrong password, or a locked or disabled account. */
-    private static final Set<ResultCode> REFUSALS = Set.of(
-            ResultCode.INVALID_CREDENTIALS,
-            ResultCode.INAPPROPRIATE_AUTHENTICATION,
-            ResultCode.CONSTRAINT_VIOLATION,
-            ResultCode.UNWILLING_TO_PERFORM);
-
     private final LdapServers servers;
     private final String bindDn;
     private final Path bindPasswordFile;
@@ -43,24 +30,20 @@ public final class LdapDirectory implements UserDirectory {
     private final Filter userFilter;
 
     /** Null if users have no groups. */
-    private final DN groupBase;
-
-    private final String groupFilter;
+    private final GroupSearch groupSearch;
 
     private LdapDirectory(Builder builder) throws LDAPException, IOException {
         servers = new LdapServers(builder.urls, builder.trust, builder.timeout);
         bindDn = builder.bindDn;
         bindPasswordFile = builder.bindPasswordFile;
-        userBase = new DN(builder.userBase);
+        userBase = LdapSyntax.dn("userBase", builder.userBase);
         userAttribute = builder.userAttribute;
-        userFilter = Filter.create(builder.userFilter);
-        groupBase = builder.groupBase == null ? null : new DN(builder.groupBase);
-        groupFilter = builder.groupFilter;
-        if (!PLACEHOLDER.matcher(groupFilter).find()) {
-            throw new IllegalArgumentException("LDAP group filter needs {dn} or {user}: filter=" + groupFilter);
-        }
+        userFilter = LdapSyntax.filter("userFilter", builder.userFilter);
+        groupSearch = builder.groupBase == null
+                ? null
+                : new GroupSearch(LdapSyntax.dn("groupBase", builder.groupBase), builder.groupFilter);
         // A mistake in these is to prevent the start, and not only the first login.
-        groupFilter("uid=user", "user");
+        GroupSearch.checkFilter(builder.groupFilter);
         builder.trust.sockets();
         if (bindDn != null) {
             bindPassword();
@@ -83,8 +66,13 @@ public final class LdapDirectory implements UserDirectory {
             bindForSearch(connection);
             SearchResultEntry entry = find(connection, user);
             String name = nameOf(entry, user);
-            bind(connection, entry.getDN(), password);
-            return new Account(name, groupBase == null ? Set.of() : groupsOf(connection, entry.getDN(), name));
+            UserBind.run(connection, entry.getDN(), password);
+            if (groupSearch == null) {
+                return new Account(name, Set.of());
+            }
+            bindForSearch(connection);
+            Map<String, String> groups = groupSearch.run(connection, entry.getDN(), name);
+            return new Account(name, Set.copyOf(groups.values()), groups);
         });
     }
 
@@ -129,40 +117,6 @@ public final class LdapDirectory implements UserDirectory {
             }
         }
         throw new LoginRefusedException("LDAP entry does not show this name: attribute=" + userAttribute);
-    }
-
-    /** The library refuses an empty password itself. */
-    private static void bind(LDAPConnection connection, String dn, String password)
-            throws LDAPException, LoginRefusedException {
-        try {
-            connection.bind(dn, password);
-        } catch (LDAPException e) {
-            if (REFUSALS.contains(e.getResultCode())) {
-                throw new LoginRefusedException(
-                        "LDAP bind failed: " + e.getResultCode().getName());
-            }
-            throw e;
-        }
-    }
-
-    /** A search that exceeds a size limit throws, so no user gets only some of their roles. */
-    private Set<String> groupsOf(LDAPConnection connection, String dn, String name) throws LDAPException, IOException {
-        bindForSearch(connection);
-        SearchRequest request = new SearchRequest(
-                groupBase.toString(), SearchScope.SUB, groupFilter(dn, name), SearchRequest.NO_ATTRIBUTES);
-        request.setSizeLimit(GROUP_LIMIT);
-        Set<String> groups = new HashSet<>();
-        for (SearchResultEntry group : connection.search(request).getSearchEntries()) {
-            groups.add(group.getRDN().getAttributeValues()[0]);
-        }
-        return groups;
-    }
-
-    private Filter groupFilter(String dn, String name) throws LDAPException {
-        return Filter.create(PLACEHOLDER
-                .matcher(groupFilter)
-                .replaceAll(match -> Matcher.quoteReplacement(
-                        Filter.encodeValue(match.group(1).equals("dn") ? dn : name))));
     }
 
     /** Configures an {@link LdapDirectory}. Not thread-safe. */

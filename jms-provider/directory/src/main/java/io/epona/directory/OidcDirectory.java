@@ -16,20 +16,23 @@ import com.nimbusds.jwt.proc.DefaultJWTClaimsVerifier;
 import com.nimbusds.jwt.proc.DefaultJWTProcessor;
 import io.epona.broker.users.LoginRefusedException;
 import io.epona.broker.users.UserDirectory;
+import io.epona.logging.AsyncLogger;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.text.ParseException;
 import java.time.Duration;
-import java.util.List;
-import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Verifies the signed bearer tokens (JWT) of one OpenID Connect issuer, with keys that it downloads and caches. Thread-safe.
  */
 public final class OidcDirectory implements UserDirectory {
+    private static final AsyncLogger LOGGER = AsyncLogger.of(OidcDirectory.class);
+
     /** No HMAC: its key would be the public one. */
     private static final Set<JWSAlgorithm> ALGORITHMS = Set.of(
             JWSAlgorithm.RS256,
@@ -52,10 +55,13 @@ public final class OidcDirectory implements UserDirectory {
     private final DefaultJWTProcessor<SecurityContext> processor = new DefaultJWTProcessor<>();
     private final String userClaim;
     private final String groupsClaim;
+    private final boolean acceptsIdTokens;
+    private final AtomicBoolean hasReportedAbsentGroups = new AtomicBoolean();
 
     private OidcDirectory(Builder builder) {
         userClaim = builder.userClaim;
         groupsClaim = builder.groupsClaim;
+        acceptsIdTokens = builder.acceptsIdTokens;
         JWKSource<SecurityContext> keys = JWKSourceBuilder.create(
                         new IssuerKeySource(builder.issuer, builder.trust, Math.toIntExact(builder.timeout.toMillis())))
                 .cache(KEY_CACHE_MS, DOWNLOAD_WAIT_MS)
@@ -84,16 +90,41 @@ public final class OidcDirectory implements UserDirectory {
 
     @Override
     public Account authenticate(String user, String token) throws LoginRefusedException, IOException {
-        JWTClaimsSet verified = verify(parse(token));
-        Map<String, Object> claims = verified.getClaims();
+        SignedJWT signed = parse(token);
+        JWTClaimsSet verified = verify(signed);
+        TokenClaims claims = new TokenClaims(verified.getClaims());
         if (verified.getExpirationTime() == null) {
             throw new LoginRefusedException("token has no expiry");
-        } else if (claims.get("_claim_names") instanceof Map<?, ?> elsewhere && elsewhere.containsKey(groupsClaim)) {
-            throw new LoginRefusedException("token only refers to its groups: claim=" + groupsClaim);
-        } else if (claim(claims, userClaim) instanceof String name) {
-            return new Account(name, groupsOf(claim(claims, groupsClaim)));
+        }
+        checkPurpose(signed.getHeader().getType(), claims);
+        if (claims.get(userClaim) instanceof String name) {
+            return new Account(name, groupsOf(claims, name));
         }
         throw new LoginRefusedException("token names no user: claim=" + userClaim);
+    }
+
+    /** An ID token tells an application who has signed in to it, and grants that application no access to anything. */
+    private void checkPurpose(JOSEObjectType type, TokenClaims claims) throws LoginRefusedException {
+        boolean isDeclaredAccessToken = type != null && !type.equals(JOSEObjectType.JWT);
+        Optional<String> mark = claims.idTokenMark();
+        if (claims.hasOtherPurpose()) {
+            throw new LoginRefusedException("token is not an access token: typ=" + claims.get("typ"));
+        } else if (mark.isPresent() && !isDeclaredAccessToken && !acceptsIdTokens) {
+            throw new LoginRefusedException("token is an ID token, send the access token: claim=" + mark.get());
+        }
+    }
+
+    /** Issuers leave out the claim for a user without groups, which looks the same as a mistake in its name. */
+    private Set<String> groupsOf(TokenClaims claims, String user) throws LoginRefusedException {
+        Optional<Set<String>> groups = claims.groups(groupsClaim);
+        if (groups.isEmpty() && !hasReportedAbsentGroups.getAndSet(true)) {
+            LOGGER.warn(
+                    "token has no groups claim, so its user has no roles; this is logged once: user={} claim={} present={}",
+                    user,
+                    groupsClaim,
+                    String.join(",", new TreeSet<>(claims.claims().keySet())));
+        }
+        return groups.orElse(Set.of());
     }
 
     private static SignedJWT parse(String token) throws LoginRefusedException {
@@ -115,24 +146,6 @@ public final class OidcDirectory implements UserDirectory {
         }
     }
 
-    /** A name with dots is a path, unless a claim has that very name, as one that is a URL does. Null if it is absent. */
-    private static Object claim(Map<?, ?> claims, String name) {
-        int dot = name.indexOf('.');
-        if (dot < 0 || claims.containsKey(name)) {
-            return claims.get(name);
-        }
-        return claims.get(name.substring(0, dot)) instanceof Map<?, ?> inner
-                ? claim(inner, name.substring(dot + 1))
-                : null;
-    }
-
-    private static Set<String> groupsOf(Object claim) {
-        if (claim instanceof List<?> groups) {
-            return groups.stream().map(String::valueOf).collect(Collectors.toSet());
-        }
-        return claim instanceof String group ? Set.of(group) : Set.of();
-    }
-
     /** Configures an {@link OidcDirectory}. Not thread-safe. */
     public static final class Builder {
         private final String issuer;
@@ -140,6 +153,7 @@ public final class OidcDirectory implements UserDirectory {
         private Truststore trust = new Truststore(null);
         private String userClaim = "sub";
         private String groupsClaim = "groups";
+        private boolean acceptsIdTokens;
         private Duration timeout = Duration.ofSeconds(3);
 
         private Builder(String issuer, String audience) {
@@ -163,6 +177,12 @@ public final class OidcDirectory implements UserDirectory {
         /** Sets the claim with the groups; dots select a nested one. The default is {@code groups}. */
         public Builder groupsClaim(String claim) {
             groupsClaim = claim;
+            return this;
+        }
+
+        /** Also accepts ID tokens, for an issuer that has no others for this audience. The default is false. */
+        public Builder acceptIdTokens(boolean isAccepted) {
+            acceptsIdTokens = isAccepted;
             return this;
         }
 

@@ -168,7 +168,7 @@ public final class DirectoryAuthenticator {
             throws LoginRefusedException, IOException {
         UserDirectory.Account account = directoryOf(mechanism).authenticate(name, secret);
         try {
-            return new User(account.name(), fingerprint, settings.rolesOf(account.groups()), mechanism);
+            return new User(account.name(), fingerprint, settings.rolesOf(account), mechanism);
         } catch (IllegalArgumentException e) {
             throw new LoginRefusedException(e.getMessage());
         }

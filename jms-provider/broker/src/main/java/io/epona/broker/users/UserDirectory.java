@@ -1,6 +1,7 @@
 package io.epona.broker.users;
 
 import java.io.IOException;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -25,6 +26,12 @@ public interface UserDirectory {
      *
      * @param name as the directory spells it
      * @param groups all of the user's groups: an omitted one could lift a {@code deny} rule
+     * @param groupsByDn the same groups by their distinguished names, if they have any
      */
-    record Account(String name, Set<String> groups) {}
+    record Account(String name, Set<String> groups, Map<String, String> groupsByDn) {
+        /** Creates an account whose groups have only names. */
+        public Account(String name, Set<String> groups) {
+            this(name, groups, Map.of());
+        }
+    }
 }

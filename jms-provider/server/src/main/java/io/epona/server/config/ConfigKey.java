@@ -181,12 +181,18 @@ public enum ConfigKey {
     /** Groups in a token. */
     OIDC_GROUPS_CLAIM(
             "oidc.groupsClaim", "groups", ConfigValueRule.text(), "claim with the groups; dots select a nested one"),
+    /** Whether ID tokens may log in. */
+    OIDC_ACCEPT_ID_TOKENS(
+            "oidc.acceptIdTokens",
+            "false",
+            ConfigValueRule.flag(),
+            "also accept [ID tokens](../operations/directory.md#id-tokens), for an issuer that has no others"),
     /** Roles of groups. */
     DIRECTORY_ROLES(
             "directory.roles",
             "",
             ConfigValueRule.text(),
-            "[roles of groups](../operations/directory.md#groups-and-roles), as `role=group;role=group`"),
+            "[roles of groups](../operations/directory.md#groups-and-roles), as `role=group;role=group`; a group is a name or a DN"),
     /** Cache of LDAP logins. */
     DIRECTORY_CACHE_MS(
             "directory.cacheMs",

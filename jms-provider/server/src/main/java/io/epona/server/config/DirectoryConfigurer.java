@@ -4,16 +4,19 @@ import io.epona.broker.users.DirectorySettings;
 import io.epona.broker.users.UserDirectory;
 import io.epona.directory.LdapDirectory;
 import io.epona.directory.OidcDirectory;
+import io.epona.logging.AsyncLogger;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
+import javax.naming.ldap.LdapName;
 
 /** Translates the keys of directory logins. Only a broker that sets one of them loads the libraries. */
 record DirectoryConfigurer(ServerConfiguration configuration) {
+    private static final AsyncLogger LOGGER = AsyncLogger.of(DirectoryConfigurer.class);
+
     /** @throws IllegalArgumentException if the keys are incomplete or invalid */
     DirectorySettings settings() {
         if (!isUsed("ldap.") && !isUsed("oidc.")) {
@@ -54,6 +57,7 @@ record DirectoryConfigurer(ServerConfiguration configuration) {
                 .trust(BrokerConfigurer.path(configuration, ConfigKey.OIDC_TRUST))
                 .userClaim(configuration.text(ConfigKey.OIDC_USER_CLAIM))
                 .groupsClaim(configuration.text(ConfigKey.OIDC_GROUPS_CLAIM))
+                .acceptIdTokens(configuration.flag(ConfigKey.OIDC_ACCEPT_ID_TOKENS))
                 .timeout(timeout())
                 .build();
     }
@@ -70,16 +74,22 @@ record DirectoryConfigurer(ServerConfiguration configuration) {
     }
 
     private Map<String, Set<String>> rolesByGroup() {
-        Map<String, Set<String>> roles = new HashMap<>();
-        for (String pair : configuration.text(ConfigKey.DIRECTORY_ROLES).split(";")) {
-            String[] sides = pair.split("=", 2);
-            if (sides.length == 2 && !sides[1].isBlank()) {
-                roles.computeIfAbsent(sides[1].strip(), group -> new TreeSet<>())
-                        .add(sides[0].strip());
-            } else if (!pair.isBlank()) {
-                throw new IllegalArgumentException("directory.roles must be role=group;role=group: found=" + pair);
-            }
+        Map<String, Set<String>> roles =
+                GroupRoles.parse(configuration.text(ConfigKey.DIRECTORY_ROLES), text -> LOGGER.warn("{}", text));
+        if (!isUsed("oidc.")) {
+            roles.keySet().stream()
+                    .filter(group -> !isSearched(group))
+                    .forEach(group -> LOGGER.warn(
+                            "directory.roles has a group that is not below ldap.groupBase, and grants nothing: group={}",
+                            group));
         }
         return roles;
+    }
+
+    private boolean isSearched(String group) {
+        Optional<LdapName> base = DirectorySettings.dnOf(configuration.text(ConfigKey.LDAP_GROUP_BASE));
+        Optional<LdapName> dn = DirectorySettings.dnOf(group);
+        return configuration.has(ConfigKey.LDAP_GROUP_BASE)
+                && (base.isEmpty() || dn.isEmpty() || dn.get().startsWith(base.get()));
     }
 }

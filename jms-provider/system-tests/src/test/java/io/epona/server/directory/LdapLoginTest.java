@@ -2,6 +2,7 @@ package io.epona.server.directory;
 
 import static io.epona.server.directory.DirectoryBroker.assertContains;
 import static io.epona.server.directory.DirectoryBroker.assertSendsAndReceives;
+import static io.epona.server.directory.DirectoryBroker.basic;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -24,21 +25,23 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Logins against OpenLDAP. */
 @Tag("slow")
@@ -90,10 +93,6 @@ class LdapLoginTest {
                 .bindAs(Slapd.SERVICE, servicePassword)
                 .groupBase(Slapd.GROUPS)
                 .timeout(Duration.ofMillis(DirectoryBroker.TIMEOUT_MS));
-    }
-
-    private static String basic(String user, String password) {
-        return "Basic " + Base64.getEncoder().encodeToString((user + ":" + password).getBytes(StandardCharsets.UTF_8));
     }
 
     private static String unavailability(LdapDirectory.Builder builder) {
@@ -186,8 +185,9 @@ class LdapLoginTest {
     @Test
     void shouldFindGroupsOverLdapsAndStartTls() throws Exception {
         for (String url : List.of(slapd.ldapsUrl(), slapd.startTlsUrl())) {
+            Map<String, String> byDn = Map.of("cn=shop," + Slapd.GROUPS, "shop", "cn=admin," + Slapd.GROUPS, "admin");
             assertEquals(
-                    new Account("alice", Set.of("shop", "admin")),
+                    new Account("alice", Set.of("shop", "admin"), byDn),
                     directory(url).build().authenticate("alice", "alice-secret"));
         }
     }
@@ -203,6 +203,103 @@ class LdapLoginTest {
         assertThrows(LoginRefusedException.class, () -> directory.authenticate("carol", "carol-secret"));
         assertThrows(LoginRefusedException.class, () -> directory.authenticate("twin", "twin-secret"));
         assertEquals("bob", directory.authenticate("bob", "bob-secret").name());
+    }
+
+    @Test
+    void shouldKeepTheBackslashesOfAConfigurationFile() throws Exception {
+        String entries = Slapd.person("Dave", "dave", "left (2025)") + Slapd.person("Erin", "erin", "CORP\\admins") + """
+
+                dn: cn=Sales\\, EMEA,ou=groups,dc=test
+                objectClass: groupOfNames
+                member: cn=Bob,ou=people,dc=test
+                """;
+        try (Slapd own = new Slapd(files.resolve("slapd"), certificates.localhost(), entries)) {
+            Path file = Files.writeString(files.resolve("epona.properties"), """
+                    ldap.userFilter=(&(!(description=left \\282025\\29))\\\r
+                                      (!(description=CORP\\5cadmins)))\r
+                    ldap.groupFilter=(|(member={dn})(cn=\\2a))\r
+                    directory.roles=shop=CN=Sales\\, EMEA, OU=Groups, DC=test; monitor="Broker Operators"\r
+                    """);
+            ServerConfiguration read = ServerConfiguration.read(file, Map.of());
+            ServerConfiguration settings = settings(own);
+            for (ConfigKey key :
+                    List.of(ConfigKey.LDAP_USER_FILTER, ConfigKey.LDAP_GROUP_FILTER, ConfigKey.DIRECTORY_ROLES)) {
+                settings.override(key, read.text(key));
+            }
+            try (DirectoryBroker broker = new DirectoryBroker(files, certificates, settings, UnaryOperator.identity())) {
+                assertContains(
+                        "\"roles\":[\"monitor\",\"shop\"]",
+                        broker.me(basic("bob", "bob-secret")).body());
+                assertEquals(401, broker.me(basic("dave", "dave-secret")).statusCode());
+                assertEquals(401, broker.me(basic("erin", "erin-secret")).statusCode());
+            }
+        }
+    }
+
+    private static String groupsOfBob(int count) {
+        return IntStream.range(0, count).mapToObj("""
+
+                dn: cn=team%d,ou=groups,dc=test
+                objectClass: groupOfNames
+                member: cn=Bob,ou=people,dc=test
+                """::formatted).collect(Collectors.joining());
+    }
+
+    @Test
+    void shouldPageMoreGroupsThanASearchReturns() throws Exception {
+        // The limits of Active Directory.
+        String limits = "sizelimit size=1000 size.pr=1000 size.prtotal=unlimited";
+        try (Slapd own = new Slapd(files.resolve("slapd"), certificates.localhost(), groupsOfBob(1_600), limits);
+                DirectoryBroker broker = broker(own);
+                JMSContext bob = broker.connect(LDAP, "bob", "bob-secret")) {
+            bob.createProducer().send(bob.createQueue("payroll"), "text");
+
+            String me = broker.me(basic("bob", "bob-secret")).body();
+            assertEquals(1_600, me.split("\"team\\d+\"").length - 1);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"size=150", "size=150 size.prtotal=disabled"})
+    void shouldGrantAllRolesOrNoLoginAtTheLimitOfTheServer(String limit) throws Exception {
+        try (Slapd own =
+                new Slapd(files.resolve("slapd"), certificates.localhost(), groupsOfBob(150), "sizelimit " + limit)) {
+            LdapDirectory all = directory(own.ldapsUrl()).build();
+            LdapDirectory teams = directory(own.ldapsUrl())
+                    .groupFilter("(&(member={dn})(cn=team*))")
+                    .build();
+
+            assertEquals(150, teams.authenticate("bob", "bob-secret").groups().size());
+            assertContains(
+                    "raise its limit for paged searches",
+                    assertThrows(IOException.class, () -> all.authenticate("bob", "bob-secret"))
+                            .getMessage());
+        }
+    }
+
+    @Test
+    void shouldRefuseAPasswordThatMustBeChanged() throws Exception {
+        String entries = Slapd.person("Dave", "dave", "active") + "pwdReset: TRUE\n"
+                + Slapd.person("Erin", "erin", "active") + "pwdChangedTime: 20000101000000Z\n"
+                + """
+
+                dn: cn=policy,dc=test
+                objectClass: device
+                objectClass: pwdPolicy
+                pwdAttribute: userPassword
+                pwdMustChange: TRUE
+                pwdMaxAge: 86400
+                """;
+        String policy = "overlay ppolicy\nppolicy_default cn=policy,dc=test";
+        try (Slapd own = new Slapd(files.resolve("slapd"), certificates.localhost(), entries, policy);
+                DirectoryBroker broker = broker(own)) {
+            broker.connect(LDAP, "bob", "bob-secret").close();
+            broker.assertFails("EPONA-6001", LDAP, "dave", "dave-secret");
+            assertEquals(401, broker.me(basic("erin", "erin-secret")).statusCode());
+
+            assertContains("password must be changed", broker.log());
+            assertContains("password has expired", broker.log());
+        }
     }
 
     @Test
@@ -274,6 +371,16 @@ class LdapLoginTest {
         } catch (IOException e) {
             // The client has given up already.
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"(!(owner=CORP\\admins))", "(!(owner=CORP\\tom))", "(!(memberOf=cn=a\\, b,dc=test))"})
+    void shouldRejectAFilterWithABackslashThatIsNoEscape(String filter) {
+        LdapDirectory.Builder builder = directory(slapd.ldapsUrl()).userFilter(filter);
+
+        assertContains(
+                "\\5c for a backslash, \\28 and \\29 for parentheses: setting=userFilter",
+                assertThrows(IllegalArgumentException.class, builder::build).getMessage());
     }
 
     @Test

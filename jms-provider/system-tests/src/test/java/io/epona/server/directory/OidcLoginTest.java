@@ -126,6 +126,10 @@ class OidcLoginTest {
         tokens.put("not valid yet", issuer.sign(issuer.claims().notBeforeTime(MockIssuer.FUTURE)));
         tokens.put("no user", issuer.sign(issuer.claims().subject(null)));
         tokens.put("groups elsewhere", issuer.sign(issuer.claims().claim("_claim_names", Map.of("groups", "src1"))));
+        tokens.put("too many groups", issuer.sign(issuer.claims().claim("groups", null).claim("hasgroups", true)));
+        tokens.put("groups in an object", issuer.sign(issuer.claims().claim("groups", Map.of("roles", List.of("a")))));
+        tokens.put("objects as groups", issuer.sign(issuer.claims().claim("groups", List.of(Map.of("name", "a")))));
+        tokens.put("refresh token", issuer.sign(issuer.claims().claim("typ", "Refresh")));
 
         tokens.forEach((flaw, token) ->
                 assertThrows(LoginRefusedException.class, () -> directory.authenticate("", token), flaw));
@@ -153,6 +157,64 @@ class OidcLoginTest {
                 .build();
 
         assertEquals(new Account("bob", Set.of("a", "b")), directory.authenticate("", token.serialize()));
+    }
+
+    private String tokenWith(Map<String, ?> more) throws Exception {
+        var claims = issuer.claims();
+        more.forEach(claims::claim);
+        return issuer.sign(claims);
+    }
+
+    @Test
+    void shouldRefuseIdTokensUnlessToldOtherwise() throws Exception {
+        OidcDirectory strict = directory(issuer.url()).build();
+        OidcDirectory lenient = directory(issuer.url()).acceptIdTokens(true).build();
+
+        for (Map<String, String> marks : List.of(
+                Map.of("typ", "ID"),
+                Map.of("token_use", "id"),
+                Map.of("at_hash", "x"),
+                Map.of("c_hash", "x"),
+                Map.of("nonce", "x"),
+                Map.of("tid", "x", "uti", "x"))) {
+            String token = tokenWith(marks);
+            assertContains(
+                    "is an ID token",
+                    assertThrows(LoginRefusedException.class, () -> strict.authenticate("", token), marks::toString)
+                            .getMessage());
+            assertEquals("alice", lenient.authenticate("", token).name());
+        }
+        for (Map<String, String> marks : List.of(
+                Map.of("typ", "Bearer", "nonce", "x"),
+                Map.of("scope", "openid", "nonce", "x"),
+                Map.of("token_use", "access"),
+                Map.of("tid", "x", "uti", "x", "azp", "x"),
+                Map.of("tid", "x", "uti", "x", "appid", "x"))) {
+            assertEquals("alice", strict.authenticate("", tokenWith(marks)).name());
+        }
+    }
+
+    @Test
+    void shouldFindTheRolesOfAClientIdWithDots() throws Exception {
+        String token = tokenWith(Map.of(
+                "resource_access",
+                Map.of("com", Map.of("roles", List.of("other")), "com.example.mq", Map.of("roles", List.of("a")))));
+
+        for (String client : List.of("com.example.mq", "com\\.example\\.mq", "\"com.example.mq\"")) {
+            OidcDirectory directory = directory(issuer.url())
+                    .groupsClaim("resource_access." + client + ".roles")
+                    .build();
+            assertEquals(Set.of("a"), directory.authenticate("", token).groups(), client);
+        }
+    }
+
+    @Test
+    void shouldReadOtherClaimsDespiteAnOverageOfGroups() throws Exception {
+        String token = tokenWith(Map.of("hasgroups", true, "_claim_names", Map.of("groups", "src1"), "scp", "a b"));
+
+        assertEquals(
+                Set.of("a", "b"),
+                directory(issuer.url()).groupsClaim("scp").build().authenticate("", token).groups());
     }
 
     @Test

@@ -30,14 +30,17 @@ final class Slapd implements AutoCloseable {
             include /etc/ldap/schema/cosine.schema
             modulepath /usr/lib/ldap
             moduleload back_mdb
+            moduleload ppolicy
             allow bind_anon_dn
             %s
             database mdb
             suffix dc=test
             directory "%s"
             dbnosync
+            maxsize 100000000
             access to attrs=userPassword by * auth
             access to * by dn.exact=cn=epona,dc=test read by * none
+            %s
             """;
 
     private static final String ENTRIES = """
@@ -85,15 +88,20 @@ final class Slapd implements AutoCloseable {
      * @param moreEntries in LDIF
      */
     Slapd(Path directory, Path certificate, String moreEntries) throws Exception {
+        this(directory, certificate, moreEntries, "");
+    }
+
+    /** @param directives for the database, as in {@code slapd.conf} */
+    Slapd(Path directory, Path certificate, String moreEntries, String directives) throws Exception {
         this.directory = Files.createDirectories(directory);
         String tls = certificate == null
                 ? ""
                 : "TLSCertificateFile \"%s\"%nTLSCertificateKeyFile \"%s\""
                         .formatted(certificate, writeKey(certificate));
-        Files.writeString(directory.resolve("slapd.conf"), CONFIGURATION.formatted(tls, directory));
+        Files.writeString(directory.resolve("slapd.conf"), CONFIGURATION.formatted(tls, directory, directives));
         Files.writeString(directory.resolve("entries.ldif"), ENTRIES + "\n" + moreEntries);
         assertEquals(
-                0, run("-T", "add", "-f", "slapd.conf", "-l", "entries.ldif").waitFor(), this::output);
+                0, run("-T", "add", "-q", "-f", "slapd.conf", "-l", "entries.ldif").waitFor(), this::output);
         start(certificate != null);
     }
 
@@ -118,7 +126,7 @@ final class Slapd implements AutoCloseable {
                         + "\n-----END EC PRIVATE KEY-----\n");
     }
 
-    private static String person(String commonName, String user, String status) {
+    static String person(String commonName, String user, String status) {
         return """
 
                 dn: cn=%s,ou=people,dc=test
