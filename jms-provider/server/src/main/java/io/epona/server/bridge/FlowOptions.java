@@ -8,7 +8,8 @@ import io.epona.bridge.flow.Guarantee;
 import io.epona.bridge.provider.Provider;
 import io.epona.bridge.provider.ProviderSettings;
 import io.epona.bridge.provider.Secrets;
-import io.epona.protocol.text.TextLineReader;
+import io.epona.logging.AsyncLogger;
+import io.epona.server.config.PropertiesFile;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandErrorReporter;
 import io.epona.server.shell.CommandFailedException;
@@ -19,7 +20,6 @@ import jakarta.jms.JMSException;
 import jakarta.jms.JMSSecurityException;
 import java.io.File;
 import java.io.IOException;
-import java.io.StringReader;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -199,8 +199,8 @@ final class FlowOptions {
         if (file == null) {
             return Map.of();
         }
-        Properties properties = new Properties();
-        properties.load(new StringReader(String.join("\n", TextLineReader.all(file))));
+        Properties properties = PropertiesFile.read(
+                file, warning -> AsyncLogger.of(FlowOptions.class).warn("{}", warning));
         if (!properties.containsKey("java.naming.factory.initial")) {
             throw new IllegalArgumentException("JNDI environment has no java.naming.factory.initial: file=" + file);
         }
