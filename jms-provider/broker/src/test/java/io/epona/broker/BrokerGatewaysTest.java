@@ -93,7 +93,9 @@ class BrokerGatewaysTest {
         gateways.close();
 
         gateways.start(
-                "amqp", new GatewaySettings(new InetSocketAddress("127.0.0.1", 0), null, false, 1, 1, List.of(), IdleTimeouts.DEFAULT));
+                "amqp",
+                new GatewaySettings(
+                        new InetSocketAddress("127.0.0.1", 0), null, false, 1, 1, List.of(), IdleTimeouts.DEFAULT));
 
         assertEquals(0, gateways.port("amqp"));
     }
@@ -150,14 +152,17 @@ class BrokerGatewaysTest {
         "alice, eyJhbGciOiJub25lIn0.e30., true, false, SCRAM",
         "bob, three.plain.words, true, true, LDAP"
     })
-    void shouldChooseTheMechanismOfAUser(String user, String password, boolean hasLdap, boolean hasOidc, LoginMechanism expected) {
+    void shouldChooseTheMechanismOfAUser(
+            String user, String password, boolean hasLdap, boolean hasOidc, LoginMechanism expected) {
         UserDirectory directory = (name, secret) -> new UserDirectory.Account(name, Set.of());
         DirectorySettings settings =
                 new DirectorySettings(hasLdap ? directory : null, hasOidc ? directory : null, Map.of(), Duration.ZERO);
         Users users = Users.of(List.of(ALICE), false, null)
                 .with(hasLdap || hasOidc ? new DirectoryAuthenticator(settings) : null);
 
-        assertEquals(expected, new BrokerGateways(GatewayPlatform.SYSTEM, () -> null, () -> users).mechanismFor(user, password));
+        assertEquals(
+                expected,
+                new BrokerGateways(GatewayPlatform.SYSTEM, () -> null, () -> users).mechanismFor(user, password));
     }
 
     @Test

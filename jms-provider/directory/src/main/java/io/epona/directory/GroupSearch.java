@@ -96,7 +96,8 @@ final class GroupSearch {
             cookie = paging.getCookie();
         }
         throw new LDAPException(
-                ResultCode.SIZE_LIMIT_EXCEEDED, "group search has too many pages: user=" + user + " limit=" + PAGE_LIMIT);
+                ResultCode.SIZE_LIMIT_EXCEEDED,
+                "group search has too many pages: user=" + user + " limit=" + PAGE_LIMIT);
     }
 
     private static SearchResult searchPage(LDAPConnection connection, SearchRequest request, String user)

@@ -8,9 +8,11 @@ import java.util.regex.Pattern;
 /** Parses the DNs and filters of settings. An error is an {@link IllegalArgumentException} that names the setting. */
 final class LdapSyntax {
     /** A value such as {@code CORP\admins}, whose only escape is a byte that UTF-8 never has alone. It would match nothing. */
-    private static final Pattern DOMAIN_NAME = Pattern.compile("=[^\\\\()]*\\w\\\\[a-fA-F]\\p{XDigit}[^\\\\()]*(?:\\)|$)");
+    private static final Pattern DOMAIN_NAME =
+            Pattern.compile("=[^\\\\()]*\\w\\\\[a-fA-F]\\p{XDigit}[^\\\\()]*(?:\\)|$)");
 
-    private static final String FILTER_ESCAPES = "in a value, write \\5c for a backslash, \\28 and \\29 for parentheses";
+    private static final String FILTER_ESCAPES =
+            "in a value, write \\5c for a backslash, \\28 and \\29 for parentheses";
 
     private LdapSyntax() {}
 
@@ -18,7 +20,8 @@ final class LdapSyntax {
         try {
             return new DN(text);
         } catch (LDAPException e) {
-            throw new IllegalArgumentException("LDAP DN is invalid: setting=" + setting + " cause=" + e.getMessage(), e);
+            throw new IllegalArgumentException(
+                    "LDAP DN is invalid: setting=" + setting + " cause=" + e.getMessage(), e);
         }
     }
 

@@ -60,8 +60,8 @@ final class UserBind {
         }
         Optional<String> objection = objectionIn(result);
         if (objection.isPresent() || !result.getResultCode().equals(ResultCode.SUCCESS)) {
-            throw new LoginRefusedException(
-                    "LDAP bind failed: " + objection.orElse(result.getResultCode().getName()));
+            throw new LoginRefusedException("LDAP bind failed: "
+                    + objection.orElse(result.getResultCode().getName()));
         }
     }
 

@@ -57,8 +57,8 @@ final class GroupRoles {
             // A wrong separator, or a DN with a comma that is not escaped. Paths and Base64 may have an equals sign.
             throw malformed(", where a group with = is a valid DN or in quotes", group);
         } else if (group.matches(".*[^\\\\],.*")) {
-            onWarning.accept("directory.roles reads this as one group; quote it, or repeat the role for each: group="
-                    + group);
+            onWarning.accept(
+                    "directory.roles reads this as one group; quote it, or repeat the role for each: group=" + group);
         }
         return group;
     }

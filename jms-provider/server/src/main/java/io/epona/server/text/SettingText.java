@@ -25,8 +25,8 @@ public final class SettingText {
      * Neither {@code broker #1} nor the pattern in {@code #.maxDeliveries} has a comment. The group matches
      * a quoted value in a list, which has none either.
      */
-    private static final Pattern COMMENT = Pattern.compile("(=\\h*(?:\"[^\"\\n]*\"|'[^'\\n]*'))"
-            + "|(?:^#(?=\\s|$)|(?<=" + BLANK + ")#(?=[\\s#\\p{L}]|$))[^\\n]*");
+    private static final Pattern COMMENT = Pattern.compile(
+            "(=\\h*(?:\"[^\"\\n]*\"|'[^'\\n]*'))" + "|(?:^#(?=\\s|$)|(?<=" + BLANK + ")#(?=[\\s#\\p{L}]|$))[^\\n]*");
 
     private static final Pattern HOME = Pattern.compile("~(?:[/\\\\].*)?");
 

@@ -50,8 +50,7 @@ class BackslashesTest {
         properties.setProperty(key.key(), value);
         StringWriter stored = new StringWriter();
         properties.store(stored, null);
-        ServerConfiguration ofVariable =
-                ServerConfiguration.read(null, Map.of(ConfigEnvironment.variable(key), value));
+        ServerConfiguration ofVariable = ServerConfiguration.read(null, Map.of(ConfigEnvironment.variable(key), value));
 
         assertEquals(value, ofVariable.text(key));
         for (String text : List.of(
@@ -92,7 +91,8 @@ class BackslashesTest {
                 "ldap.bindDn=cn=a\\\\b\\, c,dc=x"
             })
     void shouldRejectAnAmbiguousValue(String line) {
-        String error = assertThrows(ConfigException.class, () -> ofFile("\n" + line)).getMessage();
+        String error =
+                assertThrows(ConfigException.class, () -> ofFile("\n" + line)).getMessage();
 
         assertTrue(error.matches(".*backslash.*: key=" + line.split("=")[0] + " file=.* line=2"), error);
     }

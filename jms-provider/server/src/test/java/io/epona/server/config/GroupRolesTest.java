@@ -44,7 +44,8 @@ class GroupRolesTest {
             })
     void shouldMapAGroupHoweverItIsWritten(String setting) throws Exception {
         String name = "Ops, East; West";
-        Account account = new Account("alice", Set.of(name), Map.of("cn=Ops\\2C East\\3B West,ou=groups,dc=test", name));
+        Account account =
+                new Account("alice", Set.of(name), Map.of("cn=Ops\\2C East\\3B West,ou=groups,dc=test", name));
 
         assertEquals(Set.of("admin"), roles(setting, account));
         assertEquals(List.of(), warnings);

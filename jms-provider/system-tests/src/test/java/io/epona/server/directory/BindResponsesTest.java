@@ -83,7 +83,8 @@ class BindResponsesTest {
     void shouldExplainTheSubCodesOfActiveDirectory(String code, String reason) {
         String diagnostic = "80090308: LdapErr: DSID-0C09044E, comment: AcceptSecurityContext error, data %s, v4563\0";
 
-        assertEquals("LDAP bind failed: " + reason, refusal(ResultCode.INVALID_CREDENTIALS, diagnostic.formatted(code)));
+        assertEquals(
+                "LDAP bind failed: " + reason, refusal(ResultCode.INVALID_CREDENTIALS, diagnostic.formatted(code)));
     }
 
     @Test

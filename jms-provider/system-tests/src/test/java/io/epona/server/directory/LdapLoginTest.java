@@ -207,7 +207,8 @@ class LdapLoginTest {
 
     @Test
     void shouldKeepTheBackslashesOfAConfigurationFile() throws Exception {
-        String entries = Slapd.person("Dave", "dave", "left (2025)") + Slapd.person("Erin", "erin", "CORP\\admins") + """
+        String entries =
+                Slapd.person("Dave", "dave", "left (2025)") + Slapd.person("Erin", "erin", "CORP\\admins") + """
 
                 dn: cn=Sales\\, EMEA,ou=groups,dc=test
                 objectClass: groupOfNames
@@ -226,7 +227,8 @@ class LdapLoginTest {
                     List.of(ConfigKey.LDAP_USER_FILTER, ConfigKey.LDAP_GROUP_FILTER, ConfigKey.DIRECTORY_ROLES)) {
                 settings.override(key, read.text(key));
             }
-            try (DirectoryBroker broker = new DirectoryBroker(files, certificates, settings, UnaryOperator.identity())) {
+            try (DirectoryBroker broker =
+                    new DirectoryBroker(files, certificates, settings, UnaryOperator.identity())) {
                 assertContains(
                         "\"roles\":[\"monitor\",\"shop\"]",
                         broker.me(basic("bob", "bob-secret")).body());

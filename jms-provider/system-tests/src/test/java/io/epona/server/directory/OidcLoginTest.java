@@ -126,7 +126,9 @@ class OidcLoginTest {
         tokens.put("not valid yet", issuer.sign(issuer.claims().notBeforeTime(MockIssuer.FUTURE)));
         tokens.put("no user", issuer.sign(issuer.claims().subject(null)));
         tokens.put("groups elsewhere", issuer.sign(issuer.claims().claim("_claim_names", Map.of("groups", "src1"))));
-        tokens.put("too many groups", issuer.sign(issuer.claims().claim("groups", null).claim("hasgroups", true)));
+        tokens.put(
+                "too many groups",
+                issuer.sign(issuer.claims().claim("groups", null).claim("hasgroups", true)));
         tokens.put("groups in an object", issuer.sign(issuer.claims().claim("groups", Map.of("roles", List.of("a")))));
         tokens.put("objects as groups", issuer.sign(issuer.claims().claim("groups", List.of(Map.of("name", "a")))));
         tokens.put("refresh token", issuer.sign(issuer.claims().claim("typ", "Refresh")));
@@ -214,7 +216,11 @@ class OidcLoginTest {
 
         assertEquals(
                 Set.of("a", "b"),
-                directory(issuer.url()).groupsClaim("scp").build().authenticate("", token).groups());
+                directory(issuer.url())
+                        .groupsClaim("scp")
+                        .build()
+                        .authenticate("", token)
+                        .groups());
     }
 
     @Test

@@ -101,7 +101,9 @@ final class Slapd implements AutoCloseable {
         Files.writeString(directory.resolve("slapd.conf"), CONFIGURATION.formatted(tls, directory, directives));
         Files.writeString(directory.resolve("entries.ldif"), ENTRIES + "\n" + moreEntries);
         assertEquals(
-                0, run("-T", "add", "-q", "-f", "slapd.conf", "-l", "entries.ldif").waitFor(), this::output);
+                0,
+                run("-T", "add", "-q", "-f", "slapd.conf", "-l", "entries.ldif").waitFor(),
+                this::output);
         start(certificate != null);
     }
 

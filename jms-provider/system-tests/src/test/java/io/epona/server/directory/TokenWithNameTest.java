@@ -160,8 +160,7 @@ class TokenWithNameTest {
                 JMSContext jms = broker.connect("&authentication=oidc", "any", token)) {
             proton.awaitOutput();
             assertEquals(
-                    "from Proton",
-                    jms.createConsumer(jms.createQueue("orders")).receiveBody(String.class, TIMEOUT_MS));
+                    "from Proton", jms.createConsumer(jms.createQueue("orders")).receiveBody(String.class, TIMEOUT_MS));
         }
     }
 

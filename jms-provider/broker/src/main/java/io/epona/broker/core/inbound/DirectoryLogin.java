@@ -65,7 +65,8 @@ final class DirectoryLogin {
         String text = secret.toString();
         secret = null;
         Users users = access.users();
-        isToken = request.mechanism() == LoginMechanism.OIDC || users.tokenIn(text).isPresent();
+        isToken = request.mechanism() == LoginMechanism.OIDC
+                || users.tokenIn(text).isPresent();
         User held = connections.userOf(connectionId);
         isLookupSkipped = held != null && users.directory().isLoginOf(held, request.mechanism(), request.user(), text);
         return isLookupSkipped
@@ -83,8 +84,6 @@ final class DirectoryLogin {
 
     /** What the client learns of a refusal, whatever its reason. */
     String refusal() {
-        return isToken
-                ? "token is invalid or has expired"
-                : "user or password wrong: user=" + request.user();
+        return isToken ? "token is invalid or has expired" : "user or password wrong: user=" + request.user();
     }
 }
