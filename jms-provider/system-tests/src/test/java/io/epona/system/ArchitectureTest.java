@@ -100,7 +100,7 @@ class ArchitectureTest {
 
     @Test
     void shouldLetTheDirectoriesDependOnlyOnBrokerAndProtocol() {
-        check(onlyDependOn("io.epona.directory..", BROKER, PROTOCOL));
+        check(onlyDependOn("io.epona.directory..", BROKER, PROTOCOL, LOGGING));
     }
 
     @Test
