@@ -36,6 +36,13 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} is near its socket budget, at which it rejects connections"
+      - alert: EponaGatewayBackpressure
+        expr: epona_gateway_paused_senders + epona_gateway_paused_receivers > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} pauses AMQP or STOMP clients for lack of memory"
       - alert: EponaQuarantine
         expr: epona_quarantined_messages > 0
         labels:

@@ -263,8 +263,23 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter implements Proto
     }
 
     @Override
-    public long heldBytes() {
-        return reader.heldBytes() + (links == null ? 0 : links.heldBytes());
+    public long partialInputBytes() {
+        return (gate.isOpen() ? reader.heldBytes() : 0) + (links == null ? 0 : links.partialInputBytes());
+    }
+
+    @Override
+    public long queuedInputBytes() {
+        return gate.isOpen() ? 0 : reader.heldBytes();
+    }
+
+    @Override
+    public long pendingOutputBytes() {
+        return links == null ? 0 : links.pendingOutputBytes();
+    }
+
+    @Override
+    public long stateBytes() {
+        return links == null ? 0 : links.stateBytes();
     }
 
     @Override

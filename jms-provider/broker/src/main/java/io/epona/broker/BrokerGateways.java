@@ -8,15 +8,16 @@ import io.epona.protocol.gateway.GatewayHost;
 import io.epona.protocol.gateway.GatewayPlatform;
 import io.epona.protocol.gateway.GatewayProvider;
 import io.epona.protocol.gateway.GatewaySettings;
+import io.epona.protocol.gateway.GatewayUsage;
 import io.epona.protocol.transport.GatewayClient;
 import io.epona.protocol.transport.Transports;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 
 /** Starts and stops the gateways of one broker, and is their host. Thread-safe. */
@@ -28,7 +29,7 @@ final class BrokerGateways implements GatewayHost, AutoCloseable {
     private final Supplier<Transports.Endpoint> core;
     private final Supplier<Users> users;
     private final Map<String, Integer> ports = new ConcurrentHashMap<>();
-    private final List<Gateway> running = new ArrayList<>();
+    private final List<Gateway> running = new CopyOnWriteArrayList<>();
     private boolean isClosed;
 
     BrokerGateways(GatewayPlatform platform, Supplier<Transports.Endpoint> core, Supplier<Users> users) {
@@ -71,6 +72,11 @@ final class BrokerGateways implements GatewayHost, AutoCloseable {
             throw new BrokerStartException(
                     Reason.ADDRESS_NOT_AVAILABLE, "cannot listen: " + where + " cause=" + e.getMessage(), e);
         }
+    }
+
+    /** Of all gateways together. Does not block. */
+    GatewayUsage usage() {
+        return running.stream().map(Gateway::usage).reduce(GatewayUsage.NONE, GatewayUsage::plus);
     }
 
     /** Returns 0 if the gateway is off. */

@@ -91,6 +91,7 @@ public final class EponaBroker implements AutoCloseable {
         this.transport = new BrokerTransport(
                 shares.core(), brokerBuilder.tls().isPresent(), brokerBuilder.busyPollUs(), this::onFailed);
         this.gateways = new BrokerGateways(GatewayPlatform.SYSTEM, transport::endpoint, this::users);
+        transport.reportGateways(gateways::usage);
     }
 
     /**
@@ -291,6 +292,7 @@ public final class EponaBroker implements AutoCloseable {
                     !isPlain,
                     shares.socketLimit(),
                     shares.bufferBytes(),
+                    brokerBuilder.limits().messageSize(),
                     brokerBuilder.stompOrigins(),
                     brokerBuilder.gatewayTimeouts(gateway.getKey()));
             gateways.start(gateway.getKey(), settings);

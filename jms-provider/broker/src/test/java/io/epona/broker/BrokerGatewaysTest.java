@@ -95,7 +95,7 @@ class BrokerGatewaysTest {
         gateways.start(
                 "amqp",
                 new GatewaySettings(
-                        new InetSocketAddress("127.0.0.1", 0), null, false, 1, 1, List.of(), IdleTimeouts.DEFAULT));
+                        new InetSocketAddress("127.0.0.1", 0), null, false, 1, 1, 1, List.of(), IdleTimeouts.DEFAULT));
 
         assertEquals(0, gateways.port("amqp"));
     }

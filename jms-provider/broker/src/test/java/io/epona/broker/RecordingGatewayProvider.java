@@ -4,6 +4,7 @@ import io.epona.protocol.gateway.Gateway;
 import io.epona.protocol.gateway.GatewayHost;
 import io.epona.protocol.gateway.GatewayProvider;
 import io.epona.protocol.gateway.GatewaySettings;
+import io.epona.protocol.gateway.GatewayUsage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.ServerSocket;
@@ -25,6 +26,11 @@ public final class RecordingGatewayProvider implements GatewayProvider {
         @Override
         public int port() {
             return socket.getLocalPort();
+        }
+
+        @Override
+        public GatewayUsage usage() {
+            return GatewayUsage.NONE;
         }
 
         @Override

@@ -1,16 +1,20 @@
 package io.epona.gateway;
 
-import io.epona.gateway.core.CoreError;
+import io.epona.gateway.budget.BudgetLimits;
+import io.epona.gateway.budget.SocketBudget;
 import io.epona.gateway.core.PasswordKeys;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.WaitTimeouts;
 import io.epona.protocol.gateway.Gateway;
 import io.epona.protocol.gateway.GatewayHost;
 import io.epona.protocol.gateway.GatewaySettings;
+import io.epona.protocol.gateway.GatewayUsage;
+import io.epona.protocol.loop.LoopClock;
 import io.epona.protocol.transport.TlsAcceptor;
 import io.epona.shaded.io.netty.channel.Channel;
 import io.epona.shaded.io.netty.channel.ChannelFuture;
 import io.epona.shaded.io.netty.channel.ChannelInitializer;
+import io.epona.shaded.io.netty.channel.EventLoop;
 import io.epona.shaded.io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -31,6 +35,7 @@ public final class GatewayServer implements Gateway {
     private final TlsAcceptor tls;
 
     private final SocketBudget budget;
+    private final BackpressureMonitor monitor;
     private Channel serverChannel;
 
     private GatewayServer(
@@ -45,7 +50,12 @@ public final class GatewayServer implements Gateway {
         this.group = host.platform().newLoop("epona-" + protocol);
         this.passwordKeys = new PasswordKeys(host.platform().newWorker("epona-" + protocol + "-login"));
         this.tls = settings.tls() == null ? null : new TlsAcceptor(settings.tls(), "epona-" + protocol + "-tls");
-        this.budget = new SocketBudget(settings.socketLimit(), settings.bufferBytes());
+        EventLoop loop = group.next();
+        this.budget = new SocketBudget(
+                BudgetLimits.of(settings.socketLimit(), settings.bufferBytes(), settings.messageSize()),
+                () -> LoopClock.nanoTime(loop));
+        this.monitor = new BackpressureMonitor(protocol, budget);
+        loop.scheduleWithFixedDelay(monitor, SocketBudget.TICK_MS, SocketBudget.TICK_MS, TimeUnit.MILLISECONDS);
     }
 
     /**
@@ -94,12 +104,17 @@ public final class GatewayServer implements Gateway {
     }
 
     @Override
+    public GatewayUsage usage() {
+        return monitor.usage();
+    }
+
+    @Override
     public void close() {
         if (group.isShuttingDown()) {
             return;
         }
         serverChannel.close();
-        group.submit(() -> budget.endAll(new CoreError(ErrorCode.BROKER_CLOSING, "the broker is being stopped")))
+        group.submit(() -> budget.endAll(ErrorCode.BROKER_CLOSING, "the broker is being stopped"))
                 .awaitUninterruptibly(STOP_TIMEOUT_S, TimeUnit.SECONDS);
         if (!group.shutdownGracefully(0, STOP_TIMEOUT_S, TimeUnit.SECONDS)
                 .awaitUninterruptibly(STOP_TIMEOUT_S, TimeUnit.SECONDS)) {

@@ -1,5 +1,7 @@
 package io.epona.gateway;
 
+import io.epona.gateway.budget.Account;
+import io.epona.gateway.budget.SocketBudget;
 import io.epona.gateway.core.CoreConnection;
 import io.epona.gateway.core.CoreError;
 import io.epona.gateway.core.PasswordKeys;
@@ -11,12 +13,12 @@ import io.epona.protocol.gateway.GatewaySettings;
 import io.epona.protocol.loop.EventLoops;
 import io.epona.protocol.tls.CertificateSubjectNames;
 import io.epona.protocol.transport.GatewayClient;
+import io.epona.shaded.io.netty.buffer.ByteBuf;
 import io.epona.shaded.io.netty.buffer.Unpooled;
 import io.epona.shaded.io.netty.channel.Channel;
 import io.epona.shaded.io.netty.channel.ChannelDuplexHandler;
 import io.epona.shaded.io.netty.channel.ChannelHandlerContext;
 import io.epona.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
-import io.epona.shaded.io.netty.channel.ChannelOutboundBuffer;
 import io.epona.shaded.io.netty.channel.ChannelPromise;
 import io.epona.shaded.io.netty.channel.socket.ChannelOutputShutdownEvent;
 import io.epona.shaded.io.netty.channel.socket.DuplexChannel;
@@ -50,6 +52,7 @@ public final class GatewaySocket {
     private final GatewayHost host;
     private final GatewaySettings settings;
     private final SocketBudget budget;
+    private final SocketMeter meter;
     private final CoreConnection core;
     private final SocketHeartbeats heartbeats = new SocketHeartbeats(this);
     private final Runnable flush = this::flush;
@@ -76,6 +79,7 @@ public final class GatewaySocket {
         this.host = host;
         this.settings = settings;
         this.budget = budget;
+        this.meter = new SocketMeter(this, budget);
         InetSocketAddress remote = (InetSocketAddress) channel.remoteAddress();
         this.address = remote == null ? "unknown" : remote.getHostString() + ":" + remote.getPort();
         this.core = new CoreConnection(channel.eventLoop(), host, passwordKeys, new CoreOwner());
@@ -85,7 +89,6 @@ public final class GatewaySocket {
         // A client that closes with unread messages resets its socket. A write then fails, and must not discard
         // the frames that are still to be read. The end of the input closes the channel.
         channel.config().setAutoClose(false);
-        budget.add(this);
         setHandshakeDeadline(Protocol.HANDSHAKE_TIMEOUT_MS);
         long keepAliveMs = settings.timeouts().keepAliveMs();
         TcpKeepAlive.start(
@@ -139,6 +142,15 @@ public final class GatewaySocket {
     /** Whether the client's frames are being read, so that its silence means something. */
     boolean isReading() {
         return !hasInputEnded && channel.config().isAutoRead();
+    }
+
+    /** How much input the socket may hold at present before it is paused, in bytes. */
+    public long inputLimit() {
+        return meter.account().inputLimit();
+    }
+
+    ProtocolHandler handler() {
+        return handler;
     }
 
     /** Gives the client this long from now to complete its handshake. A new socket has ten seconds. */
@@ -229,7 +241,7 @@ public final class GatewaySocket {
         } else {
             fail(error.code(), error.text());
         }
-        budget.remove(this);
+        budget.remove(meter.account());
         drop();
     }
 
@@ -249,25 +261,25 @@ public final class GatewaySocket {
         core.flush();
         isFlushRequested = false;
         if (core.hasEnded()) {
+            meter.onFlushed();
             return;
         } else if (isInHandshake && core.isOpened() && !hasInputEnded) {
             isInHandshake = false;
             setDeadline(0, null);
-            budget.onHandshakeComplete(this);
+            budget.onHandshakeComplete(meter.account());
         }
         core.guard(handler::beforeFlush);
         channel.flush();
         if (handler.awaitsAcknowledgements() && isOutputOpen()) {
             TcpQuickAck.request(channel);
         }
-        ChannelOutboundBuffer unsent = channel.unsafe().outboundBuffer();
-        budget.update(
-                this, handler.heldBytes() + core.heldBytes() + (unsent == null ? 0 : unsent.totalPendingWriteBytes()));
-        channel.config().setAutoRead(core.hasEnded() || !core.isCongested() && !handler.isCongested());
+        meter.onFlushed();
     }
 
     private void onEnded(CoreError error) {
         heartbeats.stop();
+        meter.account().closeQuotas();
+        requestFlush();
         try {
             handler.onEnded(error);
         } finally {
@@ -277,7 +289,7 @@ public final class GatewaySocket {
             setDeadline(error == null ? CLOSE_TIMEOUT_MS : LINGER_MS, this::drop);
             channel.closeFuture().addListener(closed -> {
                 setDeadline(0, null);
-                budget.remove(this);
+                budget.remove(meter.account());
             });
         }
     }
@@ -303,18 +315,18 @@ public final class GatewaySocket {
         }
 
         @Override
-        public long prefetchBytes() {
-            return budget.prefetchBytes();
+        public void onFramesRead() {
+            if (meter.account().isOutputScarce()) {
+                // A topic's copies arrive for all its subscribers before any requested flush.
+                flush();
+            } else {
+                requestFlush();
+            }
         }
 
         @Override
-        public boolean tryAdmit(int length) {
-            return budget.tryAdmit(GatewaySocket.this, length);
-        }
-
-        @Override
-        public void awaitRoom(int length, Runnable task) {
-            budget.awaitRoom(GatewaySocket.this, length, task);
+        public Account account() {
+            return meter.account();
         }
 
         @Override
@@ -331,7 +343,9 @@ public final class GatewaySocket {
             if (hasInputEnded || core.hasEnded()) {
                 ReferenceCountUtil.release(input);
             } else {
+                int length = ((ByteBuf) input).readableBytes();
                 context.fireChannelRead(input);
+                meter.onRead(length);
                 requestFlush();
             }
         }
@@ -339,6 +353,7 @@ public final class GatewaySocket {
         @Override
         public void write(ChannelHandlerContext context, Object output, ChannelPromise promise) {
             heartbeats.onWrite();
+            meter.onWrite(((ByteBuf) output).readableBytes());
             context.write(output, promise);
         }
 

@@ -23,8 +23,21 @@ public interface ProtocolHandler {
         return false;
     }
 
-    /** The heap and direct memory in which the protocol holds this client's input and state, in bytes. */
-    long heldBytes();
+    /** The memory of the input that is not a whole message yet. */
+    long partialInputBytes();
+
+    /** The memory of the frames that the protocol keeps until the core has responded. */
+    default long queuedInputBytes() {
+        return 0;
+    }
+
+    /** The memory of the messages that are polled, and not yet wholly written to the channel. */
+    default long pendingOutputBytes() {
+        return 0;
+    }
+
+    /** The estimated memory of subscriptions, links, transactions and unsettled deliveries. */
+    long stateBytes();
 
     /** Whether the protocol has so much unprocessed input that no more should be read. */
     default boolean isCongested() {

@@ -32,8 +32,6 @@ import java.util.Optional;
  */
 final class StompConnection extends ChannelInboundHandlerAdapter implements ProtocolHandler {
     private static final AsyncLogger LOGGER = AsyncLogger.of(StompConnection.class);
-    private static final int MAX_UNREAD_RECEIPT_BYTES = 1024 * 1024;
-    private static final int RECEIPT_BYTES = 128;
 
     private final GatewaySocket socket;
     private final FrameReader reader = new FrameReader();
@@ -50,8 +48,8 @@ final class StompConnection extends ChannelInboundHandlerAdapter implements Prot
     private CoreError inputError;
 
     private String disconnectReceipt;
-    /** The receipts that were written since the socket stopped being writable. */
-    private long unreadReceiptBytes;
+    /** Of the latest frame, which is kept while it holds back the others. */
+    private int lastBodyLength;
 
     StompConnection(GatewaySocket socket, AllowedOrigins origins) {
         this.socket = socket;
@@ -103,6 +101,7 @@ final class StompConnection extends ChannelInboundHandlerAdapter implements Prot
 
     private void onFrame(Frame frame) {
         Command command = frame.command();
+        lastBodyLength = frame.body().length;
         if (command == Command.DISCONNECT && session != null) {
             disconnectReceipt = frame.header("receipt");
             session.onDisconnect();
@@ -159,7 +158,6 @@ final class StompConnection extends ChannelInboundHandlerAdapter implements Prot
     }
 
     private void writeReceipt(String id) {
-        unreadReceiptBytes += socket.isWritable() ? 0 : RECEIPT_BYTES + id.length();
         transport.write(receipt(id));
     }
 
@@ -214,7 +212,6 @@ final class StompConnection extends ChannelInboundHandlerAdapter implements Prot
 
     @Override
     public void onWritable() {
-        unreadReceiptBytes = 0;
         if (session != null) {
             session.onWritable();
         }
@@ -226,18 +223,23 @@ final class StompConnection extends ChannelInboundHandlerAdapter implements Prot
     }
 
     @Override
-    public long heldBytes() {
-        return reader.heldBytes()
-                + transport.heldBytes()
-                + receipts.heldBytes()
-                + (session == null ? 0 : session.heldBytes());
+    public long partialInputBytes() {
+        return transport.heldBytes() + (gate.isOpen() ? reader.heldBytes() : 0);
     }
 
-    /** Unread messages do not count: the heartbeats and acknowledgements of a slow consumer must still be read. */
+    @Override
+    public long queuedInputBytes() {
+        return receipts.heldBytes() + (gate.isOpen() ? 0 : reader.heldBytes()) + (gate.isOpen() || gate.isShut() ? 0 : lastBodyLength);
+    }
+
+    @Override
+    public long stateBytes() {
+        return session == null ? 0 : session.heldBytes();
+    }
+
     @Override
     public boolean isCongested() {
         return !gate.isOpen() && reader.unreadBytes() > FrameReader.MAX_HEAD_LENGTH
-                || receipts.isCongested()
-                || unreadReceiptBytes > MAX_UNREAD_RECEIPT_BYTES && socket.isOutputOpen();
+                || receipts.isCongested();
     }
 }

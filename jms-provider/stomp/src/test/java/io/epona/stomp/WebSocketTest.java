@@ -6,11 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.epona.gateway.GatewayServer;
 import io.epona.gateway.GatewaySocket;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.gateway.GatewayHost;
+import io.epona.protocol.gateway.GatewayPlatform;
 import io.epona.protocol.gateway.GatewaySettings;
 import io.epona.protocol.gateway.IdleTimeouts;
 import io.epona.shaded.io.netty.channel.ChannelHandlerContext;
 import io.epona.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
 import io.epona.stomp.transport.AllowedOrigins;
+import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -145,8 +148,11 @@ class WebSocketTest {
     @CsvSource({"false,CONNECT,ERROR", "true,Cookie: a,HTTP/1.1 408", "true,'',ERROR"})
     void shouldEndAStalledHandshake(boolean isHttp, String lastLine, String expected) throws Exception {
         InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-        GatewaySettings settings = new GatewaySettings(address, null, false, 10, 1 << 20, List.of(), IdleTimeouts.DEFAULT);
-        try (GatewayServer server = GatewayServer.start("stomp", null, settings, WebSocketTest::withShortDeadline);
+        GatewaySettings settings = new GatewaySettings(address, null, false, 10, 1 << 20, 1 << 10, List.of(), IdleTimeouts.DEFAULT);
+        // A handshake that never ends needs only the platform.
+        GatewayHost host = (GatewayHost) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {GatewayHost.class}, (proxy, method, none) -> GatewayPlatform.SYSTEM);
+        try (GatewayServer server = GatewayServer.start("stomp", host, settings, WebSocketTest::withShortDeadline);
                 RawClient client = new RawClient(server.port())) {
             String replies =
                     client.write((isHttp ? REQUEST : "") + lastLine + "\r\n").readToEnd();

@@ -89,12 +89,14 @@ public final class FrameReader {
         return new Frame(channel, performative, bytes, body.position());
     }
 
-    /** Frees the input that has been read. An idle connection keeps no buffer. */
+    /** Frees the input that has been read. An idle connection keeps no buffer, and the start of a frame keeps a small one. */
     public void compact() {
         if (!input.isReadable()) {
             clear();
-        } else if (input.refCnt() == 1) {
-            input.discardSomeReadBytes();
+        } else if (input.capacity() > 2 * input.readableBytes()) {
+            ByteBuf rest = input.alloc().buffer(input.readableBytes()).writeBytes(input);
+            input.release();
+            input = rest;
         }
     }
 

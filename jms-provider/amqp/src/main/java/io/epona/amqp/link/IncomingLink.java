@@ -24,7 +24,9 @@ final class IncomingLink implements Link {
     private static final int MAX_WINDOW = 2_048;
     private static final int MIN_WINDOW = 2;
     /** The window is sized for this many bytes, so that a blocked link seldom has to pause its whole connection. */
-    private static final int WINDOW_BYTES = 4 * 1024 * 1024;
+    private static final int MAX_WINDOW_BYTES = 4 * 1024 * 1024;
+    /** Fits the core's own window, so it takes none of the gateway's buffers. */
+    private static final int MIN_WINDOW_BYTES = 1024 * 1024;
 
     private static final int ASSUMED_MESSAGE_LENGTH = 8 * 1024;
 
@@ -64,7 +66,8 @@ final class IncomingLink implements Link {
     }
 
     private void grantCredit() {
-        int window = (int) Math.max(MIN_WINDOW, Math.min(MAX_WINDOW, WINDOW_BYTES / (averageLength + 1)));
+        long bytes = Math.min(MAX_WINDOW_BYTES, MIN_WINDOW_BYTES + context.inputLimit());
+        int window = (int) Math.max(MIN_WINDOW, Math.min(MAX_WINDOW, bytes / (averageLength + 1)));
         if (credit + withoutOutcome <= window / 2 && !endpoint.isDetached()) {
             credit = window - withoutOutcome;
             endpoint.flow(deliveryCount, credit, false);
@@ -105,7 +108,7 @@ final class IncomingLink implements Link {
             parts = parts == null ? new PartialMessage() : parts;
             long heldBefore = parts.heldBytes();
             parts.append(frame.bytes(), frame.payloadOffset());
-            context.hold(parts.heldBytes() - heldBefore);
+            context.holdInput(parts.heldBytes() - heldBefore);
             if (!transfer.getMore()) {
                 complete(parts.join());
             }
@@ -132,7 +135,7 @@ final class IncomingLink implements Link {
         if (transaction != null) {
             transaction.addIncomplete(-1);
         }
-        context.hold(parts == null ? 0 : -parts.heldBytes());
+        context.holdInput(parts == null ? 0 : -parts.heldBytes());
         first = null;
         transaction = null;
         parts = null;

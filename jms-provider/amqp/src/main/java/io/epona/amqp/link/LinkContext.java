@@ -22,6 +22,8 @@ public final class LinkContext {
     private final Set<Runnable> stalled = new LinkedHashSet<>();
 
     private long heldBytes;
+    private long partialInputBytes;
+    private long pendingOutputBytes;
 
     /** @param containerId the client's, to which its subscription names belong */
     public LinkContext(
@@ -90,13 +92,38 @@ public final class LinkContext {
         }
     }
 
-    /** Charges state or a partial message to the gateway's budget; a negative amount frees it. */
+    /** Charges state to the gateway's budget; a negative amount frees it. */
     void hold(long bytes) {
         heldBytes += bytes;
     }
 
-    /** The estimated size of the sessions, links, transactions, unsettled deliveries and partial messages. */
-    public long heldBytes() {
+    /** Likewise for a message that is arriving. */
+    void holdInput(long bytes) {
+        partialInputBytes += bytes;
+    }
+
+    /** Likewise for a message that is being sent. */
+    void holdOutput(long bytes) {
+        pendingOutputBytes += bytes;
+    }
+
+    /** How much input the connection may hold at present before it is paused. */
+    long inputLimit() {
+        return socket.inputLimit();
+    }
+
+    /** The size of the messages of which only the first frames have arrived. */
+    public long partialInputBytes() {
+        return partialInputBytes;
+    }
+
+    /** The size of the messages of which only the first frames have been written. */
+    public long pendingOutputBytes() {
+        return pendingOutputBytes;
+    }
+
+    /** The estimated size of the sessions, links, transactions and unsettled deliveries. */
+    public long stateBytes() {
         return heldBytes + transactions.heldBytes();
     }
 }

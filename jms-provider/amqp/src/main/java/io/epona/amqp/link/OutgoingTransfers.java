@@ -90,7 +90,7 @@ final class OutgoingTransfers {
         link = next;
         payload = message.payload();
         offset = 0;
-        context.hold(payload.length);
+        context.holdOutput(payload.length);
         transfer = new Transfer()
                 .setHandle(next.endpoint().request().getHandle())
                 .setDeliveryId(id)
@@ -104,7 +104,7 @@ final class OutgoingTransfers {
     }
 
     private void endMessage() {
-        context.hold(-payload.length);
+        context.holdOutput(-payload.length);
         link = null;
         payload = null;
     }

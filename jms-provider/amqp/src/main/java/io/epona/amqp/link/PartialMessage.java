@@ -6,29 +6,33 @@ import java.util.List;
 
 /** The frames of a message so far, in chunks, so that growing it never needs a second copy. */
 final class PartialMessage {
-    private static final int CHUNK_LENGTH = 64 * 1024;
+    private static final int MIN_CHUNK_LENGTH = 1024;
+    private static final int MAX_CHUNK_LENGTH = 64 * 1024;
 
     private final List<byte[]> chunks = new ArrayList<>();
     private int length;
+    private int capacity;
 
     int length() {
         return length;
     }
 
     long heldBytes() {
-        return (long) chunks.size() * CHUNK_LENGTH;
+        return capacity;
     }
 
     /** Appends the bytes from an offset to their end. */
     void append(byte[] bytes, int offset) {
         int from = offset;
         while (from < bytes.length) {
-            int used = length % CHUNK_LENGTH;
-            if (used == 0) {
-                chunks.add(new byte[CHUNK_LENGTH]);
+            if (length == capacity) {
+                int wanted = Math.max(Math.max(MIN_CHUNK_LENGTH, length / 8), bytes.length - from);
+                chunks.add(new byte[Math.min(MAX_CHUNK_LENGTH, wanted)]);
+                capacity += chunks.get(chunks.size() - 1).length;
             }
-            int count = Math.min(bytes.length - from, CHUNK_LENGTH - used);
-            System.arraycopy(bytes, from, chunks.get(chunks.size() - 1), used, count);
+            byte[] last = chunks.get(chunks.size() - 1);
+            int count = Math.min(bytes.length - from, capacity - length);
+            System.arraycopy(bytes, from, last, last.length - (capacity - length), count);
             from += count;
             length += count;
         }
@@ -36,7 +40,7 @@ final class PartialMessage {
 
     byte[] join() {
         ByteBuffer whole = ByteBuffer.allocate(length);
-        chunks.forEach(chunk -> whole.put(chunk, 0, Math.min(CHUNK_LENGTH, whole.remaining())));
+        chunks.forEach(chunk -> whole.put(chunk, 0, Math.min(chunk.length, whole.remaining())));
         return whole.array();
     }
 }

@@ -1,5 +1,6 @@
 package io.epona.broker.runtime;
 
+import io.epona.protocol.gateway.GatewayUsage;
 import java.util.function.Supplier;
 
 /** The event loop on which the broker core runs. */
@@ -28,11 +29,11 @@ public interface BrokerEventLoop {
 
     /** Returns the sockets' usage of their budgets; all 0 for a loop without sockets. */
     default SocketUsage socketUsage() {
-        return new SocketUsage(0, 0, 0, 0);
+        return new SocketUsage(0, 0, 0, 0, GatewayUsage.NONE);
     }
 
     /** Established sockets, and the direct memory of frames that are partly received or not sent yet. */
-    record SocketUsage(long sockets, long socketBudget, long bufferBytes, long bufferBudgetBytes) {}
+    record SocketUsage(long sockets, long socketBudget, long bufferBytes, long bufferBudgetBytes, GatewayUsage gateways) {}
 
     /** A scheduled task. */
     @FunctionalInterface

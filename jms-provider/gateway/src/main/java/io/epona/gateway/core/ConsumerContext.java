@@ -1,5 +1,7 @@
 package io.epona.gateway.core;
 
+import io.epona.gateway.budget.Account;
+
 /** The connection state and callbacks that consumers and browsers use. */
 interface ConsumerContext {
     CoreConsumers consumers();
@@ -9,17 +11,8 @@ interface ConsumerContext {
     /** Hands the deliveries that open transactions have acknowledged over to them, before their consumer closes. */
     void loadIntoTransactions(CoreConsumer consumer);
 
-    /** Counts fetched bytes towards the gateway's budget; a negative amount frees them. */
-    void addPrefetched(long bytes);
-
-    /** How many bytes a consumer may fetch ahead of its client. */
-    long prefetchBytes();
-
-    /** Whether the gateway has room for a delivery now. If so, the delivery is counted. */
-    boolean tryAdmit(int length);
-
-    /** Runs a task later, when it is this delivery's turn to take room. */
-    void awaitRoom(int length, Runnable task);
+    /** The socket's part of the gateway's budget. */
+    Account account();
 
     void requestFlush();
 

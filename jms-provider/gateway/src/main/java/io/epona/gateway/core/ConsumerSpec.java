@@ -1,6 +1,7 @@
 package io.epona.gateway.core;
 
 import io.epona.gateway.message.Address;
+import io.epona.protocol.wire.DestinationKind;
 
 /**
  * What a consumer reads.
@@ -16,4 +17,15 @@ public record ConsumerSpec(Address address, String selector, boolean isNoLocal, 
      * @param clientId to which the name belongs; empty only for a shared subscription
      */
     public record Subscription(String clientId, String name, boolean isDurable, boolean isShared) {}
+
+    /** Whether each message goes to only one of the consumers that read the same {@link #source}. */
+    boolean isWorkQueue() {
+        return address.kind() == DestinationKind.QUEUE || subscription != null && subscription.isShared();
+    }
+
+    /** Identifies the queue, the topic or the shared subscription. */
+    String source() {
+        String shared = subscription != null && subscription.isShared() ? "\n" + subscription.name() : "";
+        return address.kind() + ":" + address.name() + shared;
+    }
 }

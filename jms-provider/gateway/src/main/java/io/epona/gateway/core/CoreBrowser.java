@@ -1,5 +1,6 @@
 package io.epona.gateway.core;
 
+import io.epona.gateway.budget.DeliveryQuota;
 import java.util.ArrayDeque;
 
 /** Reads a snapshot of a queue page by page, as the client has credit. */
@@ -12,10 +13,14 @@ final class CoreBrowser implements MessageSource {
     private final PendingRequests requests;
     private final ConsumerSpec spec;
     private final Runnable onAvailable;
+    private final DeliveryQuota quota;
     private final ArrayDeque<CoreDelivery> page = new ArrayDeque<>();
     private BrowsePosition position = START;
     /** The request that has no response yet; 0 for none. */
     private int request;
+
+    /** The length of a message that the gateway had no room for; 0 for none. Its page is requested again. */
+    private int deferredLength;
 
     private long credit;
     private Runnable onDrained;
@@ -32,13 +37,16 @@ final class CoreBrowser implements MessageSource {
         this.requests = requests;
         this.spec = spec;
         this.onAvailable = onAvailable;
+        this.quota = connection.account().openQuota(spec.source(), false, () -> connection.execute(this::advance));
     }
 
     /** Validates the queue and the selector. The snapshot is taken with the first page. */
     CoreBrowser open(Completion onOpened) {
         request = requests.add(error -> {
             request = 0;
-            isClosed |= error != null;
+            if (error != null) {
+                stop();
+            }
             onOpened.done(error);
             advance();
         });
@@ -59,19 +67,28 @@ final class CoreBrowser implements MessageSource {
     }
 
     void onBrowsed(CoreDelivery delivery) {
-        if (!isClosed) {
+        if (isClosed || deferredLength > 0) {
+            return;
+        } else if (quota.tryAdmit(delivery.message().length)) {
             page.add(delivery);
-            connection.addPrefetched(delivery.message().length);
+        } else {
+            deferredLength = delivery.message().length;
+            dropPage();
         }
+    }
+
+    private void dropPage() {
+        page.forEach(delivery -> quota.onDropped(delivery.message().length));
+        page.clear();
     }
 
     @Override
     public CoreDelivery poll() {
-        CoreDelivery delivery = credit > 0 ? page.poll() : null;
+        CoreDelivery delivery = credit > 0 && request == 0 && quota.allowance() > 0 ? page.poll() : null;
         if (delivery != null) {
             credit--;
-            connection.addPrefetched(-delivery.message().length);
-            if (page.isEmpty() || credit == 0) {
+            quota.onPolled(delivery.message().length);
+            if (page.isEmpty() || credit == 0 || quota.allowance() == 0) {
                 connection.execute(this::advance);
             }
         }
@@ -81,14 +98,32 @@ final class CoreBrowser implements MessageSource {
     private void advance() {
         if (isClosed || request != 0) {
             return;
+        } else if (credit > 0 && quota.allowance() == 0) {
+            quota.cancel();
+            quota.awaitAllowance();
         } else if (credit > 0 && !page.isEmpty()) {
             onAvailable.run();
         } else if (credit > 0 && !position.isComplete()) {
+            requestPage();
+        } else {
+            quota.cancel();
+            endDrain();
+        }
+    }
+
+    private void requestPage() {
+        if ((deferredLength == 0 || quota.tryReserve(deferredLength)) && quota.window() > 0) {
+            int count = deferredLength > 0 ? 1 : (int) Math.min(credit, PAGE_MESSAGES);
+            deferredLength = 0;
             request = requests.add(BrowsePosition.class, this::onPage);
             connection.consumers().setBrowser(request, this);
-            frames.browse(request, spec, (int) Math.min(credit, PAGE_MESSAGES), connection.prefetchBytes(), position);
-        } else if (onDrained != null) {
-            Runnable task = onDrained;
+            frames.browse(request, spec, count, quota.window(), position);
+        }
+    }
+
+    private void endDrain() {
+        Runnable task = onDrained;
+        if (task != null) {
             onDrained = null;
             credit = 0;
             task.run();
@@ -98,8 +133,9 @@ final class CoreBrowser implements MessageSource {
     private void onPage(BrowsePosition next, CoreError error) {
         connection.consumers().setBrowser(request, null);
         request = 0;
+        quota.cancel();
         if (error == null) {
-            position = next;
+            position = deferredLength == 0 ? next : position;
             advance();
         } else if (!isClosed) {
             // As for a consumer whose queue is deleted, or whose permission is revoked.
@@ -110,13 +146,18 @@ final class CoreBrowser implements MessageSource {
     @Override
     public void settle(long deliveryId, Settlement settlement) {
         // A browser has no effect on its queue.
+        quota.onSettled();
     }
 
     @Override
     public void close(Completion onClosed) {
-        isClosed = true;
-        page.forEach(delivery -> connection.addPrefetched(-delivery.message().length));
-        page.clear();
+        stop();
         onClosed.done(null);
+    }
+
+    private void stop() {
+        isClosed = true;
+        dropPage();
+        quota.close();
     }
 }

@@ -1,5 +1,6 @@
 package io.epona.gateway.core;
 
+import io.epona.gateway.budget.Account;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
@@ -28,8 +29,8 @@ import org.agrona.DirectBuffer;
 public final class CoreConnection {
     private static final AsyncLogger LOGGER = AsyncLogger.of(CoreConnection.class);
     private static final int MAX_IDLE_SESSIONS = 16;
-    /** So many times a consumer's prefetch may wait for the core's credit before the client's socket is paused. */
-    private static final long BUFFERED_PER_PREFETCHED = 32;
+    /** So much may wait for the core's credit before the client's socket is paused, whatever the budget allows. */
+    private static final long MAX_BUFFERED_BYTES = 8 * 1024 * 1024;
 
     private static final int MAX_PENDING_REQUESTS = 1_024;
     private static final CoreError LINK_CLOSED =
@@ -55,7 +56,7 @@ public final class CoreConnection {
     private int maxMessageLength;
     private int lastSession = CoreFrameWriter.CONSUMER_SESSION;
     private long bufferedBytes;
-    private long prefetchedBytes;
+    private long messageCount;
     private volatile boolean hasEnded;
 
     /** The client's socket. */
@@ -66,14 +67,11 @@ public final class CoreConnection {
         /** Asks for a call of {@link CoreConnection#flush} before the event loop waits again. */
         void requestFlush();
 
-        /** How many bytes a consumer may fetch ahead of its client. */
-        long prefetchBytes();
+        /** Frames from the core have been processed. Flushes now or later. */
+        void onFramesRead();
 
-        /** Whether the gateway has room for a delivery now. If so, the delivery is counted. */
-        boolean tryAdmit(int length);
-
-        /** Runs a task later, when it is this delivery's turn to take room. */
-        void awaitRoom(int length, Runnable task);
+        /** The socket's part of the gateway's budget. */
+        Account account();
 
         /**
          * The connection has ended, and the core requeues its unsettled deliveries. Called once.
@@ -290,18 +288,39 @@ public final class CoreConnection {
 
     /** Whether so much is waiting for the core that nothing more should be read from the client. */
     public boolean isCongested() {
-        return bufferedBytes > BUFFERED_PER_PREFETCHED * owner.prefetchBytes()
+        return bufferedBytes > MAX_BUFFERED_BYTES
                 || requests.count() > MAX_PENDING_REQUESTS
                 || link != null && !link.isWritable();
     }
 
-    /** The bytes of the messages that are on their way through this connection, in either direction. */
-    public long heldBytes() {
-        return hasEnded ? 0 : bufferedBytes + prefetchedBytes + (link == null ? 0 : link.backlogLength());
+    /** Whether the client has sessions, and the core gives none of them credit. */
+    public boolean isBlocked() {
+        return sessions.size() > idleSessions.size()
+                && sessions.values().stream().allMatch(session -> !session.hasCredit() || idleSessions.contains(session));
     }
 
-    void addBuffered(long bytes) {
-        bufferedBytes += bytes;
+    /** The bytes that wait for the core's credit, or for the core to read them. */
+    public long queuedBytes() {
+        return bufferedBytes + linkBacklog();
+    }
+
+    /** The bytes that the core has yet to read. */
+    public long linkBacklog() {
+        return hasEnded ? 0 : frames.length() + (link == null ? 0 : link.backlogLength());
+    }
+
+    /** How many messages the client has sent. */
+    public long messageCount() {
+        return messageCount;
+    }
+
+    void addBuffered(int messageLength) {
+        messageCount++;
+        bufferedBytes += messageLength;
+    }
+
+    void removeBuffered(int messageLength) {
+        bufferedBytes -= messageLength;
     }
 
     UUID id() {
@@ -325,23 +344,8 @@ public final class CoreConnection {
         }
 
         @Override
-        public void addPrefetched(long bytes) {
-            prefetchedBytes += bytes;
-        }
-
-        @Override
-        public long prefetchBytes() {
-            return owner.prefetchBytes();
-        }
-
-        @Override
-        public boolean tryAdmit(int length) {
-            return owner.tryAdmit(length);
-        }
-
-        @Override
-        public void awaitRoom(int length, Runnable task) {
-            owner.awaitRoom(length, task);
+        public Account account() {
+            return owner.account();
         }
 
         @Override
@@ -383,7 +387,7 @@ public final class CoreConnection {
 
         @Override
         public void onFramesEnd() {
-            owner.requestFlush();
+            owner.onFramesRead();
         }
 
         @Override

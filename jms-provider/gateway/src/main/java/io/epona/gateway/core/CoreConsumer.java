@@ -1,5 +1,6 @@
 package io.epona.gateway.core;
 
+import io.epona.gateway.budget.DeliveryQuota;
 import io.epona.protocol.Protocol;
 import java.util.ArrayDeque;
 
@@ -15,6 +16,7 @@ public final class CoreConsumer implements MessageSource {
     private final PendingRequests requests;
     private final int number;
     private final Runnable onAvailable;
+    private final DeliveryQuota quota;
     private final ArrayDeque<CoreDelivery> arrived = new ArrayDeque<>();
 
     private boolean isOpen;
@@ -39,8 +41,6 @@ public final class CoreConsumer implements MessageSource {
     // Deliveries that the gateway had no room for. They are released, and fetched again once it has.
     private long firstDeferredId;
     private int deferredLength;
-    private boolean isAwaitingRoom;
-    private int reservedBytes;
 
     /** Null unless the client drains. */
     private Runnable onDrained;
@@ -50,12 +50,14 @@ public final class CoreConsumer implements MessageSource {
             CoreFrameWriter frames,
             PendingRequests requests,
             int number,
+            ConsumerSpec spec,
             Runnable onAvailable) {
         this.connection = connection;
         this.frames = frames;
         this.requests = requests;
         this.number = number;
         this.onAvailable = onAvailable;
+        this.quota = connection.account().openQuota(spec.source(), spec.isWorkQueue(), () -> connection.consumers().onChanged(this));
     }
 
     int number() {
@@ -72,6 +74,7 @@ public final class CoreConsumer implements MessageSource {
             connection.consumers().onChanged(this);
         } else {
             isClosed = true;
+            quota.close();
             connection.consumers().remove(this);
         }
     }
@@ -94,34 +97,15 @@ public final class CoreConsumer implements MessageSource {
         grantedBytes -= storedLength;
         isLookEmpty = false;
         int length = delivery.message().length;
-        if (firstDeferredId == 0 && (length <= reservedBytes || connection.tryAdmit(length))) {
+        if (firstDeferredId == 0 && quota.tryAdmit(length)) {
             arrived.add(delivery);
-            count(length);
+            arrivedBytes += length;
         } else if (firstDeferredId == 0) {
             firstDeferredId = delivery.id();
             deferredLength = length;
         }
         lastArrivedId = delivery.id();
-        reserve(0);
         connection.consumers().onChanged(this);
-    }
-
-    private void onRoom() {
-        isAwaitingRoom = false;
-        if (!isClosed) {
-            reserve(deferredLength);
-        }
-        connection.consumers().onChanged(this);
-    }
-
-    private void reserve(int bytes) {
-        connection.addPrefetched(bytes - reservedBytes);
-        reservedBytes = bytes;
-    }
-
-    private void count(long bytes) {
-        arrivedBytes += bytes;
-        connection.addPrefetched(bytes);
     }
 
     void notifyAvailable() {
@@ -132,7 +116,7 @@ public final class CoreConsumer implements MessageSource {
 
     @Override
     public CoreDelivery poll() {
-        CoreDelivery delivery = credit > 0 ? arrived.poll() : null;
+        CoreDelivery delivery = credit > 0 && !arrived.isEmpty() && quota.allowance() > 0 ? arrived.remove() : null;
         if (delivery != null || isWritingLong) {
             isWritingLong = delivery != null && delivery.message().length > Protocol.LARGE_FRAME_LENGTH;
             connection.consumers().onChanged(this);
@@ -140,7 +124,8 @@ public final class CoreConsumer implements MessageSource {
         if (delivery != null) {
             credit--;
             lastPolledId = delivery.id();
-            count(-delivery.message().length);
+            arrivedBytes -= delivery.message().length;
+            quota.onPolled(delivery.message().length);
         }
         return delivery;
     }
@@ -148,57 +133,91 @@ public final class CoreConsumer implements MessageSource {
     void reconcileCredit() {
         if (!isOpen || isClosed || isLooking) {
             return;
-        } else if (grantedMessages > 0 && (firstDeferredId != 0 || arrived.size() + grantedMessages > credit)) {
+        }
+        long wanted = Math.min(credit, quota.allowance());
+        if (grantedMessages > 0
+                && (firstDeferredId != 0 || arrived.size() + grantedMessages > credit || arrived.size() > wanted)) {
             look();
             isLookEmpty = false;
             return;
         }
         // No delivery is on its way now, so none can overtake those that are released.
-        releaseSurplus();
-        if ((isWritingLong || isAwaitingRoom) && credit > 0) {
-            return;
-        } else if (reservedBytes > 0) {
-            // The response ends the reservation, since another consumer may have taken the message.
-            grant();
-            look();
-            isLookEmpty = false;
+        releaseSurplus(wanted);
+        if (wanted == 0) {
+            pause();
+        } else if (!isWritingLong) {
+            fetch(wanted);
+        }
+    }
+
+    private void fetch(long wanted) {
+        if (deferredLength > 0) {
+            fetchDeferred(wanted);
         } else if (onDrained == null) {
-            grant();
-        } else if (credit == 0 || arrived.isEmpty() && isLookEmpty) {
-            Runnable task = onDrained;
-            onDrained = null;
-            credit = 0;
-            task.run();
-        } else if (arrived.isEmpty()) {
+            grant(wanted);
+        } else if (arrived.isEmpty() && isLookEmpty) {
+            endDrain();
+        } else if (arrived.isEmpty() && grant(wanted)) {
             // One Look may end early, at the byte credit.
-            grant();
             look();
         }
     }
 
-    private void releaseSurplus() {
+    private void pause() {
+        quota.cancel();
+        if (credit > 0) {
+            quota.awaitAllowance();
+        }
+        endDrain();
+    }
+
+    private void fetchDeferred(long wanted) {
+        if (arrived.isEmpty() && quota.tryReserve(deferredLength)) {
+            deferredLength = 0;
+            // The response ends the reservation, since another consumer may have taken the message.
+            grant(wanted);
+            look();
+            isLookEmpty = false;
+        } else if (arrived.isEmpty() && quota.isPrefetching()) {
+            // There may be no room until the client settles, which it does not while it waits for the drain.
+            endDrain();
+        }
+    }
+
+    private void endDrain() {
+        Runnable task = onDrained;
+        if (task != null) {
+            onDrained = null;
+            credit = 0;
+            quota.cancel();
+            task.run();
+        }
+    }
+
+    private void releaseSurplus(long wanted) {
         if (firstDeferredId != 0) {
             frames.settle(number, firstDeferredId, lastArrivedId, Settlement.RELEASE);
             firstDeferredId = 0;
-            isAwaitingRoom = true;
-            connection.awaitRoom(deferredLength, this::onRoom);
         }
-        while (arrived.size() > credit) {
+        while (arrived.size() > wanted) {
             CoreDelivery surplus = arrived.removeLast();
-            count(-surplus.message().length);
-            settle(surplus.id(), Settlement.RELEASE);
+            arrivedBytes -= surplus.message().length;
+            quota.onDropped(surplus.message().length);
+            frames.settle(number, surplus.id(), surplus.id(), Settlement.RELEASE);
         }
     }
 
-    private void grant() {
-        long window = connection.prefetchBytes();
-        long messages = Math.max(0, Math.min(credit, MAX_GRANTED_MESSAGES) - arrived.size() - grantedMessages);
+    /** Returns false while the client's socket is full. */
+    private boolean grant(long wanted) {
+        long window = quota.window();
+        long messages = Math.max(0, Math.min(wanted, MAX_GRANTED_MESSAGES) - arrived.size() - grantedMessages);
         long bytes = Math.max(0, window - arrivedBytes - grantedBytes);
-        if (messages > 0 || grantedMessages > 0 && bytes > window / 4) {
+        if (window > 0 && (messages > 0 || grantedMessages > 0 && bytes > window / 4)) {
             grantedMessages += messages;
             grantedBytes += bytes;
             frames.consumerCredit(number, messages, bytes);
         }
+        return window > 0;
     }
 
     private void look() {
@@ -208,7 +227,7 @@ public final class CoreConsumer implements MessageSource {
             isLooking = false;
             grantedMessages = 0;
             grantedBytes = 0;
-            reserve(0);
+            quota.cancel();
             connection.consumers().onChanged(this);
         });
         frames.look(request, number);
@@ -217,6 +236,11 @@ public final class CoreConsumer implements MessageSource {
     @Override
     public void settle(long deliveryId, Settlement settlement) {
         frames.settle(number, deliveryId, deliveryId, settlement);
+        quota.onSettled();
+    }
+
+    void onAcknowledgedInTransaction() {
+        quota.onSettled();
     }
 
     @Override
@@ -236,8 +260,7 @@ public final class CoreConsumer implements MessageSource {
     void stop(Completion onStopped) {
         isClosed = true;
         arrived.clear();
-        count(-arrivedBytes);
-        reserve(0);
+        quota.close();
         connection.consumers().remove(this);
         frames.closeConsumer(requests.add(onStopped), number, lastPolledId);
     }

@@ -40,7 +40,7 @@ public final class CoreConsumers {
      */
     public CoreConsumer open(ConsumerSpec spec, Runnable onAvailable, Completion onOpened) {
         openSession();
-        CoreConsumer consumer = new CoreConsumer(connection, frames, requests, nextNumber(), onAvailable);
+        CoreConsumer consumer = new CoreConsumer(connection, frames, requests, nextNumber(), spec, onAvailable);
         byNumber.put(consumer.number(), consumer);
         int request = requests.add(error -> {
             consumer.onOpened(error == null);

@@ -103,6 +103,10 @@ public final class CoreSession {
         return settledSequence + transactedSends;
     }
 
+    boolean hasCredit() {
+        return credit > 0;
+    }
+
     boolean isTransacted() {
         return isTransacted;
     }
@@ -158,7 +162,7 @@ public final class CoreSession {
 
     private Completion release(Operation operation) {
         if (operation.message() != null) {
-            connection.addBuffered(-operation.message().length);
+            connection.removeBuffered(operation.message().length);
         }
         return operation.completion();
     }

@@ -48,6 +48,7 @@ public final class CoreTransaction {
             fail(new CoreError(ErrorCode.TAKEN_BY_OTHERS, "the consumer of an acknowledged message was closed"));
             return;
         }
+        consumer.onAcknowledgedInTransaction();
         deliveries.computeIfAbsent(consumer, any -> new LongArrayList()).addLong(deliveryId);
     }
 
@@ -68,7 +69,7 @@ public final class CoreTransaction {
                     loaded.add(new LoadedConsumer(number, part.size()));
                 } else {
                     fail(error);
-                    part.forEach(id -> consumer.settle(id, Settlement.REDELIVER));
+                    part.forEach(id -> frames.settle(consumer.number(), id, id, Settlement.REDELIVER));
                 }
                 if (--pendingLoads == 0 && onLoaded != null) {
                     onLoaded.run();

@@ -11,6 +11,7 @@ import javax.net.ssl.SSLContext;
  * @param requiresTls whether the port rejects clients without TLS
  * @param socketLimit how many sockets may be open
  * @param bufferBytes how much all its connections may buffer together
+ * @param messageSize the length of the longest message that the core accepts
  * @param origins from which web pages may open a WebSocket
  */
 public record GatewaySettings(
@@ -19,5 +20,6 @@ public record GatewaySettings(
         boolean requiresTls,
         int socketLimit,
         long bufferBytes,
+        int messageSize,
         List<String> origins,
         IdleTimeouts timeouts) {}

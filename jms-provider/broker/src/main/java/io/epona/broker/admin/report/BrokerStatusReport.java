@@ -70,7 +70,12 @@ final class BrokerStatusReport implements Report {
             "lastBackupMs",
             "queuePageBytes",
             "queuePageReads",
-            "duplicatesDropped");
+            "duplicatesDropped",
+            "gatewayBufferBytes",
+            "gatewayBufferBudgetBytes",
+            "gatewayPausedSenders",
+            "gatewayPausedReceivers",
+            "gatewayEvictions");
 
     private final BrokerState state;
     private final DeliveryScheduler deliveries;
@@ -168,6 +173,11 @@ final class BrokerStatusReport implements Report {
                 indexedJournal.lastBackupMs(),
                 pager == null ? 0L : pager.fileLength(),
                 pager == null ? 0L : pager.readCount(),
-                state.router().duplicates().droppedCount());
+                state.router().duplicates().droppedCount(),
+                sockets.gateways().bufferBytes(),
+                sockets.gateways().bufferBudgetBytes(),
+                sockets.gateways().pausedSenders(),
+                sockets.gateways().pausedReceivers(),
+                sockets.gateways().evictions());
     }
 }

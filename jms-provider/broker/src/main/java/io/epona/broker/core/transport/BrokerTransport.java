@@ -6,6 +6,7 @@ import io.epona.broker.settings.Budgets;
 import io.epona.journal.DurabilityListener;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.WaitTimeouts;
+import io.epona.protocol.gateway.GatewayUsage;
 import io.epona.protocol.loop.LoopClock;
 import io.epona.protocol.transport.FrameLink;
 import io.epona.protocol.transport.FrameListener;
@@ -57,6 +58,7 @@ public final class BrokerTransport implements BrokerEventLoop, DurabilityListene
     private final SocketResourceBudgets socketBudgets;
     private final DeliveryBackpressure backpressure;
 
+    private volatile Supplier<GatewayUsage> gatewayUsage = () -> GatewayUsage.NONE;
     private BrokerCore core;
     private final List<Channel> serverChannels = new ArrayList<>();
     private TlsAcceptor tls;
@@ -283,13 +285,19 @@ public final class BrokerTransport implements BrokerEventLoop, DurabilityListene
         flushPeers();
     }
 
+    /** Adds the gateways to {@link #socketUsage}. The supplier must not block. Any thread. */
+    public void reportGateways(Supplier<GatewayUsage> usage) {
+        gatewayUsage = usage;
+    }
+
     @Override
     public SocketUsage socketUsage() {
         return new SocketUsage(
                 socketBudgets.socketCount(),
                 socketBudgets.socketLimit(),
                 socketBudgets.bufferBytes(),
-                2 * budgets.socketBuffers());
+                2 * budgets.socketBuffers(),
+                gatewayUsage.get());
     }
 
     @Override
