@@ -105,14 +105,14 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter implements Proto
             }
             reader.compact();
             if (hasInputEnded && gate.isOpen()) {
-                socket.close(inputError);
+                close(inputError);
             }
         } catch (AmqpException e) {
             violation = e;
             boolean isMalformed = e.condition().equals(AmqpError.DECODE_ERROR)
                     || e.condition().equals(ConnectionError.FRAMING_ERROR);
             gate.shut();
-            socket.close(new CoreError(
+            close(new CoreError(
                     isMalformed ? ErrorCode.MALFORMED_FRAME : ErrorCode.PROTOCOL_VIOLATION, e.getMessage()));
         } finally {
             isReading = false;
@@ -141,6 +141,11 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter implements Proto
         socket.setHandshakeDeadline(OPEN_TIMEOUT_MS);
     }
 
+    private void close(CoreError error) {
+        sessions.values().forEach(AmqpSession::onConnectionClosing);
+        socket.close(error);
+    }
+
     private boolean readFrame() {
         Frame frame = reader.next(phase == Phase.SASL);
         if (frame == null || frame.body() == null) {
@@ -153,7 +158,7 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter implements Proto
             onOpen(open);
         } else if (frame.body() instanceof Close) {
             gate.shut();
-            socket.close(null);
+            close(null);
         } else if (frame.body() instanceof Begin begin) {
             onBegin(frame.channel(), begin);
         } else {

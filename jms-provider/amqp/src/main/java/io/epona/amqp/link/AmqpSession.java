@@ -138,6 +138,15 @@ public final class AmqpSession {
         });
     }
 
+    /** The connection is about to end, with or without the client's {@code close}. */
+    public void onConnectionClosing() {
+        for (LinkEndpoint endpoint : links.values()) {
+            if (endpoint.link() instanceof ConsumerLink consumer) {
+                consumer.onConnectionClosing();
+            }
+        }
+    }
+
     private void write(Object performative) {
         context.writer().write(channel, performative);
     }

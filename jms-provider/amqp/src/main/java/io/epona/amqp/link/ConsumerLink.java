@@ -26,12 +26,16 @@ final class ConsumerLink implements Link {
     private final OutgoingTransfers outgoing;
     private final SourceRequest request;
     private final Set<SentDelivery> unsettled = new LinkedHashSet<>();
+    private final ReturnedDeliveries returned;
     private ConsumerSpec spec;
     private MessageSource source;
     private int deliveryCount;
     private long credit;
     private boolean isDraining;
     private boolean isFlowDue;
+    /** Whether the source has yet to get the credit, lest new messages overtake those that are being returned. */
+    private boolean isCreditDue;
+
     private boolean hasTurn;
     /** The presettled delivery that is being sent; 0 for none. */
     private long presettledId;
@@ -44,6 +48,7 @@ final class ConsumerLink implements Link {
         this.context = endpoint.context();
         this.outgoing = outgoing;
         this.request = new SourceRequest(endpoint.request(), context);
+        this.returned = new ReturnedDeliveries(this);
     }
 
     LinkEndpoint endpoint() {
@@ -100,17 +105,53 @@ final class ConsumerLink implements Link {
 
     @Override
     public void onFlow(Flow flow) {
+        long former = credit;
         if (flow.hasLinkCredit()) {
             int known = flow.hasDeliveryCount() ? (int) flow.getDeliveryCount() : 0;
             credit = Math.max(0, flow.getLinkCredit() - Integer.toUnsignedLong(deliveryCount - known));
         }
+        isCreditDue = !returned.isEmpty() && !isDraining && credit >= former;
         isDraining = flow.getDrain();
+        if (!isCreditDue) {
+            passOnCredit();
+        }
+        if (!isDraining && flow.getEcho()) {
+            writeFlow();
+        }
+    }
+
+    private void passOnCredit() {
+        isCreditDue = false;
         source.setCredit(credit);
         if (isDraining) {
             source.drain(this::onDrained);
-        } else if (flow.getEcho()) {
-            writeFlow();
         }
+    }
+
+    /** Passes on an outcome that the client has settled, and whose effect it therefore does not wait for. */
+    void onSettled(long deliveryId, Settlement settlement) {
+        if (settlement == Settlement.RELEASE || settlement == Settlement.REDELIVER) {
+            returned.add(deliveryId, settlement);
+        } else {
+            settle(deliveryId, settlement);
+        }
+    }
+
+    /** Settles a delivery at once, after those that were returned before it. */
+    void settle(long deliveryId, Settlement settlement) {
+        returned.passOn();
+        source.settle(deliveryId, settlement);
+    }
+
+    /** The outcomes that had to wait have gone to the core. */
+    void onReturned() {
+        if (isCreditDue) {
+            passOnCredit();
+        }
+    }
+
+    void onConnectionClosing() {
+        returned.abandon();
     }
 
     private void onDrained() {
@@ -146,10 +187,7 @@ final class ConsumerLink implements Link {
                         spec.address().name(),
                         e.getMessage());
                 source.settle(delivery.id(), Settlement.DEAD_LETTER);
-                source.setCredit(credit);
-                if (isDraining) {
-                    source.drain(this::onDrained);
-                }
+                passOnCredit();
             }
         }
         hasTurn = false;
@@ -190,6 +228,7 @@ final class ConsumerLink implements Link {
             onReleased.done(null);
             return;
         }
+        returned.abandon();
         source.close(error -> request.release(spec, isClosing, onReleased));
     }
 }

@@ -7,6 +7,8 @@ import io.epona.gateway.GatewaySocket;
 import io.epona.gateway.core.CoreConnection;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
 /** What the sessions and links of one open connection share. */
@@ -90,6 +92,11 @@ public final class LinkContext {
             stalled.remove(next);
             next.run();
         }
+    }
+
+    /** Runs a task later, unless the connection has ended by then. */
+    Future<?> schedule(long delayMs, Runnable task) {
+        return socket.channel().eventLoop().schedule(() -> core().guard(task), delayMs, TimeUnit.MILLISECONDS);
     }
 
     /** Charges state to the gateway's budget; a negative amount frees it. */

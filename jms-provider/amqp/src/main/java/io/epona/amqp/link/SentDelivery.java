@@ -50,10 +50,14 @@ final class SentDelivery implements AmqpTransaction.Delivery {
             join(transactional);
         } else if (state instanceof Outcome given) {
             outcome = given;
-            link.source().settle(coreId, settlement());
+            if (isSettledByClient) {
+                link.onSettled(coreId, settlement());
+            } else {
+                link.settle(coreId, settlement());
+            }
             conclude(state);
         } else if (isSettled) {
-            link.source().settle(coreId, link.releasesByDefault() ? Settlement.RELEASE : Settlement.REDELIVER);
+            link.onSettled(coreId, link.releasesByDefault() ? Settlement.RELEASE : Settlement.REDELIVER);
             forget();
         }
     }
