@@ -7,6 +7,9 @@ public interface GatewayDriver {
     /** Returns consecutive deliveries of one consumer. */
     void fail(List<ObservedDelivery> deliveries, DeliveryFailure failure);
 
+    /** Ends a connection properly, without settling its deliveries, and replaces the client. */
+    void disconnect(int client);
+
     /** Opens a consumer in this session, with the subscription names of the client that the spec names. */
     BrokerResponse open(ModelConsumerSpec consumer, ModelSessionId session);
 

@@ -159,7 +159,7 @@ public final class BrokerReferenceModel {
     }
 
     /**
-     * The broker restarts. What lost clients held is requeued with its delivery count unchanged.
+     * The broker restarts. What lost clients held is requeued and marked, with its delivery count unchanged.
      *
      * @return the deliveries whose messages were superseded, and are gone now
      */
@@ -176,9 +176,13 @@ public final class BrokerReferenceModel {
                     .filter(copy -> copy.isVolatile() || copy.isSuperseded)
                     .forEach(ModelMessageCopy::remove);
             source.owner = null;
+            source.markedStep = source.hasHadConsumer ? topology.step : -1;
         }
         for (int client : lostClients) {
-            consumers.ofClient(client).forEach(consumer -> consumer.held().forEach(consumers::giveBack));
+            for (ModelConsumer consumer : consumers.ofClient(client)) {
+                consumer.held.forEach(copy -> copy.isMarked = true);
+                consumer.held().forEach(consumers::giveBack);
+            }
             replaceClient(client);
         }
         consumers.all().forEach(consumer -> consumer.hasOutlivedBroker = true);

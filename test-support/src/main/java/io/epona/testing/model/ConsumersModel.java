@@ -97,6 +97,7 @@ public final class ConsumersModel {
         updateExclusivity(source);
         ModelConsumer consumer = new ModelConsumer(spec.in(session), source);
         source.consumers.add(consumer);
+        source.hasHadConsumer = true;
         byId.put(spec.id(), consumer);
         return consumer;
     }

@@ -46,7 +46,7 @@ final class ModelDispatchRules {
         Supplier<String> details =
                 () -> delivery + " to " + consumer + topology.describe(consumer.source.modelDestinationName);
         checkContent(copy, delivery);
-        ModelViolation.unless(delivery.count() == copy.deliveryCount + 1, "wrong delivery count", details);
+        ModelViolation.unless(copy.allowsCount(delivery.count()), "wrong delivery count", details);
         ModelViolation.unless(consumer.credit > 0 && !consumer.isClosed, "delivery without credit", details);
         ModelViolation.unless(verdict(consumer, copy) != Verdict.NEVER, "delivered to the wrong consumer", details);
         for (ModelMessageCopy other : indexOf(consumer).ready) {

@@ -28,6 +28,8 @@ public final class ModelMessageCopy {
 
     long readyStep;
     int deliveryCount;
+    /** A client that did not outlive a restart had it, so it must arrive as redelivered. */
+    boolean isMarked;
     /** A newer value of its key has arrived while it was in flight. */
     boolean isSuperseded;
     /** It was delayed, and had become due before its subscription got it from history. */
@@ -65,6 +67,15 @@ public final class ModelMessageCopy {
     /** Null unless it is delivered. */
     public ObservedDelivery delivery() {
         return delivery;
+    }
+
+    /** Whether its next delivery may show this count. A restart may mark any message that a consumer could have had. */
+    boolean allowsCount(int count) {
+        if (deliveryCount > 0) {
+            return count == deliveryCount + 1;
+        }
+        boolean mayBeMarked = enteredStep <= source.markedStep || arrival.isReplayed && source.markedStep >= 0;
+        return count == 1 && !isMarked || count == 2 && (isMarked || mayBeMarked);
     }
 
     boolean isInFlight() {

@@ -27,6 +27,10 @@ public final class ModelQueue {
     /** The step in which a pause of its receivers last ended. */
     long resumedStep = -1;
 
+    boolean hasHadConsumer;
+    /** The step of the last restart that may have marked its messages as redelivered. */
+    long markedStep = -1;
+
     Exclusivity exclusivity = Exclusivity.OFF;
     /** The consumer that an exclusive source has chosen; null if that is open. */
     ModelConsumer owner;

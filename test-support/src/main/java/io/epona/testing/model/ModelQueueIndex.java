@@ -49,7 +49,7 @@ final class ModelQueueIndex {
         ModelMessageCopy found = null;
         for (ModelMessageCopy copy : readyById.getOrDefault(delivery.id(), List.of())) {
             if (copy.matches(delivery)) {
-                if (copy.deliveryCount + 1 == delivery.count()) {
+                if (copy.allowsCount(delivery.count())) {
                     return copy;
                 }
                 found = found == null ? copy : found;

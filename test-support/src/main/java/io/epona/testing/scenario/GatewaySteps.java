@@ -3,7 +3,9 @@ package io.epona.testing.scenario;
 import io.epona.testing.driver.DeliveryFailure;
 import io.epona.testing.driver.ModelConsumerSpec;
 import io.epona.testing.driver.ModelDestinationName;
+import io.epona.testing.driver.ModelSelector;
 import io.epona.testing.driver.ModelSessionId;
+import io.epona.testing.driver.ModelTestFeature;
 import io.epona.testing.model.ModelConsumer;
 import io.epona.testing.model.ModelMessageCopy;
 import io.epona.testing.model.ModelQueue;
@@ -12,6 +14,9 @@ import java.util.List;
 
 /** Scenario steps of the clients that reach the broker through a gateway. */
 final class GatewaySteps {
+    /** Enough to pass the default of {@code maxDeliveries}. */
+    private static final int MAX_WORKER_RUNS = 13;
+
     private GatewaySteps() {}
 
     private static ModelSessionId session(RunContext run) {
@@ -37,6 +42,71 @@ final class GatewaySteps {
         run.note("return as " + failure + " " + RunContext.shortened(RunContext.deliveries(failed)));
         run.gateways().fail(RunContext.deliveries(failed), failure);
         run.model.consumers().fail(failed, failure);
+    }
+
+    /**
+     * A worker starts several times. In each run it prefetches, completes some jobs, perhaps out of order, and exits with the
+     * rest unsettled: by closing its consumer, by disconnecting, or by losing its socket.
+     */
+    static void runWorker(RunContext run) {
+        ModelDestinationName queue = run.existing(destination -> !destination.isTopic() && !destination.isTemporary());
+        ModelSessionId session = new ModelSessionId(session(run).client(), ModelSessionId.Mode.INDIVIDUAL_ACKNOWLEDGE);
+        int completed = run.random.nextInt(4);
+        for (int runs = run.random.nextInt(1, MAX_WORKER_RUNS); runs > 0 && queue != null; runs--) {
+            ModelConsumer worker = ConsumerSteps.open(
+                    run,
+                    new ModelConsumerSpec(
+                            run.nextId(),
+                            session,
+                            queue,
+                            ModelSelector.ALL,
+                            ModelConsumerSpec.Kind.PLAIN,
+                            "",
+                            false,
+                            0,
+                            ModelConsumerSpec.NOW));
+            if (worker == null) {
+                return;
+            }
+            ConsumerSteps.receive(run, worker, completed + run.random.nextInt(1, 4));
+            List<ModelMessageCopy> held = worker.held();
+            List<ModelMessageCopy> done =
+                    held.stream().skip(run.oneIn(4) ? 1 : 0).limit(completed).toList();
+            if (!done.isEmpty() && run.model.transactions().pending(session).isEmpty()) {
+                run.note("acknowledge " + RunContext.deliveries(done));
+                run.expect(true, run.clients.commit(session, RunContext.deliveries(done)));
+                run.model.commit(session, done);
+                run.verify();
+            }
+            exit(run, worker);
+            run.verify();
+            if (held.isEmpty()) {
+                return;
+            }
+        }
+    }
+
+    private static void exit(RunContext run, ModelConsumer worker) {
+        int client = worker.session().client();
+        int how = run.random.nextInt(run.has(ModelTestFeature.CLIENT_FAILURES) ? 4 : 3);
+        if (how == 3) {
+            run.note("drop the socket of client " + client);
+            run.faults.dropSocket(client);
+            run.model.replaceClient(client);
+        } else if (how == 2) {
+            run.note("client " + client + " disconnects with its deliveries unsettled");
+            run.gateways().disconnect(client);
+            run.model.replaceClient(client);
+        } else {
+            List<ModelMessageCopy> held = worker.held();
+            ConsumerSteps.close(run, worker, held);
+            if (!held.isEmpty()) {
+                run.verify();
+                run.note("abandon " + RunContext.deliveries(held));
+                run.gateways().fail(RunContext.deliveries(held), DeliveryFailure.LOST);
+                run.model.consumers().fail(held, DeliveryFailure.LOST);
+            }
+        }
     }
 
     /** Joins or creates a subscription of any client id. */

@@ -68,7 +68,8 @@ enum OperationKind {
     FAIL_DELIVERIES(10, GatewaySteps::fail, ModelTestFeature.GATEWAYS),
     SUBSCRIBE_IN_SCOPE(3, GatewaySteps::subscribeInScope, ModelTestFeature.GATEWAYS, ModelTestFeature.TOPICS),
     UNSUBSCRIBE_IN_SCOPE(1, GatewaySteps::unsubscribeInScope, ModelTestFeature.GATEWAYS, ModelTestFeature.TOPICS),
-    CHECK_DESTINATION(1, GatewaySteps::checkDestination, ModelTestFeature.GATEWAYS);
+    CHECK_DESTINATION(1, GatewaySteps::checkDestination, ModelTestFeature.GATEWAYS),
+    RUN_WORKER(2, GatewaySteps::runWorker, ModelTestFeature.GATEWAYS);
 
     private final int weight;
     private final Consumer<RunContext> step;

@@ -584,6 +584,9 @@ public final class BrokerCore {
         indexedJournal.close();
         boolean isOrderly = code == ErrorCode.BROKER_CLOSING;
         if (isOrderly && settings.isDurable()) {
+            if (connections.redeliveryMarks().needsCheckpoint()) {
+                checkpoints.request();
+            }
             checkpoints.finish(() -> LockSupport.parkNanos(STOP_PAUSE_NS));
         }
     }

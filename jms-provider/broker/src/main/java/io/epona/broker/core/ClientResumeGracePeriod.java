@@ -1,6 +1,7 @@
 package io.epona.broker.core;
 
 import io.epona.broker.destination.DestinationRegistry;
+import io.epona.broker.destination.delivery.MessageNumberSequence;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.runtime.BrokerEventLoop;
@@ -22,6 +23,7 @@ final class ClientResumeGracePeriod {
     private final CoreSettings settings;
     private final BrokerEventLoop loop;
     private final JournalEffectWriter effects;
+    private final MessageNumberSequence numbers;
     private final DestinationRegistry destinations;
     private final ConnectionRegistry connections;
     private final Queue<MessageQueue> queues = new ArrayDeque<>();
@@ -31,12 +33,14 @@ final class ClientResumeGracePeriod {
         this.settings = settings;
         this.loop = loop;
         this.effects = state.effects();
+        this.numbers = state.numbers();
         this.destinations = state.destinations();
         this.connections = connections;
     }
 
     /** Starts the grace period. */
     void start() {
+        connections.redeliveryMarks().recover(destinations.durableQueues(), numbers.last());
         for (MessageQueue queue : destinations.durableQueues()) {
             if (!queue.awaitedHolders().isEmpty()) {
                 queues.add(queue);
@@ -51,6 +55,7 @@ final class ClientResumeGracePeriod {
         for (MessageQueue queue = queues.poll(); queue != null; queue = queues.poll()) {
             for (Object holder : queue.awaitedHolders().all()) {
                 ConnectionId connection = (ConnectionId) holder;
+                connections.redeliveryMarks().mark(queue);
                 // A connection that has reconnected but not finished its resume stays attached, so that the next
                 // restart awaits it too.
                 if (!connections.isAttached(connection, queue)) {

@@ -51,6 +51,7 @@ public final class ConnectionRegistry implements JournaledState {
     private final BrokerSessionFactory sessionFactory;
     private final Map<ConnectionId, BrokerConnection> byId = new HashMap<>();
     private final AllConnectionsTotals totals;
+    private final RedeliveryMarks marks;
     private final Map<String, BrokerConnection> byClientId = new HashMap<>();
     private final NavigableMap<Integer, BrokerConnection> byNumber = new TreeMap<>();
     private final Map<BrokerConnection, BrokerEventLoop.Timer> graceTimers = new HashMap<>();
@@ -79,6 +80,11 @@ public final class ConnectionRegistry implements JournaledState {
         this.temporaryRequests = temporaryRequests;
         this.sessionFactory = sessionFactory;
         this.totals = new AllConnectionsTotals(this::slowestAt, heap, loop::nanoTime);
+        this.marks = new RedeliveryMarks(effects);
+    }
+
+    public RedeliveryMarks redeliveryMarks() {
+        return marks;
     }
 
     private String slowestAt(MessageQueue queue) {
@@ -175,7 +181,7 @@ public final class ConnectionRegistry implements JournaledState {
                         new ShardAccess(destinations.policies()),
                         user,
                         socket::address),
-                new ConsumedQueueRecorder(id, !socket.isGateway(), effects, destinations),
+                new ConsumedQueueRecorder(socket.isGateway() ? id.asGateway() : id, marks, effects, destinations),
                 totals,
                 sessionFactory);
     }
@@ -378,18 +384,21 @@ public final class ConnectionRegistry implements JournaledState {
     public List<Consumer<JournalEffectWriter>> checkpointSteps() {
         List<Consumer<JournalEffectWriter>> statements = new ArrayList<>();
         byId.values().forEach(connection -> statements.add(connection.consumedQueues()::recordAttachments));
+        // The marks come last, since they replace attachments when the broker stops.
+        statements.add(marks::record);
         return statements;
     }
 
     @Override
     public boolean rewriteBefore(long position, JournalEffectWriter effects, int limit) {
         byId.values().forEach(connection -> connection.consumedQueues().recordAttachmentsAgain(position));
+        marks.recordAgain(position);
         return true;
     }
 
     @Override
     public long recordedLength() {
-        return (long) RECORD_LENGTH * totals.consumers();
+        return (long) RECORD_LENGTH * (totals.consumers() + marks.count());
     }
 
     /** Disconnects all clients at broker shutdown. */
@@ -399,6 +408,7 @@ public final class ConnectionRegistry implements JournaledState {
             if (connection.isGateway()) {
                 // The end of its socket must not write to the journal of a stopped broker.
                 connection.detach();
+                marks.onStopping(connection);
             }
         }
     }

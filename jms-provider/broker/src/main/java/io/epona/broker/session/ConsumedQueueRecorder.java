@@ -11,15 +11,14 @@ import java.util.List;
 
 /**
  * Records in the journal the durable queues from which one connection may have unacknowledged messages. After a crash
- * the broker reserves the messages of these queues until that connection resumes. Event loop only.
+ * the broker reserves the messages of these queues until that connection resumes, and {@linkplain RedeliveryMarks marks}
+ * them if it does not. Event loop only.
  */
 public final class ConsumedQueueRecorder {
     private static final long NOWHERE = -1;
 
     private final ConnectionId id;
-    /** Nothing is recorded for a connection that cannot resume, so that no restart waits for it. */
-    private final boolean isResumable;
-
+    private final RedeliveryMarks marks;
     private final JournalEffectWriter effects;
     private final DestinationRegistry destinations;
 
@@ -36,9 +35,9 @@ public final class ConsumedQueueRecorder {
     private boolean isAbandoned;
 
     ConsumedQueueRecorder(
-            ConnectionId id, boolean isResumable, JournalEffectWriter effects, DestinationRegistry destinations) {
+            ConnectionId id, RedeliveryMarks marks, JournalEffectWriter effects, DestinationRegistry destinations) {
         this.id = id;
-        this.isResumable = isResumable;
+        this.marks = marks;
         this.effects = effects;
         this.destinations = destinations;
     }
@@ -70,7 +69,7 @@ public final class ConsumedQueueRecorder {
     void releaseReservations() {
         for (MessageQueue queue : destinations.durableQueues()) {
             if (queue.awaitedHolders().remove(id) && !attachedQueues.containsKey(queue.number())) {
-                effects.consumersDetached(id, queue.number());
+                marks.onHolderLost(id, queue);
             }
         }
     }
@@ -97,13 +96,17 @@ public final class ConsumedQueueRecorder {
     }
 
     private void recordAttachment(long queue, boolean isNew) {
-        if (!isResumable) {
-            return;
-        }
         if (isNew) {
             effects.consumersAttached(id, (int) queue);
         }
         attachedQueues.put(queue, isNew ? effects.lastPosition() : 0);
+    }
+
+    /** Leaves the attachments out of further checkpoints, and returns whether there were any. */
+    boolean forgetAttachments() {
+        boolean hadAny = !attachedQueues.isEmpty();
+        attachedQueues.clear();
+        return hadAny;
     }
 
     /** Writes all attachments to a checkpoint. */

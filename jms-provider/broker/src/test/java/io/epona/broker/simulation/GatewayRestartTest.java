@@ -16,10 +16,12 @@ import io.epona.testing.driver.SeededTestMessageBody;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** After a restart, the broker waits only for consumers that can resume. */
+/** After a restart, the broker waits only for consumers that can resume, and marks what the others may have seen. */
 class GatewayRestartTest {
     private static final ModelDestinationName ORDERS = ModelDestinationName.queue("orders");
     private static final int SUCCESSOR = 2;
@@ -32,16 +34,65 @@ class GatewayRestartTest {
     @ParameterizedTest
     @CsvSource({"0, KILL, 1", "0, GRACEFUL, 1", "1, KILL, 0"})
     void shouldHoldAQueueOnlyForAClientThatCanResume(int holder, RestartKind how, int deliveredAtOnce) {
-        clients.send(
-                session(holder),
-                List.of(new ModelMessage(
-                        "m", ORDERS, true, 4, 0, 0, ModelMessageProperties.NONE, new SeededTestMessageBody(1, 10))));
+        send(holder, "m");
         assertEquals(1, receive(1, holder).size());
 
         simulation.broker.restart(how);
         simulation.replace(SUCCESSOR);
 
         assertEquals(deliveredAtOnce, receive(2, SUCCESSOR).size());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, KILL", "0, GRACEFUL", "1, KILL", "1, GRACEFUL"})
+    void shouldMarkWhatALostClientMayHaveSeenAndKeepTheMarkOverRestarts(int holder, RestartKind how) {
+        send(holder, "before");
+        receive(1, holder);
+
+        restart(how);
+        send(SUCCESSOR, "after");
+        restart(RestartKind.KILL);
+        restart(RestartKind.GRACEFUL);
+
+        assertEquals(List.of(2, 1), counts(receive(2, SUCCESSOR)));
+    }
+
+    @Test
+    void shouldMarkOnlyWhatAGatewayHadDeliveredAtAGracefulShutdown() {
+        List.of("a", "b", "c").forEach(id -> send(SUCCESSOR, id));
+        receive(1, 0);
+
+        restart(RestartKind.GRACEFUL);
+        receive(2, SUCCESSOR);
+
+        assertEquals(List.of(1), counts(receive(3, SUCCESSOR)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void shouldMarkNothingIfTheConsumersHadLeft(int holder) {
+        receive(1, holder);
+        clients.reconnect(holder);
+        send(SUCCESSOR, "m");
+
+        restart(RestartKind.KILL);
+
+        assertEquals(List.of(1), counts(receive(2, SUCCESSOR)));
+    }
+
+    private void restart(RestartKind how) {
+        simulation.restart(how, Set.of(0, 1, SUCCESSOR));
+    }
+
+    private void send(int client, String id) {
+        clients.send(
+                session(client),
+                List.of(new ModelMessage(
+                        id, ORDERS, true, 4, 0, 0, ModelMessageProperties.NONE, new SeededTestMessageBody(1, 10))));
+    }
+
+    private static List<Integer> counts(List<ObservedDelivery> deliveries) {
+        return deliveries.stream().map(ObservedDelivery::count).toList();
     }
 
     private static ModelSessionId session(int client) {
@@ -51,7 +102,7 @@ class GatewayRestartTest {
     private List<ObservedDelivery> receive(int consumer, int client) {
         clients.open(new ModelConsumerSpec(
                 consumer, session(client), ORDERS, ModelSelector.ALL, ModelConsumerSpec.Kind.PLAIN, "", false, 0, 0));
-        clients.grant(consumer, 1);
+        clients.grant(consumer, 2);
         return clients.takeDeliveries();
     }
 }

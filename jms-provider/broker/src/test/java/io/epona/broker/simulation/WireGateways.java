@@ -47,6 +47,13 @@ final class WireGateways implements GatewayDriver {
     }
 
     @Override
+    public void disconnect(int client) {
+        simulation.client(client).close(false);
+        simulation.settle();
+        simulation.replace(client);
+    }
+
+    @Override
     public BrokerResponse open(ModelConsumerSpec consumer, ModelSessionId session) {
         return clients.open(consumer, session);
     }

@@ -30,6 +30,7 @@ public final class MessageQueue implements DeliveryBudget.Waiter {
     private boolean isCaughtUp;
     private long triggerPosition = -1;
     private boolean isDiscarded;
+    private long markedUpTo;
     long messageCount;
     long byteCount;
     private int consumerCount;
@@ -155,6 +156,15 @@ public final class MessageQueue implements DeliveryBudget.Waiter {
         return awaitedHolders;
     }
 
+    /** Messages up to this number may have been delivered before a restart without being counted; 0 for none. */
+    public long markedUpTo() {
+        return markedUpTo;
+    }
+
+    public void markUpTo(long messageNumber) {
+        markedUpTo = messageNumber;
+    }
+
     /** The number of delayed messages. */
     public long delayedCount() {
         return delayedCount;
@@ -248,6 +258,17 @@ public final class MessageQueue implements DeliveryBudget.Waiter {
     /** The first chunk of a priority that starts after a number, or null. */
     public QueueEntryChunk chunkAfter(int priority, long messageNumber) {
         return lanes[priority] == null ? null : lanes[priority].chunks().chunkAfter(messageNumber);
+    }
+
+    /** False if all its messages have higher numbers. Removed ones may still count. */
+    public boolean mayHaveMessagesUpTo(long messageNumber) {
+        for (int priority = 0; priority < PRIORITIES && messageCount > 0; priority++) {
+            QueueEntryChunk first = chunkAfter(priority, 0);
+            if (first != null && first.firstNumber() <= messageNumber) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** The chunk of a priority that contains or would contain a number, or null. */

@@ -111,7 +111,7 @@ public final class Checkpointer {
         return !isCommitted;
     }
 
-    /** Requests a checkpoint soon, so that the next startup does not read the damaged part of the log. */
+    /** Requests a checkpoint soon, for example so that the next startup does not read a damaged part of the log. */
     public void request() {
         isRequested = true;
     }

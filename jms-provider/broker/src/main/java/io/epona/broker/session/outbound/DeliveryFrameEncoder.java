@@ -2,6 +2,7 @@ package io.epona.broker.session.outbound;
 
 import io.epona.broker.destination.delivery.QueuedMessageReader;
 import io.epona.broker.message.queue.MessageGroupKey;
+import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.protocol.MessageBatch;
 import io.epona.protocol.Protocol;
@@ -37,7 +38,8 @@ final class DeliveryFrameEncoder {
             QueuedMessageReader message,
             Object batchKey) {
         long number = chunk.number(index);
-        int newCount = chunk.deliveryCount(index) + 1;
+        int minCount = number <= MessageQueue.of(chunk).markedUpTo() ? 2 : 1;
+        int newCount = Math.max(minCount, chunk.deliveryCount(index) + 1);
         byte newFlags = flags(message.isPersistent(), chunk.group(index));
         boolean isAppended = batchKey != null
                 && batchKey == key

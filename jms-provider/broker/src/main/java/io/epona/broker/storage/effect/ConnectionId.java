@@ -1,7 +1,31 @@
 package io.epona.broker.storage.effect;
 
-/** The 128-bit id of a client connection, which stays the same across reconnects. */
+/**
+ * The 128-bit id of a client connection, which stays the same across reconnects. Clients use random UUIDs, so two values
+ * of the high half are free to give attachments in the journal another meaning.
+ */
 public record ConnectionId(long high, long low) {
+    private static final long GATEWAY = -1;
+    private static final long REDELIVERY_MARK = -2;
+
+    /** Stands for unknown clients that may have seen a queue's messages up to this number, which is the low half. */
+    public static ConnectionId ofRedeliveryMark(long messageNumber) {
+        return new ConnectionId(REDELIVERY_MARK, messageNumber);
+    }
+
+    public boolean isRedeliveryMark() {
+        return high == REDELIVERY_MARK;
+    }
+
+    /** The id under which a gateway's connection is journaled, so that no restart waits for it to resume. */
+    public ConnectionId asGateway() {
+        return new ConnectionId(GATEWAY, 31 * high + low);
+    }
+
+    public boolean isOfGateway() {
+        return high == GATEWAY;
+    }
+
     @Override
     public String toString() {
         return String.format("%016x%016x", high, low);

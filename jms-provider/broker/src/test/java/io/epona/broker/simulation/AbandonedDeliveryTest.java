@@ -1,0 +1,150 @@
+package io.epona.broker.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.epona.testing.driver.BrokerSetup;
+import io.epona.testing.driver.ModelConsumerSpec;
+import io.epona.testing.driver.ModelDestinationName;
+import io.epona.testing.driver.ModelMessage;
+import io.epona.testing.driver.ModelMessageProperties;
+import io.epona.testing.driver.ModelSelector;
+import io.epona.testing.driver.ModelSessionId;
+import io.epona.testing.driver.ModelTestFeature;
+import io.epona.testing.driver.ObservedDelivery;
+import io.epona.testing.driver.SeededTestMessageBody;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Workers that complete some jobs and are then killed. Client 0 uses a gateway, and client 1 is a JMS client. */
+class AbandonedDeliveryTest {
+    private static final ModelDestinationName JOBS = ModelDestinationName.queue("jobs");
+    private static final ModelDestinationName DEAD = ModelDestinationName.queue("dead");
+    private static final int PRODUCER = 2;
+    private static final int MAX_DELIVERIES = 3;
+    private static final int URGENT = 9;
+    private static final int NORMAL = 4;
+
+    private final BrokerSimulation simulation =
+            new BrokerSimulation(new BrokerSetup(1, Set.of(ModelTestFeature.GATEWAYS), Map.of()), new WireCoverage());
+    private final WireClients clients = new WireClients(simulation);
+    private final WireAdmin admin = new WireAdmin(simulation);
+    private int lastNumber;
+
+    @BeforeEach
+    void createQueues() {
+        admin.create(JOBS);
+        admin.create(DEAD);
+        Map<String, String> policy = Map.of("maxDeliveries", "" + MAX_DELIVERIES, "deadLetterQueue", DEAD.name());
+        assertTrue(admin.setProperties(JOBS, policy).isAccepted());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void shouldCompleteAllJobsInOrderWhateverNumberEachRunTakes(int worker) {
+        List<String> sent = send(NORMAL, 30);
+
+        List<String> done = new ArrayList<>();
+        for (int run = 0; run < 15; run++) {
+            int count = 1 + run % 3;
+            run(worker, count).stream().limit(count).forEach(job -> done.add(job.id()));
+        }
+
+        assertEquals(sent, done);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void shouldKeepAJobThatIsAlwaysNextForAWorkerThatTakesOne(int worker) {
+        send(NORMAL, 1);
+
+        for (int run = 0; run < 20; run++) {
+            send(URGENT, 1);
+            assertEquals(run == 0 ? 1 : 2, run(worker, 1).get(1).count());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void shouldDeadLetterAPoisonMessageOnTimeIfTheNextWorkersBeginWithIt(int worker) {
+        send(NORMAL, 4);
+        run(worker, 2);
+
+        for (int delivery = 2; delivery <= MAX_DELIVERIES; delivery++) {
+            assertEquals(0, deadCount());
+            assertEquals(delivery, run(worker, 0).get(0).count());
+        }
+
+        assertEquals(1, deadCount());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void shouldDeadLetterAPoisonMessageLaterIfItOnlyMeetsBusyWorkers(int worker) {
+        send(NORMAL, 1);
+
+        for (int delivery = 1; delivery <= MAX_DELIVERIES + 5; delivery++) {
+            assertEquals(0, deadCount());
+            simulation.setClock(simulation.nowMs() + 60_000);
+            send(URGENT, 2);
+            assertEquals(delivery, run(worker, 2).get(2).count());
+        }
+
+        assertEquals(1, deadCount());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void shouldKeepAJobThatIsPassedAlongAFleetThatShutsDown(int worker) {
+        String job = send(NORMAL, 1).get(0);
+
+        for (int run = 0; run < 20; run++) {
+            send(URGENT, 2);
+            run(worker, 2);
+        }
+
+        simulation.setClock(simulation.nowMs() + 60_000);
+        List<ObservedDelivery> left = run(worker, 0);
+        assertFalse(left.isEmpty());
+        assertEquals(job, left.get(0).id());
+    }
+
+    /** Prefetches all that is ready, completes the first jobs, and returns all deliveries. */
+    private List<ObservedDelivery> run(int worker, int completed) {
+        int consumer = ++lastNumber;
+        clients.open(new ModelConsumerSpec(
+                consumer, session(worker), JOBS, ModelSelector.ALL, ModelConsumerSpec.Kind.PLAIN, "", false, 0, 0));
+        clients.grant(consumer, 100);
+        List<ObservedDelivery> received = clients.takeDeliveries();
+        if (completed > 0) {
+            assertTrue(clients.commit(session(worker), received.subList(0, completed))
+                    .isAccepted());
+        }
+        simulation.loseClient(worker);
+        return received;
+    }
+
+    private List<String> send(int priority, int count) {
+        List<ModelMessage> jobs = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            SeededTestMessageBody body = new SeededTestMessageBody(1, 10);
+            jobs.add(new ModelMessage("m" + ++lastNumber, JOBS, true, priority, 0, 0, ModelMessageProperties.NONE, body));
+        }
+        clients.send(session(PRODUCER), jobs);
+        return jobs.stream().map(ModelMessage::id).toList();
+    }
+
+    private long deadCount() {
+        return admin.destinations().get(DEAD).messages();
+    }
+
+    private static ModelSessionId session(int client) {
+        return new ModelSessionId(client, ModelSessionId.Mode.INDIVIDUAL_ACKNOWLEDGE);
+    }
+}
