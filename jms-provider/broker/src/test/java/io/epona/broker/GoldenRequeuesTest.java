@@ -7,6 +7,7 @@ import io.epona.broker.settings.DestinationSettings;
 import io.epona.protocol.wire.ConsumerOpenedDecoder;
 import io.epona.protocol.wire.DeliveryDecoder;
 import io.epona.protocol.wire.SendConfirmedDecoder;
+import io.epona.protocol.wire.ResponseDecoder;
 import io.epona.protocol.wire.SessionOpenedDecoder;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -30,8 +31,13 @@ class GoldenRequeuesTest {
                         .resumeGraceMs(0)
                         .start();
                 WireClient client = consume(broker, 3)) {
+            // The journal's consumer does not resume, so all are marked. A rollback then shows the stored counts.
             assertEquals(
-                    List.of("m1:2", "m2:2", "m3:1"), List.of(delivery(client), delivery(client), delivery(client)));
+                    List.of("m1:2", "m2:2", "m3:2"), List.of(delivery(client), delivery(client), delivery(client)));
+            client.recover(9, 1, 1, 3).read(ResponseDecoder.TEMPLATE_ID);
+            client.credit(1, 3);
+            assertEquals(
+                    List.of("m1:3", "m2:3", "m3:2"), List.of(delivery(client), delivery(client), delivery(client)));
         }
     }
 

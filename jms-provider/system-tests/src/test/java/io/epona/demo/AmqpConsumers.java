@@ -33,6 +33,9 @@ final class AmqpConsumers {
                 connection.start();
                 while (isRunning.getAsBoolean()) {
                     Message message = consumer.receive(AutoAcknowledgeConsumer.POLL_MS);
+                    if (message != null) {
+                        repeats.checkMark(message.getJMSMessageID(), message.getJMSRedelivered());
+                    }
                     if (message != null && count(message)) {
                         load.delivered(received, message);
                         received.settle(DeliveryOutcome.CONSUMED);

@@ -7,6 +7,7 @@ import java.util.Set;
 final class RepeatedDeliveries {
     private final Set<Long> seen = new HashSet<>();
     private final Set<Long> seenSinceOutage = new HashSet<>();
+    private final Set<String> seenMessageIds = new HashSet<>();
     private volatile boolean isOutage;
     private int maxDeliveryCount;
     private long repeats;
@@ -24,7 +25,15 @@ final class RepeatedDeliveries {
         return isFirst;
     }
 
-    /** A crash leaves delivery counts unchanged, so only a repeat with no outage in between must be marked as redelivered. */
+    /** Requires a repeat of this very message to be marked as redelivered, also after an outage. */
+    synchronized void checkMark(String messageId, boolean isRedelivered) {
+        unmarkedRepeats += seenMessageIds.add(messageId) || isRedelivered ? 0 : 1;
+    }
+
+    /**
+     * An outage may leave repeats that have no mark: a job's result can be sent twice, and a transacted Qpid JMS session may
+     * process a message that it has released.
+     */
     synchronized void setOutage(boolean isNowOutage) {
         isOutage = isNowOutage;
         seenSinceOutage.clear();
