@@ -2,7 +2,7 @@
 <!-- The effects: the state changes that the journal records. The template id is the record's type. A field is only ever
      added at the end of a block, with sinceVersion; an id is never reused. A new effect or field is written only when
      EffectsSchemaVersions allows its version. -->
-<sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe" package="io.epona.broker.effects" id="17777" version="17" semanticVersion="1.0" byteOrder="littleEndian" description="Epona effect records">
+<sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe" package="io.epona.broker.effects" id="17777" version="18" semanticVersion="1.0" byteOrder="littleEndian" description="Epona effect records">
     <types>
         <composite name="messageHeader">
             <type name="blockLength" primitiveType="uint16" />
@@ -42,6 +42,8 @@
     <sbe:message name="DestinationCreated" id="1">
         <field name="destination" id="1" type="uint32" />
         <field name="kind" id="2" type="Kind" />
+        <!-- 0: declared, 1: created on first use, 2: the same, and a consumer has asked for auto-delete -->
+        <field name="origin" id="4" type="uint8" sinceVersion="18" />
         <data name="name" id="3" type="shortText" />
     </sbe:message>
     <!-- A durable subscription exists; its queue has a number from the same range as destinations. -->

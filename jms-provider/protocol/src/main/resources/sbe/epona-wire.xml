@@ -1,7 +1,7 @@
 <?xml version="1.0" encoding="UTF-8" standalone="yes"?>
 <!-- The frames between client and broker, and the message they carry. docs/internals/wire-protocol.md describes each one.
      Add fields only at the end of a block, with sinceVersion, and never reuse an id. -->
-<sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe" package="io.epona.protocol.wire" id="17776" version="21" semanticVersion="1.0" byteOrder="littleEndian" description="Epona wire protocol">
+<sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe" package="io.epona.protocol.wire" id="17776" version="22" semanticVersion="1.0" byteOrder="littleEndian" description="Epona wire protocol">
     <types>
         <composite name="messageHeader">
             <type name="blockLength" primitiveType="uint16" />
@@ -77,6 +77,7 @@
             <choice name="loads">4</choice>
             <choice name="batches" sinceVersion="15">5</choice>
             <choice name="noReplace" sinceVersion="16">6</choice>
+            <choice name="autoDelete" sinceVersion="22">7</choice>
         </set>
         <enum name="BranchStart" encodingType="uint8">
             <validValue name="BEGIN">1</validValue>
@@ -378,6 +379,7 @@
         <data name="destination" id="4" type="shortText" />
     </sbe:message>
 
+    <!-- With request = 0, on gateway links: a name that was resolved for sending may now have another kind -->
     <sbe:message name="DestinationChecked" id="43" sinceVersion="19">
         <field name="request" id="1" type="uint32" />
         <field name="destinationKind" id="2" type="DestinationKind" />

@@ -59,7 +59,7 @@ record SubscribeRequest(String id, String destination, AckMode mode, int prefetc
     static ConsumerSpec spec(Frame frame, String id, Address address, String clientId) {
         String selector = frame.headers().getOrDefault("selector", "").strip();
         if (address.kind() != DestinationKind.TOPIC) {
-            return new ConsumerSpec(address, selector, false, null);
+            return new ConsumerSpec(address, selector, false, null, frame.flag("auto-delete"));
         }
         String name = durableName(frame, id, address);
         ConsumerSpec.Subscription subscription = null;

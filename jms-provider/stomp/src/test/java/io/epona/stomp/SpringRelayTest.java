@@ -122,6 +122,19 @@ class SpringRelayTest {
     }
 
     @Test
+    void shouldDeleteABrowsersAutoDeleteQueueWithItsSession() throws Exception {
+        String queue = BROKER.name() + "-user123";
+        browserSends(
+                StompCommand.SUBSCRIBE, "", "id", "0", "destination", "/queue/" + queue, "auto-delete", "true", "receipt", "1");
+        next(forBrowser, StompCommand.RECEIPT);
+        assertNotNull(BROKER.admin().queue(queue));
+
+        browserSends(StompCommand.DISCONNECT, "");
+
+        BROKER.awaitDeletionOf(queue);
+    }
+
+    @Test
     void shouldServeUserDestinationsAndTheSystemSubscription() throws Exception {
         String original = SimpMessageHeaderAccessor.ORIGINAL_DESTINATION;
         browserSends(

@@ -24,6 +24,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.AfterAllCallback;
@@ -102,6 +103,22 @@ final class TestBroker implements BeforeAllCallback, AfterAllCallback, BeforeEac
 
     JMSContext jms() {
         return jms;
+    }
+
+    /** A new connection of an operator. */
+    EponaAdmin admin() throws JMSException {
+        EponaAdmin admin = EponaAdmin.connect(broker.uri(), Login.OPERATOR.user(), Login.PASSWORD);
+        clients.add(admin);
+        return admin;
+    }
+
+    void awaitDeletionOf(String queue) throws JMSException {
+        EponaAdmin admin = admin();
+        long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(RawClient.WAIT_MS);
+        while (admin.queue(queue) != null) {
+            assertTrue(System.nanoTime() - deadlineNs < 0, "queue is not deleted: name=" + queue);
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
+        }
     }
 
     String name() {

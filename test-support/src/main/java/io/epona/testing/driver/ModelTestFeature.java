@@ -63,5 +63,7 @@ public enum ModelTestFeature {
     VIRTUAL_TIME,
     CLOCK_JUMPS,
     /** Clients that cannot resume, fail or reject deliveries, and use the subscriptions of other client ids. */
-    GATEWAYS
+    GATEWAYS,
+    /** Destinations that are deleted when they are idle, and names whose kind is set. */
+    IDLE_DESTINATIONS
 }

@@ -35,6 +35,7 @@ public final class BrokerReferenceModel {
     private final TransactionsModel transactions;
     private final SchedulesModel schedules;
     private final ArrivalOrderModel arrivalOrder;
+    private final IdleDestinationsModel idle;
     private final long[] connections = new long[ModelSessionId.CLIENTS];
     private long lastConnection;
     private boolean hasRaced;
@@ -48,6 +49,7 @@ public final class BrokerReferenceModel {
         transactions = new TransactionsModel(topology, lifecycle);
         schedules = new SchedulesModel(topology);
         arrivalOrder = new ArrivalOrderModel(topology);
+        idle = new IdleDestinationsModel(setup, topology, transactions, schedules);
         Arrays.setAll(connections, client -> ++lastConnection);
     }
 
@@ -65,6 +67,10 @@ public final class BrokerReferenceModel {
 
     public SchedulesModel schedules() {
         return schedules;
+    }
+
+    public IdleDestinationsModel idle() {
+        return idle;
     }
 
     public BulkOperationsModel sweeps() {
@@ -327,6 +333,9 @@ public final class BrokerReferenceModel {
 
     /** Compares what the broker lists with the model. */
     public void checkDestinations(Map<ModelDestinationName, ObservedDestination> listed) {
+        List.copyOf(topology.destinations.keySet()).stream()
+                .filter(name -> !name.isTemporary() && !listed.containsKey(name) && idle.mayBeDeleted(name))
+                .forEach(this::delete);
         Set<ModelDestinationName> expected = new LinkedHashSet<>(topology.destinations.keySet());
         expected.removeIf(ModelDestinationName::isTemporary);
         ModelViolation.unless(

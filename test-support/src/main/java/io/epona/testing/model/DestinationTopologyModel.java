@@ -73,6 +73,20 @@ public final class DestinationTopologyModel {
         });
     }
 
+    /** An administrator creates the destination, which may exist already. */
+    public void declare(ModelDestinationName modelDestinationName) {
+        create(modelDestinationName).isDeclared = true;
+    }
+
+    /** Whether a name without a kind means the topic. */
+    public boolean meansTopic(String name) {
+        ModelDestinationName queue = ModelDestinationName.queue(name);
+        ModelDestinationName topic = ModelDestinationName.topic(name);
+        boolean isQueue = "queue".equals(policy(queue).text("kind"));
+        boolean isTopic = "topic".equals(policy(topic).text("kind"));
+        return isQueue != isTopic ? isTopic : find(queue) == null && (find(topic) != null || topic.isPattern());
+    }
+
     /** Whether a client can use the destination, which is created then if it is missing. */
     public boolean isUsable(ModelDestinationName modelDestinationName) {
         return destinations.containsKey(modelDestinationName)

@@ -15,6 +15,9 @@ public final class ModelDestination {
     final ModelDestinationName modelDestinationName;
     final Map<String, String> properties = new TreeMap<>();
 
+    /** Whether an administrator has created it. */
+    boolean isDeclared;
+
     /** How often its properties were set. */
     int propertyChanges;
 

@@ -262,6 +262,24 @@ public final class TransactionsModel {
                 .anyMatch(message -> message.destination().equals(destination));
     }
 
+    /** Whether a prepared branch, or an open transaction that can still commit, has sent to the destination. */
+    boolean willSendTo(ModelDestinationName destination) {
+        return isPreparedFor(destination)
+                || List.copyOf(open.keySet()).stream()
+                        .filter(session -> !isDoomed(session))
+                        .flatMap(this::copies)
+                        .anyMatch(copy -> copy.message().destination().equals(destination));
+    }
+
+    /** Whether any transaction has a send for the destination, even one that is diverted or cannot commit. */
+    boolean involves(ModelDestinationName destination) {
+        return Stream.concat(open.values().stream(), prepared.values().stream().map(Branch::sends))
+                .flatMap(List::stream)
+                .flatMap(send -> Stream.concat(
+                        Stream.of(send.message()), send.copies().stream().map(Copy::message)))
+                .anyMatch(message -> message.destination().equals(destination));
+    }
+
     /** Whether a prepared branch will send to a topic that the subscription covers. */
     public boolean isPreparedFor(ModelQueue subscription) {
         return prepared.values().stream()

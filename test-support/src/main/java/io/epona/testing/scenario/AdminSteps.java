@@ -28,7 +28,7 @@ final class AdminSteps {
         ModelDestinationName destination = run.destination();
         run.note("create " + destination);
         run.expect(true, run.crashable(false, () -> run.admin.create(destination)));
-        run.topology.create(destination);
+        run.topology.declare(destination);
     }
 
     static void delete(RunContext run) {

@@ -56,6 +56,7 @@ final class FeatureSelection {
                         case DUPLICATE_IDS -> seed % 4 == 3;
                         case ROUTES -> seed % 5 == 3;
                         case GATEWAYS -> seed % 7 == 5;
+                        case IDLE_DESTINATIONS -> seed % 9 == 4 && supported.contains(ModelTestFeature.VIRTUAL_TIME);
                         default -> random.nextInt(100) < CHANCES.getOrDefault(feature, usualChance);
                     };
             if (isDrawn && supported.contains(feature)) {

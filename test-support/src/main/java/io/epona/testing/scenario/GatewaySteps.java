@@ -150,6 +150,16 @@ final class GatewaySteps {
         }
     }
 
+    static void checkKind(RunContext run, String name) {
+        checkKind(run, session(run).client(), name);
+    }
+
+    private static void checkKind(RunContext run, int client, String name) {
+        boolean isTopic = run.topology.meansTopic(name);
+        ModelViolation.unless(
+                isTopic == run.gateways().isTopic(client, name), "wrong kind", () -> "isTopic=" + !isTopic);
+    }
+
     /** The comparison that follows each step shows that nothing was created. */
     static void checkDestination(RunContext run) {
         int client = session(run).client();
@@ -158,13 +168,7 @@ final class GatewaySteps {
                 ? temporary
                 : run.oneIn(5) ? ModelDestinationName.topic("prices.*") : run.destination();
         run.note("client " + client + " checks " + destination);
-        ModelDestinationName topic = ModelDestinationName.topic(destination.name());
-        boolean isTopic = run.topology.find(ModelDestinationName.queue(destination.name())) == null
-                && (run.topology.find(topic) != null || topic.isPattern());
-        ModelViolation.unless(
-                isTopic == run.gateways().isTopic(client, destination.name()),
-                "wrong kind",
-                () -> "isTopic=" + !isTopic);
+        checkKind(run, client, destination.name());
         run.expect(
                 run.topology.isUsable(destination) && !destination.isPattern(),
                 run.gateways().checkSend(client, destination));

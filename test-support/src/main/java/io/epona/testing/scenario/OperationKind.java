@@ -69,7 +69,9 @@ enum OperationKind {
     SUBSCRIBE_IN_SCOPE(3, GatewaySteps::subscribeInScope, ModelTestFeature.GATEWAYS, ModelTestFeature.TOPICS),
     UNSUBSCRIBE_IN_SCOPE(1, GatewaySteps::unsubscribeInScope, ModelTestFeature.GATEWAYS, ModelTestFeature.TOPICS),
     CHECK_DESTINATION(1, GatewaySteps::checkDestination, ModelTestFeature.GATEWAYS),
-    RUN_WORKER(2, GatewaySteps::runWorker, ModelTestFeature.GATEWAYS);
+    RUN_WORKER(2, GatewaySteps::runWorker, ModelTestFeature.GATEWAYS),
+    IDLE_OUT(6, IdleDestinationSteps::idleOut, ModelTestFeature.IDLE_DESTINATIONS),
+    SET_KIND(2, IdleDestinationSteps::setKind, ModelTestFeature.IDLE_DESTINATIONS);
 
     private final int weight;
     private final Consumer<RunContext> step;
@@ -88,7 +90,7 @@ enum OperationKind {
 
     /** Whether its frequency is drawn. Kinds that were added later must not shift the draws of seeds without their feature. */
     boolean isDrawn(Set<ModelTestFeature> features) {
-        return Stream.of(ModelTestFeature.ROUTES, ModelTestFeature.GATEWAYS)
+        return Stream.of(ModelTestFeature.ROUTES, ModelTestFeature.GATEWAYS, ModelTestFeature.IDLE_DESTINATIONS)
                 .allMatch(feature -> !needs.contains(feature) || features.contains(feature));
     }
 

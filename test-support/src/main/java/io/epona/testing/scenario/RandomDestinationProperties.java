@@ -54,6 +54,9 @@ final class RandomDestinationProperties {
             settings.keySet().removeAll(Set.of("paused", "pauseReason", "exclusive", "lastValueKey"));
             settings.values().removeIf(Objects::isNull);
         }
+        if (features.contains(ModelTestFeature.IDLE_DESTINATIONS) && random.nextBoolean()) {
+            settings.put("autoDeleteAfterMs", "1500");
+        }
         return settings;
     }
 

@@ -48,9 +48,11 @@ final class DestinationTarget implements LinkTarget {
         } else if (name == null || name.isEmpty()) {
             onResolved.done(null, null);
         } else {
+            Address given = AmqpAddresses.parse(name, Termini.kind(requested.getCapabilities()));
+            // What a name without a kind means can change while the link is attached, so the messages carry the name alone.
             context.core()
                     .destinations()
-                    .checkTarget(AmqpAddresses.parse(name, Termini.kind(requested.getCapabilities())), onResolved);
+                    .checkTarget(given, (resolved, error) -> onResolved.done(given.isTemporary() ? resolved : given, error));
         }
     }
 

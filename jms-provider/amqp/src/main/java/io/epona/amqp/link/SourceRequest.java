@@ -31,6 +31,7 @@ import org.apache.qpid.protonj2.types.transport.Attach;
 final class SourceRequest {
     private static final Symbol SHARED = Symbol.valueOf("shared");
     private static final Symbol GLOBAL = Symbol.valueOf("global");
+    private static final Symbol AUTO_DELETE = Symbol.valueOf("auto-delete");
     private static final Symbol COPY = Symbol.valueOf("copy");
     private static final Symbol SELECTOR_NAME = Symbol.valueOf("apache.org:selector-filter:string");
     private static final Symbol NO_LOCAL_NAME = Symbol.valueOf("apache.org:no-local-filter:list");
@@ -89,7 +90,8 @@ final class SourceRequest {
         selectors.removeIf(String::isBlank);
         String selector =
                 selectors.size() > 1 ? "(" + String.join(") AND (", selectors) + ")" : String.join("", selectors);
-        return new ConsumerSpec(address, selector, isNoLocal, isTopic ? subscription() : null);
+        boolean isAutoDelete = Termini.has(source.getCapabilities(), AUTO_DELETE);
+        return new ConsumerSpec(address, selector, isNoLocal, isTopic ? subscription() : null, isAutoDelete);
     }
 
     private static boolean is(Object filter, Symbol name, UnsignedLong code) {

@@ -12,10 +12,12 @@ import io.epona.broker.runtime.ObjectSizeEstimates;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.security.access.AccessControl;
 import io.epona.broker.session.ConnectionAuthorizer;
+import io.epona.broker.settings.Addressing;
 import io.epona.broker.settings.DeliveryPolicy;
 import io.epona.broker.settings.DestinationProperties;
 import io.epona.broker.settings.Route;
 import io.epona.broker.settings.key.DestinationKey;
+import io.epona.broker.storage.effect.DestinationOrigin;
 import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.broker.storage.memory.HeapBudget;
 import io.epona.broker.users.Permission;
@@ -34,6 +36,7 @@ public final class DestinationAdminHandler {
     private final HeapBudget heap;
     private final DuplicateFilter duplicates;
     private final RouteValidator routes;
+    private final EffectsSchemaVersions versions;
 
     public DestinationAdminHandler(
             DestinationRegistry destinations,
@@ -48,6 +51,7 @@ public final class DestinationAdminHandler {
         this.deleter = deleter;
         this.heap = heap;
         this.duplicates = duplicates;
+        this.versions = versions;
         this.routes = new RouteValidator(destinations.policies(), versions);
     }
 
@@ -117,9 +121,9 @@ public final class DestinationAdminHandler {
             request.authorizer().checkRoomFor(ObjectSizeEstimates.ofDestination(name));
         }
         if (kind == DestinationKind.QUEUE) {
-            destinations.createQueue(name);
+            destinations.changeOrigin(destinations.createQueue(name).number(), DestinationOrigin.DECLARED);
         } else if (kind == DestinationKind.TOPIC) {
-            destinations.createTopic(name);
+            destinations.changeOrigin(destinations.createTopic(name).number(), DestinationOrigin.DECLARED);
         } else {
             throw new RequestRejectedException(
                     ErrorCode.INVALID_DESTINATION, "destination kind must be queue or topic: kind=" + kind);
@@ -143,6 +147,7 @@ public final class DestinationAdminHandler {
             // An older node stops at a key that it does not know.
             duplicates.requireSupport();
         }
+        checkAddressingAndDeletion(kind == DestinationKind.TOPIC, name, properties);
         if (changes.keySet().stream().anyMatch(key -> Route.isKey(key) && changes.get(key) != null)) {
             request.check(() -> routes.check(request.authorizer(), name, kind == DestinationKind.TOPIC, properties));
         }
@@ -158,6 +163,26 @@ public final class DestinationAdminHandler {
         }
         request.authorizer().audit(auditEvent(changes), "destination", scope(kind, name), "properties", changes);
         request.doneWhenDurable();
+    }
+
+    private void checkAddressingAndDeletion(boolean isTopic, String name, DestinationProperties wanted)
+            throws RequestRejectedException {
+        for (DestinationKey key :
+                List.of(DestinationKey.KIND, DestinationKey.FOREIGN_SYNTAX, DestinationKey.AUTO_DELETE_AFTER_MS)) {
+            // An older node stops at a key that it does not know.
+            if (wanted.values().containsKey(key.key()) && !versions.allows(EffectsSchemaVersions.AUTO_DELETION)) {
+                throw new RequestRejectedException(
+                        ErrorCode.NOT_SUPPORTED,
+                        "property needs all nodes of the cluster upgraded: key=" + key.key() + " effectsVersion="
+                                + versions.active() + " needed=" + EffectsSchemaVersions.AUTO_DELETION);
+            }
+        }
+        if (wanted.over(Addressing.DEFAULT).kind() == (isTopic ? Addressing.Kind.QUEUE : Addressing.Kind.TOPIC)) {
+            throw new RequestRejectedException(
+                    ErrorCode.INVALID_PROPERTY,
+                    "kind must be the destination's own, set it on the other one: key=kind other="
+                            + (isTopic ? "queue://" : "topic://") + name);
+        }
     }
 
     /**

@@ -34,22 +34,34 @@ public final class DestinationDeleter {
                     "queue is in use: name=" + queue.name() + " consumers=" + queue.consumerCount() + " messages="
                             + queue.messageCount() + " inFlight=" + queue.lockedCount() + " prepared=" + preparedCount);
         }
+        return remove(queue, true);
+    }
+
+    /**
+     * @param mayHaveHistory false if the journal has none of its messages
+     * @return how many messages were dropped
+     */
+    long remove(MessageQueue queue, boolean mayHaveHistory) {
         long count = empty(queue);
-        state.history().onDeleted(true, queue.name(), state.router().takeNumber());
+        if (mayHaveHistory) {
+            state.history().onDeleted(true, queue.name(), state.router().takeNumber());
+        }
         state.destinations().deleteQueue(queue);
         state.history().gaps().onDeleted(true, queue.name());
         return count;
     }
 
     /** After a restart, clients that have not resumed yet may still hold messages. */
-    private static boolean isUnused(MessageQueue queue) {
+    static boolean isUnused(MessageQueue queue) {
         return queue.isIdle()
                 && queue.messageCount() == 0
                 && queue.awaitedHolders().isEmpty();
     }
 
     private long empty(MessageQueue queue) {
-        connections.dropConsumers(queue);
+        if (!queue.isIdle()) {
+            connections.dropConsumers(queue);
+        }
         long count = queue.messageCount();
         deliveries.discard(queue);
         return count;
@@ -105,10 +117,21 @@ public final class DestinationDeleter {
             count += queue.messageCount();
             connections.dropConsumers(queue);
         }
-        state.history().onDeleted(false, topic.name(), state.router().takeNumber());
+        remove(topic, true);
+        return count;
+    }
+
+    /**
+     * Deletes a topic without subscriptions.
+     *
+     * @param mayHaveHistory false if the journal has none of its messages
+     */
+    void remove(Topic topic, boolean mayHaveHistory) {
+        if (mayHaveHistory) {
+            state.history().onDeleted(false, topic.name(), state.router().takeNumber());
+        }
         state.destinations().deleteTopic(topic);
         state.history().gaps().onDeleted(false, topic.name());
         deliveries.statistics().forgetTopic(topic.name());
-        return count;
     }
 }

@@ -5,6 +5,7 @@ import io.epona.broker.admin.BulkMessageOperations;
 import io.epona.broker.admin.ClusterLeaderControl;
 import io.epona.broker.admin.DestinationAdminHandler;
 import io.epona.broker.admin.DestinationDeleter;
+import io.epona.broker.admin.IdleDestinationSweeper;
 import io.epona.broker.admin.ReplayRequestHandler;
 import io.epona.broker.admin.ScheduleRequestHandler;
 import io.epona.broker.admin.ShardMapHandler;
@@ -133,6 +134,7 @@ public final class BrokerCore {
     private final ConsistencyCheck check;
     private final DamagedMessageQuarantine quarantine;
     private final CronScheduler scheduler;
+    private final IdleDestinationSweeper sweeper;
     private final MetricsHistorySampler metrics;
     private final DutyCycle dutyCycle;
     private final ClientResumeGracePeriod gracePeriod;
@@ -185,6 +187,7 @@ public final class BrokerCore {
         this.resolver = resolver();
         this.gracePeriod = new ClientResumeGracePeriod(settings, loop, state, connections);
         this.scheduler = scheduler();
+        this.sweeper = new IdleDestinationSweeper(state, deliveries, connections, access, throttle.heap(), loop);
         this.metrics = new MetricsHistorySampler(state, deliveries, journal, loop, clock);
         this.acceptor = acceptor(requests(policies));
         List<JournaledState> recorded = journaledParts();
@@ -272,6 +275,8 @@ public final class BrokerCore {
     /** Builds the handlers for all client and administrator requests. */
     private ClientRequestDecoder requests(DestinationPolicyResolver policies) {
         ResponseSender responses = new ResponseSender(frames, awaitingDurability, state.effects());
+        DestinationCheckHandler checks = new DestinationCheckHandler(state.destinations(), connections, responses);
+        state.destinations().addListener(checks);
 
         return new ClientRequestDecoder(
                 new ConsumerRequestHandler(
@@ -279,7 +284,7 @@ public final class BrokerCore {
                 new QueueBrowseHandler(state.destinations(), state.numbers(), deliveries, loop, responses),
                 temporaryRequests,
                 responses,
-                new GatewayRequestDecoder(new DestinationCheckHandler(state.destinations(), responses)),
+                new GatewayRequestDecoder(checks),
                 new XaRequestDecoder(new XaRequestExecutor(branches, branchCompleter(), resolver, loop, responses)),
                 adminRequests(policies, responses));
     }
@@ -519,6 +524,7 @@ public final class BrokerCore {
         scheduler.begin();
         transactionChecks().begin();
         resolver.watch();
+        sweeper.begin();
         state.destinations().temporaries().awaitOwners();
         loop.schedule(settings.resumeGraceMs(), temporaryRequests::deleteAbandoned);
     }
@@ -537,6 +543,7 @@ public final class BrokerCore {
         DutyCycleEvent event = FlightRecorderDetector.isOn() ? DutyCycleEvent.begun() : null;
         activateFormat();
         dutyCycle.run();
+        sweeper.onCycle();
         if (event != null) {
             event.commit();
         }

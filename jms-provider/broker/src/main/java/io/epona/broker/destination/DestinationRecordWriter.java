@@ -3,6 +3,7 @@ package io.epona.broker.destination;
 import io.epona.broker.destination.policy.DestinationPolicyResolver;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.settings.DestinationProperties;
+import io.epona.broker.storage.effect.DestinationOrigin;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournaledState;
 import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
@@ -30,6 +31,9 @@ final class DestinationRecordWriter implements JournaledState {
     /** Records to rewrite because they lie before {@link #rewriteBefore}, where the journal will be truncated. */
     private final Queue<Consumer<JournalEffectWriter>> rewrites = new ArrayDeque<>();
 
+    /** By number; without those that are declared. */
+    private final Int2ObjectHashMap<DestinationOrigin> origins = new Int2ObjectHashMap<>();
+
     private long rewriteBefore;
 
     DestinationRecordWriter(
@@ -51,16 +55,29 @@ final class DestinationRecordWriter implements JournaledState {
 
     void forget(int number) {
         recordedAt.remove(number);
+        origins.remove(number);
+    }
+
+    DestinationOrigin origin(int number) {
+        return origins.getOrDefault(number, DestinationOrigin.DECLARED);
+    }
+
+    void setOrigin(int number, DestinationOrigin origin) {
+        if (origin == DestinationOrigin.DECLARED) {
+            origins.remove(number);
+        } else {
+            origins.put(number, origin);
+        }
     }
 
     void record(MessageQueue queue, JournalEffectWriter effects) {
-        effects.destinationCreated(queue.number(), true, queue.name());
+        effects.destinationCreated(queue.number(), true, queue.name(), origin(queue.number()));
         recordedAt.put(queue.number(), effects.lastPosition());
         writeProperties(queue.number(), queue.name(), false, effects);
     }
 
     void record(Topic topic, JournalEffectWriter effects) {
-        effects.destinationCreated(topic.number(), false, topic.name());
+        effects.destinationCreated(topic.number(), false, topic.name(), origin(topic.number()));
         recordedAt.put(topic.number(), effects.lastPosition());
         writeProperties(topic.number(), topic.name(), true, effects);
     }
@@ -97,12 +114,12 @@ final class DestinationRecordWriter implements JournaledState {
         List<Consumer<JournalEffectWriter>> statements = new ArrayList<>();
         queues.values()
                 .forEach(queue -> statements.add(effects -> {
-                    effects.destinationCreated(queue.number(), true, queue.name());
+                    effects.destinationCreated(queue.number(), true, queue.name(), origin(queue.number()));
                     writeProperties(queue.number(), queue.name(), false, effects);
                 }));
         topics.all()
                 .forEach(topic -> statements.add(effects -> {
-                    effects.destinationCreated(topic.number(), false, topic.name());
+                    effects.destinationCreated(topic.number(), false, topic.name(), origin(topic.number()));
                     writeProperties(topic.number(), topic.name(), true, effects);
                 }));
         subscriptions.values().forEach(subscription -> statements.add(effects -> write(subscription, effects)));

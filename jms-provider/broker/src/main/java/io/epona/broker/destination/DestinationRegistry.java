@@ -13,12 +13,14 @@ import io.epona.broker.message.queue.QueueName;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.settings.DestinationProperties;
 import io.epona.broker.settings.NamePattern;
+import io.epona.broker.storage.effect.DestinationOrigin;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournaledState;
 import io.epona.broker.storage.producer.DuplicateIdStore;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -48,6 +50,8 @@ public final class DestinationRegistry {
     private final Int2ObjectHashMap<MessageQueue> queuesByNumber = new Int2ObjectHashMap<>();
     private final Int2ObjectHashMap<Topic> topicsByNumber = new Int2ObjectHashMap<>();
     private final DestinationRecordWriter records;
+    private final AddressResolver addresses = new AddressResolver(this);
+    private final List<DestinationListener> listeners = new ArrayList<>();
     private final DuplicateIdStore duplicateIds = new DuplicateIdStore();
     private final TemporaryDestinations temporaries =
             new TemporaryDestinations(name -> newVolatileQueue(QueueName.ofQueue(name)));
@@ -88,6 +92,14 @@ public final class DestinationRegistry {
         return duplicateIds;
     }
 
+    public AddressResolver addresses() {
+        return addresses;
+    }
+
+    public void addListener(DestinationListener listener) {
+        listeners.add(listener);
+    }
+
     public DestinationPolicyResolver policies() {
         return policies;
     }
@@ -124,35 +136,43 @@ public final class DestinationRegistry {
         if (TemporaryDestinations.isTemporary(name)) {
             return temporaries.require(name, true).queue();
         }
-        if (!queues.containsKey(name)) {
+        MessageQueue queue = queues.get(name);
+        if (queue == null) {
             checkCreation(name, true, authorizer);
         }
-        return createQueue(name);
+        return queue == null ? createQueue(name, DestinationOrigin.FIRST_USE) : queue;
     }
 
     public Topic topic(String name, DestinationAuthorizer authorizer) throws RequestRejectedException {
         if (TemporaryDestinations.isTemporary(name)) {
             return temporaries.require(name, false).topic();
         }
-        Topic topic = topics.get(name);
-        if (topic == null) {
+        if (topics.get(name) == null) {
             // A wildcard only matches existing topics, so subscribing to it needs no creation check.
             DestinationNameValidator.check(name);
             if (!NamePattern.isPattern(name)) {
                 checkCreation(name, false, authorizer);
             }
-            topic = createTopic(name);
         }
-        return topic;
+        return createTopic(name, DestinationOrigin.FIRST_USE);
     }
 
     /** Returns the topic, creating it if necessary even if auto-creation is disabled. */
     public Topic createTopic(String name) throws RequestRejectedException {
+        return createTopic(name, DestinationOrigin.DECLARED);
+    }
+
+    /** @param origin applies only if the topic is new */
+    public Topic createTopic(String name, DestinationOrigin origin) throws RequestRejectedException {
         Topic topic = topics.get(name);
         if (topic == null) {
             DestinationNameValidator.check(name);
             topic = restoreTopic(lastNumber + 1, name, 0);
-            records.record(topic, effects);
+            define(topic.number(), origin);
+            onKindInDoubt(name);
+        } else if (queues.containsKey(name)) {
+            // The caller may be about to subscribe.
+            onKindInDoubt(name);
         }
         return topic;
     }
@@ -165,13 +185,55 @@ public final class DestinationRegistry {
 
     /** Returns the queue, creating it if necessary even if auto-creation is disabled. */
     public MessageQueue createQueue(String name) throws RequestRejectedException {
+        return createQueue(name, DestinationOrigin.DECLARED);
+    }
+
+    /** @param origin applies only if the queue is new */
+    public MessageQueue createQueue(String name, DestinationOrigin origin) throws RequestRejectedException {
         MessageQueue queue = queues.get(name);
         if (queue == null) {
             DestinationNameValidator.check(name);
             queue = restoreQueue(lastNumber + 1, name, 0);
-            records.record(queue, effects);
+            define(queue.number(), origin);
+            if (topics.get(name) != null) {
+                onKindInDoubt(name);
+            }
         }
         return queue;
+    }
+
+    public DestinationOrigin origin(int number) {
+        return records.origin(number);
+    }
+
+    /** Changes the origin of a queue or topic, unless it is declared. */
+    public void changeOrigin(int number, DestinationOrigin origin) {
+        if (origin(number) != DestinationOrigin.DECLARED && origin(number) != origin) {
+            define(number, origin);
+        }
+    }
+
+    public void restoreOrigin(int number, DestinationOrigin origin) {
+        records.setOrigin(number, origin);
+    }
+
+    private void define(int number, DestinationOrigin origin) {
+        records.setOrigin(number, origin);
+        if (topicsByNumber.containsKey(number)) {
+            records.record(topicsByNumber.get(number), effects);
+        } else {
+            records.record(queuesByNumber.get(number), effects);
+        }
+        listeners.forEach(listener -> listener.onDefined(number));
+    }
+
+    private void onKindInDoubt(String name) {
+        listeners.forEach(listener -> listener.onKindInDoubt(name));
+    }
+
+    /** Whether clients may create destinations by using them. */
+    public boolean isAutoCreated() {
+        return isAutoCreated;
     }
 
     private void checkCreation(String name, boolean isQueue, DestinationAuthorizer authorizer)
@@ -271,6 +333,8 @@ public final class DestinationRegistry {
         effects.propertiesSet(queue.number(), properties.values());
         duplicateIds.resize(
                 queue.number(), policies.duplicateDetection(queue.name(), false).window(), effects);
+        listeners.forEach(listener -> listener.onDefined(queue.number()));
+        onKindInDoubt(queue.name());
     }
 
     public void setProperties(Topic topic, DestinationProperties properties) {
@@ -282,6 +346,8 @@ public final class DestinationRegistry {
         effects.propertiesSet(topic.number(), properties.values());
         duplicateIds.resize(
                 topic.number(), policies.duplicateDetection(topic.name(), true).window(), effects);
+        listeners.forEach(listener -> listener.onDefined(topic.number()));
+        onKindInDoubt(topic.name());
     }
 
     /**
@@ -386,6 +452,7 @@ public final class DestinationRegistry {
         assert queue.consumerCount() == 0 : "queue has consumers";
         forgetQueue(queue);
         effects.destinationDeleted(queue.number());
+        onKindInDoubt(queue.name());
     }
 
     /** Deletes a topic, which must have no subscriptions. */
@@ -393,6 +460,7 @@ public final class DestinationRegistry {
         assert topics.ownSubscriptions(topic).isEmpty() : "topic has subscriptions";
         forgetTopic(topic);
         effects.destinationDeleted(topic.number());
+        onKindInDoubt(topic.name());
     }
 
     private void forgetQueue(MessageQueue queue) {

@@ -30,6 +30,7 @@ public final class SendDestination {
 
     private boolean isDeleted;
     private boolean isRetained;
+    private boolean hasJournaled;
     private DuplicateDetection duplicateDetection = DuplicateDetection.DEFAULT;
     /** Null unless it has limits, or its senders are paused. */
     private DestinationSendGate sendGate;
@@ -72,6 +73,15 @@ public final class SendDestination {
         if (sendGate != null) {
             sendGate.onPublished();
         }
+    }
+
+    /** Called when one of its messages has been journaled. */
+    public void onJournaled() {
+        hasJournaled = true;
+    }
+
+    boolean hasJournaled() {
+        return hasJournaled;
     }
 
     /** The gate that may block or reject sends, or null. */

@@ -62,6 +62,12 @@ public final class SendDestinationRegistry {
         return (isQueue ? queues : topics).find(buffer, offset, length);
     }
 
+    /** Whether a persistent message to the destination has been journaled since the broker started. */
+    public boolean hasJournaled(String name, boolean isQueue) {
+        SendDestination destination = find(name, isQueue);
+        return destination != null && destination.hasJournaled();
+    }
+
     /** Whether there are so many queues that the next ones are unlikely to be in the CPU cache. */
     public boolean shouldPrefetch() {
         return queues.count() >= MANY;

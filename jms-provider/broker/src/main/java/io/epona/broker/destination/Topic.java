@@ -4,8 +4,10 @@ import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.settings.NamePattern;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * A topic and its subscriptions. A topic with a wildcard name cannot be sent to. Its subscriptions are added to every
@@ -26,15 +28,17 @@ public final class Topic {
 
     private final Map<MessageQueue, SubscriptionFilter> admissions = new IdentityHashMap<>();
     /** The topics that this wildcard matches; empty for a plain topic. */
-    private final List<Topic> matching = new ArrayList<>();
+    private final Set<Topic> matching;
 
     private long publishedCount;
+    private int subscribedCount;
     private int withheldCount;
 
     Topic(int number, String name) {
         this.number = number;
         this.name = name;
         this.pattern = NamePattern.isPattern(name) ? NamePattern.of(name) : null;
+        this.matching = pattern == null ? Set.of() : new LinkedHashSet<>();
     }
 
     public int number() {
@@ -70,6 +74,7 @@ public final class Topic {
 
     public void add(MessageQueue subscription, SubscriptionFilter filter) {
         own.add(subscription);
+        subscribedCount++;
         join(subscription, filter);
         matching.forEach(topic -> topic.join(subscription, filter));
     }
@@ -147,6 +152,11 @@ public final class Topic {
     /** The number of messages sent since the broker started. */
     public long publishedCount() {
         return publishedCount;
+    }
+
+    /** A counter that advances with each message and each new direct subscription. */
+    public long activity() {
+        return publishedCount + subscribedCount;
     }
 
     /** All subscriptions that receive the topic's messages, including wildcard subscriptions. */

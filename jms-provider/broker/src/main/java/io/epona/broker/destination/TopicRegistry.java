@@ -6,14 +6,16 @@ import io.epona.protocol.ErrorCode;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** The registry of topics, including the wildcard topics that have been subscribed to. */
 final class TopicRegistry {
     private final Map<String, Topic> byName = new HashMap<>();
-    private final List<Topic> plain = new ArrayList<>();
-    private final List<Topic> patterns = new ArrayList<>();
+    private final Set<Topic> plain = new LinkedHashSet<>();
+    private final Set<Topic> patterns = new LinkedHashSet<>();
 
     /** Null if there is none. */
     Topic get(String name) {

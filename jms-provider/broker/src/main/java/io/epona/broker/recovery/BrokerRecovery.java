@@ -42,6 +42,7 @@ import io.epona.broker.storage.body.ExternalBodyStore;
 import io.epona.broker.storage.effect.CheckpointEffectSink;
 import io.epona.broker.storage.effect.ChunkSummaryFields;
 import io.epona.broker.storage.effect.ConnectionId;
+import io.epona.broker.storage.effect.DestinationOrigin;
 import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.broker.storage.effect.ExpectedJournalStart;
 import io.epona.broker.storage.effect.JournalMessageRecord;
@@ -320,6 +321,7 @@ public final class BrokerRecovery implements JournalRecoveryHandler {
 
     private void createDestination(DestinationCreatedDecoder effect, long position) {
         int number = (int) effect.destination();
+        destinations.restoreOrigin(number, DestinationOrigin.of(effect));
         if (effect.kind() == Kind.QUEUE) {
             adoptPlaceholder(destinations.restoreQueue(number, effect.name(), position));
         } else {

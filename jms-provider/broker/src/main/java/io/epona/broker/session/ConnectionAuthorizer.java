@@ -1,5 +1,6 @@
 package io.epona.broker.session;
 
+import io.epona.broker.destination.AddressResolver;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.DurableSubscription;
 import io.epona.broker.destination.SubscriptionKey;
@@ -10,6 +11,7 @@ import io.epona.broker.runtime.ObjectSizeEstimates;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.runtime.report.ReportAuthorizer;
 import io.epona.broker.security.access.AccessControl;
+import io.epona.broker.storage.effect.DestinationOrigin;
 import io.epona.broker.storage.memory.HeapBudget;
 import io.epona.broker.storage.reserve.DiskReserve;
 import io.epona.broker.users.AuthorizationDecision;
@@ -32,7 +34,9 @@ public final class ConnectionAuthorizer implements DestinationAuthorizer, Report
     private final HeapBudget heap;
     private final DiskReserve reserve;
     private final ShardAccess shards;
-    private final Supplier<String> address;
+    private final AddressResolver addresses;
+    private final CurrentConnectionSocket socket;
+    private final Supplier<String> description = this::describe;
     private User user;
     private final Set<String> sendQueues = new HashSet<>();
     private final Set<String> sendTopics = new HashSet<>();
@@ -46,13 +50,15 @@ public final class ConnectionAuthorizer implements DestinationAuthorizer, Report
             HeapBudget heap,
             DiskReserve reserve,
             ShardAccess shards,
+            AddressResolver addresses,
             User user,
-            Supplier<String> address) {
+            CurrentConnectionSocket socket) {
         this.reserve = reserve;
         this.shards = shards;
         this.access = access;
         this.heap = heap;
-        this.address = address;
+        this.addresses = addresses;
+        this.socket = socket;
         this.user = user;
     }
 
@@ -89,7 +95,7 @@ public final class ConnectionAuthorizer implements DestinationAuthorizer, Report
 
     /** Writes an action of this client to the audit log; see {@link SecurityAuditLog#log}. */
     public void audit(String event, Object... details) {
-        SecurityAuditLog.log(event, user == null ? null : user.name(), address.get(), details);
+        SecurityAuditLog.log(event, user == null ? null : user.name(), socket.address(), details);
     }
 
     /** Audits an action that has removed messages from a durable subscription. */
@@ -109,6 +115,11 @@ public final class ConnectionAuthorizer implements DestinationAuthorizer, Report
     /** Returns the user name for logs and errors. */
     String userName() {
         return user == null ? "nobody" : user.name();
+    }
+
+    /** Identifies the client in a warning. */
+    String describe() {
+        return "user=" + userName() + " from=" + socket.address();
     }
 
     /** Whether the client has the permission. */
@@ -200,6 +211,18 @@ public final class ConnectionAuthorizer implements DestinationAuthorizer, Report
 
     @Override
     public void checkSend(String name, boolean isQueue) throws RequestRejectedException {
+        requireSend(name, isQueue);
+        checkAddress(name, isQueue);
+    }
+
+    /** See {@link AddressResolver#checkUse}. A name that is too long is rejected next. */
+    void checkAddress(String name, boolean isQueue) throws RequestRejectedException {
+        if (name.length() <= Protocol.MAX_NAME_LENGTH) {
+            addresses.checkUse(name, isQueue, socket.isGateway(), description);
+        }
+    }
+
+    private void requireSend(String name, boolean isQueue) throws RequestRejectedException {
         if (!access.users().hasRights()) {
             return;
         }
@@ -229,6 +252,10 @@ public final class ConnectionAuthorizer implements DestinationAuthorizer, Report
         audit("created", "destination", isQueue ? PermissionScope.queue(name) : PermissionScope.topic(name));
     }
 
+    boolean mayCreate(PermissionScope destination) {
+        return !access.users().hasRights() || has(Permission.CREATE, destination);
+    }
+
     /** Rejects the request unless the client has the permission to create the destination. */
     void requireCreate(String name, boolean isQueue) throws RequestRejectedException {
         if (access.users().hasRights()) {
@@ -243,9 +270,9 @@ public final class ConnectionAuthorizer implements DestinationAuthorizer, Report
                 && (isQueue ? destinations.findQueue(name) : destinations.findTopic(name)) == null) {
             checkRoomFor(ObjectSizeEstimates.ofDestination(name));
             if (isQueue) {
-                destinations.createQueue(name);
+                destinations.createQueue(name, DestinationOrigin.FIRST_USE);
             } else {
-                destinations.createTopic(name);
+                destinations.createTopic(name, DestinationOrigin.FIRST_USE);
             }
         }
     }

@@ -15,6 +15,7 @@ import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournaledState;
 import io.epona.broker.storage.memory.HeapBudget;
 import io.epona.broker.storage.memory.ReferenceCountCheck;
+import io.epona.broker.transaction.TransactionSendBuffer;
 import io.epona.broker.users.User;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.ConnectionEnding;
@@ -29,6 +30,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.agrona.concurrent.EpochClock;
 
 /** The registry of all connections, attached or detached. Admits, resumes and closes them. Event loop only. */
@@ -179,8 +181,9 @@ public final class ConnectionRegistry implements JournaledState {
                         heap,
                         effects.reserve(),
                         new ShardAccess(destinations.policies()),
+                        destinations.addresses(),
                         user,
-                        socket::address),
+                        socket),
                 new ConsumedQueueRecorder(socket.isGateway() ? id.asGateway() : id, marks, effects, destinations),
                 totals,
                 sessionFactory);
@@ -284,6 +287,13 @@ public final class ConnectionRegistry implements JournaledState {
     /** Returns the connections from the given number on, in creation order. */
     Collection<BrokerConnection> from(int number) {
         return byNumber.tailMap(number, true).values();
+    }
+
+    /** The open transactions of all sessions. */
+    public Stream<TransactionSendBuffer> transactions() {
+        return byNumber.values().stream()
+                .flatMap(connection -> connection.sessions().stream())
+                .map(BrokerSession::transaction);
     }
 
     /** Finds a connection by its id as reports show it. Transaction listings show it as a UUID, with dashes. */

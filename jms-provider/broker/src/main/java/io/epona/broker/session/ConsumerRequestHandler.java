@@ -20,6 +20,7 @@ import io.epona.broker.runtime.ProtocolViolationException;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.session.outbound.ClientSocket;
 import io.epona.broker.settings.NamePattern;
+import io.epona.broker.storage.effect.DestinationOrigin;
 import io.epona.broker.transaction.xa.XaBranchAssociations;
 import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;
@@ -64,10 +65,11 @@ public final class ConsumerRequestHandler {
      * The kind of consumer. The subscription flags apply only to topics.
      *
      * @param mayReplace whether a durable subscription with another definition is replaced, or the request rejected
+     * @param isAutoDelete whether a queue is to be deleted once it has neither consumers nor messages
      * @param from the start position if a subscription is created, see {@link Beginning#position}
      */
     public record ConsumerKind(
-            boolean isTopic, boolean isDurable, boolean isShared, boolean isNoLocal, boolean mayReplace, long from) {}
+            boolean isTopic, boolean isDurable, boolean isShared, boolean isNoLocal, boolean mayReplace, boolean isAutoDelete, long from) {}
 
     /**
      * The options that affect dispatch to a consumer.
@@ -287,6 +289,7 @@ public final class ConsumerRequestHandler {
                     : PermissionScope.queue(request.destination());
             connection.authorizer().require(Permission.RECEIVE, scope);
             connection.authorizer().shards().checkRead(request.destination(), !kind.isTopic());
+            connection.authorizer().checkAddress(request.destination(), !kind.isTopic());
         }
         return selector;
     }
@@ -301,6 +304,9 @@ public final class ConsumerRequestHandler {
         if (!kind.isTopic()) {
             requireNow(request);
             MessageQueue queue = destinations.queue(request.destination(), connection.authorizer());
+            if (kind.isAutoDelete() && connection.authorizer().mayCreate(PermissionScope.queue(queue.name()))) {
+                destinations.changeOrigin(queue.number(), DestinationOrigin.AUTO_DELETE);
+            }
             return new BrokerConsumer.ConsumerSource(queue, null, selector, deliveries.filter(selector));
         }
         if (kind.isDurable()) {

@@ -158,6 +158,16 @@ public record DestinationProperties(SortedMap<String, String> values) {
         return isEmpty() ? detection : detection.overriddenBy(this);
     }
 
+    /** Applies these properties over the addressing of the matching rule. */
+    public Addressing over(Addressing addressing) {
+        return isEmpty() ? addressing : addressing.overriddenBy(this);
+    }
+
+    /** Applies these properties over the auto-deletion of the matching rule. */
+    public AutoDeletion over(AutoDeletion deletion) {
+        return isEmpty() ? deletion : deletion.overriddenBy(this);
+    }
+
     /** What is paused: {@code senders}, {@code receivers}, {@code both}, or an empty string. */
     public String paused() {
         return get(DestinationKey.PAUSED);

@@ -24,7 +24,30 @@ public record DestinationSettings(boolean isAutoCreated, List<Rule> rules) {
             DestinationLimits limits,
             Retention retention,
             Tracking tracking,
-            DuplicateDetection duplicateDetection) {
+            DuplicateDetection duplicateDetection,
+            Addressing addressing,
+            AutoDeletion autoDeletion) {
+        /** With default addressing and auto-deletion. */
+        public Rule(
+                NamePattern pattern,
+                DeliveryPolicy policy,
+                DestinationLimits limits,
+                Retention retention,
+                Tracking tracking,
+                DuplicateDetection duplicateDetection) {
+            this(pattern, policy, limits, retention, tracking, duplicateDetection, Addressing.DEFAULT, AutoDeletion.DEFAULT);
+        }
+
+        /** Returns a copy with this addressing. */
+        public Rule with(Addressing newAddressing) {
+            return new Rule(pattern, policy, limits, retention, tracking, duplicateDetection, newAddressing, autoDeletion);
+        }
+
+        /** Returns a copy with this auto-deletion. */
+        public Rule with(AutoDeletion newDeletion) {
+            return new Rule(pattern, policy, limits, retention, tracking, duplicateDetection, addressing, newDeletion);
+        }
+
         /** With default duplicate detection. */
         public Rule(
                 NamePattern pattern,
@@ -150,6 +173,18 @@ public record DestinationSettings(boolean isAutoCreated, List<Rule> rules) {
     public DuplicateDetection duplicateDetection(String destination) {
         Rule rule = rule(destination);
         return rule == null ? DuplicateDetection.DEFAULT : rule.duplicateDetection();
+    }
+
+    /** How AMQP and STOMP addresses with this name are interpreted. */
+    public Addressing addressing(String destination) {
+        Rule rule = rule(destination);
+        return rule == null ? Addressing.DEFAULT : rule.addressing();
+    }
+
+    /** When a destination is deleted for being idle. */
+    public AutoDeletion autoDeletion(String destination) {
+        Rule rule = rule(destination);
+        return rule == null ? AutoDeletion.DEFAULT : rule.autoDeletion();
     }
 
     /** Returns the pattern of the rule that applies to a destination; empty if the defaults apply. */

@@ -6,7 +6,9 @@ import io.epona.protocol.text.TextLineReader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -213,6 +215,45 @@ public final class PermissionRules {
             }
         }
         return false;
+    }
+
+    /**
+     * Whether everybody who may send to a destination or receive from it may also create it, whatever their combination
+     * of roles. Errs towards false. An administrator of the broker does not count as a receiver, since a backup needs that
+     * permission on all topics.
+     */
+    boolean allowsUsersToCreate(PermissionScope destination) {
+        Set<Permission> uses = EnumSet.of(Permission.SEND, Permission.RECEIVE);
+        Set<String> users = new HashSet<>();
+        Set<String> creators = new HashSet<>();
+        boolean mayBeDenied = false;
+        for (PermissionRule rule : rules) {
+            if (!rule.decides(destination)) {
+                continue;
+            }
+            boolean creates = rule.rights().contains(Permission.CREATE);
+            if (!rule.isAllowing()) {
+                // The denial is harmless if its roles can use the destination only by earlier rules, and may create it by those.
+                mayBeDenied |= creates && !(rule.rights().containsAll(uses) && covers(creators, users));
+            } else if (creates && !mayBeDenied) {
+                creators.addAll(rule.roles());
+            }
+            if (rule.isAllowing() && !Collections.disjoint(rule.rights(), uses)) {
+                rule.roles().stream()
+                        .filter(role -> rule.rights().contains(Permission.SEND) || !administersBroker(role))
+                        .forEach(users::add);
+            }
+        }
+        return covers(creators, users);
+    }
+
+    private boolean administersBroker(String role) {
+        return decide(Set.of(role), Permission.ADMINISTER, PermissionScope.BROKER).isAllowed();
+    }
+
+    private static boolean covers(Set<String> roles, Set<String> others) {
+        return roles.contains(PermissionRule.EVERYBODY)
+                || others.stream().allMatch(role -> roles.contains(role) || role.equals(User.ADMIN));
     }
 
     /** Describes the rules that name an unknown role, which may be a typo. */

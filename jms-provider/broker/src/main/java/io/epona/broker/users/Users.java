@@ -235,6 +235,11 @@ public final class Users {
         return new AuthorizationDecision(!needsRole, 0, needsRole ? "role=" + User.ADMIN + " is needed" : "rules=none");
     }
 
+    /** Whether every client that may send to a destination or receive from it could also create it again by using it. */
+    public boolean mayAllUsersCreate(PermissionScope destination) {
+        return permissionRules == null || permissionRules.allowsUsersToCreate(destination);
+    }
+
     /** Describes the first deny rule whose pattern is probably mistaken, and so protects nothing; empty if there is none. */
     public String suspectDenial() {
         return permissionRules == null ? "" : permissionRules.suspectDenial();

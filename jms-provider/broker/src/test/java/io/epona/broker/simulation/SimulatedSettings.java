@@ -4,6 +4,8 @@ import io.epona.broker.message.page.SimulatedScratchFile;
 import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.message.queue.QueueMemorySettings;
 import io.epona.broker.runtime.CoreSettings;
+import io.epona.broker.settings.Addressing;
+import io.epona.broker.settings.AutoDeletion;
 import io.epona.broker.settings.DeliveryPolicy;
 import io.epona.broker.settings.DestinationLimits;
 import io.epona.broker.settings.DestinationProperties;
@@ -161,6 +163,8 @@ record SimulatedSettings(CoreSettings core, JournalConfig journal, long diskLate
                         values.over(DestinationLimits.NONE),
                         values.over(Retention.NONE),
                         values.over(Tracking.DEFAULT),
-                        values.over(DuplicateDetection.DEFAULT)));
+                        values.over(DuplicateDetection.DEFAULT),
+                        values.over(Addressing.DEFAULT),
+                        values.over(AutoDeletion.DEFAULT)));
     }
 }

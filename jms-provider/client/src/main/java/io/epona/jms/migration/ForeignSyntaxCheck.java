@@ -7,6 +7,7 @@ import io.epona.logging.AsyncLogger;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.UriText;
+import io.epona.protocol.text.ForeignDestinationSyntax;
 import jakarta.jms.JMSException;
 import java.util.Collections;
 import java.util.Map;
@@ -49,13 +50,9 @@ public final class ForeignSyntaxCheck {
 
     /** Checks a destination that the application sends to, consumes from or browses. */
     public void check(EponaDestination destination) throws JMSException {
-        ForeignDestinationSyntax syntax = isAllowed ? null : ForeignDestinationSyntax.of(destination);
+        ForeignDestinationSyntax syntax = isAllowed ? null : ForeignDestinationSyntax.of(destination.name(), destination.isQueue());
         if (syntax != null && isReported(destination.toString())) {
-            report(
-                    ErrorCode.INVALID_DESTINATION,
-                    "name has another broker's syntax, which Epona takes literally: destination=" + destination
-                            + " syntax=\"" + syntax.meaning + "\"",
-                    syntax.remedy);
+            report(ErrorCode.INVALID_DESTINATION, syntax.problem(destination.toString()), syntax.remedy());
         }
     }
 

@@ -9,8 +9,15 @@ import io.epona.protocol.wire.DestinationKind;
  * @param address its kind is known
  * @param selector empty for none
  * @param subscription null for a queue, and for an unshared non-durable subscription
+ * @param isAutoDelete whether a queue is to be deleted once it has neither consumers nor messages
  */
-public record ConsumerSpec(Address address, String selector, boolean isNoLocal, Subscription subscription) {
+public record ConsumerSpec(
+        Address address, String selector, boolean isNoLocal, Subscription subscription, boolean isAutoDelete) {
+    /** Without auto-delete. */
+    public ConsumerSpec(Address address, String selector, boolean isNoLocal, Subscription subscription) {
+        this(address, selector, isNoLocal, subscription, false);
+    }
+
     /**
      * A named subscription.
      *

@@ -10,12 +10,12 @@ import java.util.Map;
 
 /** A connection's requests about destinations and durable subscriptions. */
 public final class CoreDestinations {
-    private static final int MAX_RESOLVED_NAMES = 64;
+    private static final int MAX_RESOLVED_NAMES = 256;
 
     private final CoreFrameWriter frames;
     private final PendingRequests requests;
     private final GatewayPlatform platform;
-    /** What the names of the latest messages without a destination kind stand for. */
+    /** What the names of the latest messages without a destination kind stand for, until the core revokes it. */
     private final Map<String, DestinationKind> resolvedKinds = new HashMap<>();
 
     /** The only row of a report; without cells if there is none. */
@@ -27,7 +27,7 @@ public final class CoreDestinations {
         this.platform = platform;
     }
 
-    /** Finds the kind of an address that has none: an existing queue, else an existing topic, else a new queue. */
+    /** Asks the core for the kind of an address that has none. */
     public void resolve(Address address, Result<Address> result) {
         if (address.kind() == DestinationKind.NONE) {
             check(address, false, result);
@@ -38,7 +38,11 @@ public final class CoreDestinations {
 
     /** Resolves an address, and checks that the client may send to it. */
     public void checkTarget(Address address, Result<Address> result) {
-        check(address, true, result);
+        if (address.kind() == DestinationKind.NONE) {
+            resolveForSends(address.name(), result);
+        } else {
+            check(address, true, result);
+        }
     }
 
     private void check(Address address, boolean sends, Result<Address> result) {
@@ -53,8 +57,12 @@ public final class CoreDestinations {
         return resolvedKinds.get(name);
     }
 
+    void forgetResolvedKinds() {
+        resolvedKinds.clear();
+    }
+
     void resolveForSends(String name, Result<Address> result) {
-        checkTarget(new Address(DestinationKind.NONE, name), (address, error) -> {
+        check(new Address(DestinationKind.NONE, name), true, (address, error) -> {
             if (error == null) {
                 if (resolvedKinds.size() == MAX_RESOLVED_NAMES) {
                     resolvedKinds.clear();

@@ -158,7 +158,11 @@ final class CoreFrameReader {
     }
 
     private void on(DestinationCheckedDecoder frame) {
-        requests.complete(frame.request(), frame.destinationKind(), null);
+        if (frame.request() == 0) {
+            connection.destinations().forgetResolvedKinds();
+        } else {
+            requests.complete(frame.request(), frame.destinationKind(), null);
+        }
     }
 
     private void on(BrowsedDecoder frame) {

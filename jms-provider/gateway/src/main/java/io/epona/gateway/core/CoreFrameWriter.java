@@ -239,6 +239,7 @@ final class CoreFrameWriter {
                 .clear()
                 .batches(true)
                 .noLocal(spec.isNoLocal())
+                .autoDelete(spec.isAutoDelete())
                 .durable(subscription != null && subscription.isDurable())
                 .shared(subscription != null && subscription.isShared());
         frame.heldCount(0);

@@ -1,5 +1,7 @@
 package io.epona.server.config;
 
+import io.epona.broker.settings.Addressing;
+import io.epona.broker.settings.AutoDeletion;
 import io.epona.broker.settings.DeliveryPolicy;
 import io.epona.broker.settings.DestinationLimits;
 import io.epona.broker.settings.DestinationProperties;
@@ -112,6 +114,8 @@ public record DestinationConfigKey(DestinationKey definition) implements Compara
                 properties.over(DestinationLimits.NONE),
                 properties.over(Retention.NONE),
                 properties.over(tracking),
-                properties.over(detection)));
+                properties.over(detection),
+                properties.over(Addressing.DEFAULT),
+                properties.over(AutoDeletion.DEFAULT)));
     }
 }

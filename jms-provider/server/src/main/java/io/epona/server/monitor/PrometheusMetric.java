@@ -246,6 +246,12 @@ public enum PrometheusMetric {
             "duplicates_dropped_total",
             "duplicatesDropped",
             "Messages that were confirmed but not stored, because they repeated a duplicate id"),
+    /** Ambiguous addresses, and uses against the setting {@code kind}. */
+    ADDRESS_CONFLICTS(
+            MetricScope.BROKER,
+            "address_conflicts_total",
+            "addressConflicts",
+            "Times that an address could mean a queue or a topic, or contradicted the kind that is set for its name"),
     /** Direct memory of sockets. */
     SOCKET_BUFFERS(
             MetricScope.BROKER,

@@ -26,6 +26,7 @@ import io.epona.broker.effects.SubscriptionDeletedDecoder;
 import io.epona.broker.effects.TransactionCommittedDecoder;
 import io.epona.broker.storage.batch.MessageBatchRecord;
 import io.epona.broker.storage.effect.ConnectionId;
+import io.epona.broker.storage.effect.DestinationOrigin;
 import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.journal.JournalRecordView;
 import java.util.HexFormat;
@@ -87,6 +88,9 @@ public final class JournalEffectDescriber {
         table.add(new DestinationCreatedDecoder(), (effect, fields) -> {
             fields.put("destination", effect.destination());
             fields.put("kind", effect.kind().name());
+            if (DestinationOrigin.of(effect) != DestinationOrigin.DECLARED) {
+                fields.put("origin", DestinationOrigin.of(effect).name());
+            }
             fields.put("name", effect.name());
         });
         table.add(new DestinationDeletedDecoder(), (effect, fields) -> fields.put("destination", effect.destination()));

@@ -75,7 +75,8 @@ final class BrokerStatusReport implements Report {
             "gatewayBufferBudgetBytes",
             "gatewayPausedSenders",
             "gatewayPausedReceivers",
-            "gatewayEvictions");
+            "gatewayEvictions",
+            "addressConflicts");
 
     private final BrokerState state;
     private final DeliveryScheduler deliveries;
@@ -178,6 +179,7 @@ final class BrokerStatusReport implements Report {
                 sockets.gateways().bufferBudgetBytes(),
                 sockets.gateways().pausedSenders(),
                 sockets.gateways().pausedReceivers(),
-                sockets.gateways().evictions());
+                sockets.gateways().evictions(),
+                state.destinations().addresses().conflictCount());
     }
 }

@@ -247,6 +247,7 @@ public final class ClientRequestDecoder {
                 frame.flags().shared(),
                 frame.flags().noLocal(),
                 !frame.flags().noReplace(),
+                frame.flags().autoDelete(),
                 frame.from() == OpenConsumerDecoder.fromNullValue() ? Beginning.NOW : frame.from());
         boolean hasPriority = frame.priority() != OpenConsumerDecoder.priorityNullValue();
         ConsumerRequestHandler.DispatchOptions manner = new ConsumerRequestHandler.DispatchOptions(

@@ -120,6 +120,7 @@ public final class SentMessageRouter {
 
     /** Reports a persistent message that a large transaction has journaled, now that its commit has numbered it. */
     public void onCommitted(SendDestination sendDestination, long number, int length) {
+        sendDestination.onJournaled();
         appendListener.onAppended(sendDestination.number(), number, length);
     }
 
@@ -380,7 +381,7 @@ public final class SentMessageRouter {
             noteGap(sendDestination, message, origin, endsGroup);
         }
         return (isRetained || !queues.isEmpty())
-                && store(sendDestination.number(), queues, isRetained, message, origin, endsGroup);
+                && store(sendDestination, queues, isRetained, message, origin, endsGroup);
     }
 
     /**
@@ -476,6 +477,7 @@ public final class SentMessageRouter {
     private void storeBatch(SendDestination destination, ProducerSequence origin, int endIndex, boolean endsGroup) {
         if (batch.count() > 0) {
             onPublished(destination, batch.count());
+            destination.onJournaled();
             // The record's last sequence covers the skipped messages, too.
             ProducerSequence first = origin == null ? NO_ORIGIN : origin.plus(endIndex - batch.count());
             batch.store(destination, first, appendListener, endsGroup);
@@ -484,12 +486,12 @@ public final class SentMessageRouter {
 
     /** Like {@link #publish}, for the broker's own message to a queue, regardless of the queue's limits. */
     void store(MessageQueue queue, StoredMessage message, boolean endsGroup) {
-        store(queue.number(), List.of(queue), false, message, null, endsGroup);
+        store(destinations.sendDestinations().of(queue), List.of(queue), false, message, null, endsGroup);
     }
 
     /** @param isRetained whether a persistent message is journaled even if no durable queue receives it */
     private boolean store(
-            int destination,
+            SendDestination destination,
             List<MessageQueue> queues,
             boolean isRetained,
             StoredMessage message,
@@ -517,7 +519,8 @@ public final class SentMessageRouter {
             position = ~slot;
         }
         if (isPersistent) {
-            appendListener.onAppended(destination, number, entry.length());
+            destination.onJournaled();
+            appendListener.onAppended(destination.number(), number, entry.length());
         }
         entry.addTo(queues, 0, queues.size(), number, position, isSpilled, references);
         return isPersistent;

@@ -1,6 +1,8 @@
 package io.epona.broker.destination.policy;
 
 import io.epona.broker.message.queue.QueueName;
+import io.epona.broker.settings.Addressing;
+import io.epona.broker.settings.AutoDeletion;
 import io.epona.broker.settings.DeliveryPolicy;
 import io.epona.broker.settings.DestinationLimits;
 import io.epona.broker.settings.DestinationProperties;
@@ -9,6 +11,7 @@ import io.epona.broker.settings.DuplicateDetection;
 import io.epona.broker.settings.NamePattern;
 import io.epona.broker.settings.Retention;
 import io.epona.broker.settings.Tracking;
+import io.epona.broker.settings.key.DestinationKey;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -45,6 +48,9 @@ public final class DestinationPolicyResolver {
     /** How many destinations have delivery paused. */
     private int deliveryPausedCount;
 
+    /** How many rules and destinations set a kind. */
+    private int kindCount;
+
     private Consumer<QueueName> onChange = name -> {};
 
     private record PolicyOverride(DestinationProperties properties, DeliveryPolicy policy, Tracking.Trace trace) {}
@@ -53,6 +59,9 @@ public final class DestinationPolicyResolver {
         this.settings = settings;
         traceCount = (int) settings.rules().stream()
                 .filter(rule -> rule.tracking().trace() != Tracking.DEFAULT.trace())
+                .count();
+        kindCount = (int) settings.rules().stream()
+                .filter(rule -> rule.addressing().kind() != Addressing.Kind.AUTO)
                 .count();
         settings.rules().forEach(rule -> countIndexed(rule.tracking(), 1));
     }
@@ -119,6 +128,39 @@ public final class DestinationPolicyResolver {
         return properties(name, isTopic).over(settings.duplicateDetection(name));
     }
 
+    public AutoDeletion autoDeletion(String name, boolean isTopic) {
+        return properties(name, isTopic).over(settings.autoDeletion(name));
+    }
+
+    public Addressing.ForeignSyntax foreignSyntax(String name, boolean isTopic) {
+        return properties(name, isTopic).over(settings.addressing(name)).foreignSyntax();
+    }
+
+    /**
+     * The kind that the settings give a name. A property of its queue or topic overrides the rule, which applies neither
+     * to wildcards nor to dead-letter queues. Properties that contradict each other cancel out.
+     */
+    public Addressing.Kind kind(String name) {
+        if (kindCount == 0) {
+            return Addressing.Kind.AUTO;
+        }
+        DestinationProperties ofQueue = properties(name, false);
+        DestinationProperties ofTopic = properties(name, true);
+        if (saysKind(ofQueue) || saysKind(ofTopic)) {
+            boolean isQueue = ofQueue.over(Addressing.DEFAULT).kind() == Addressing.Kind.QUEUE;
+            boolean isTopic = ofTopic.over(Addressing.DEFAULT).kind() == Addressing.Kind.TOPIC;
+            return isQueue == isTopic ? Addressing.Kind.AUTO : isQueue ? Addressing.Kind.QUEUE : Addressing.Kind.TOPIC;
+        }
+        Addressing.Kind kind = settings.addressing(name).kind();
+        boolean isExempt = kind == Addressing.Kind.QUEUE && NamePattern.isPattern(name)
+                || kind == Addressing.Kind.TOPIC && isForDeadLetters(name);
+        return isExempt ? Addressing.Kind.AUTO : kind;
+    }
+
+    private static boolean saysKind(DestinationProperties properties) {
+        return properties.values().containsKey(DestinationKey.KIND.key());
+    }
+
     /** The distinct configured retention policies. Returns the same list until one changes. */
     public List<Retention> retentions() {
         if (retentions == null) {
@@ -180,6 +222,7 @@ public final class DestinationPolicyResolver {
         countIndexed(properties(name, isTopic).over(Tracking.DEFAULT), -1);
         traceCount -= properties(name, isTopic).saysTrace() ? 1 : 0;
         traceCount += properties.saysTrace() ? 1 : 0;
+        kindCount += (saysKind(properties) ? 1 : 0) - (saysKind(properties(name, isTopic)) ? 1 : 0);
         deliveryPausedCount -= properties(name, isTopic).isPausedForReceivers() ? 1 : 0;
         deliveryPausedCount += properties.isPausedForReceivers() ? 1 : 0;
         if (properties.isEmpty()) {

@@ -111,6 +111,11 @@ public final class RouteTable {
         }
     }
 
+    /** Whether a route may send to this destination. */
+    public boolean isTarget(String name, boolean isQueue) {
+        return all().flatMap(entry -> entry.targets().stream()).anyMatch(set -> set.contains(name, isQueue));
+    }
+
     /** Changes whenever the routes of a destination, or the queues that they stand for, may have changed. */
     public long version() {
         return version;

@@ -34,6 +34,7 @@ public final class MessageQueue implements DeliveryBudget.Waiter {
     long messageCount;
     long byteCount;
     private int consumerCount;
+    private int attachedCount;
     long delayedCount;
     long addedCount;
     QueueEntryObserver observer;
@@ -280,6 +281,7 @@ public final class MessageQueue implements DeliveryBudget.Waiter {
     public void attach(QueueConsumer consumer) {
         assert consumer.queue() == this;
         consumerCount++;
+        attachedCount++;
         dispatcher.attach(consumer);
     }
 
@@ -340,6 +342,11 @@ public final class MessageQueue implements DeliveryBudget.Waiter {
     /** Whether messages are waiting, and the last dispatch could not deliver all that were available. */
     public boolean isBacklogged() {
         return !isCaughtUp && messageCount > lockedCount() + delayedCount;
+    }
+
+    /** A counter that advances with each new message and each new consumer. */
+    public long activity() {
+        return addedCount + attachedCount;
     }
 
     /** A counter that advances as messages are removed. */

@@ -110,6 +110,27 @@ public enum DestinationKey {
             "JMS_Epona_DuplicateId",
             AllowedValues.text(),
             "message property that holds that id"),
+    KIND(
+            "kind",
+            Scope.CONFIGURABLE,
+            "auto",
+            AllowedValues.oneOf("auto", "queue", "topic"),
+            "what an AMQP or STOMP [address without a kind](../guide/destinations.md#addresses-without-a-kind) means;"
+                    + " `auto`: whichever exists, else a queue"),
+    FOREIGN_SYNTAX(
+            "foreignSyntax",
+            Scope.CONFIGURABLE,
+            "warn",
+            AllowedValues.oneOf("warn", "reject", "allow"),
+            "what happens if an AMQP or STOMP client uses a name in [another broker's syntax](foreign-syntax.md)"),
+    AUTO_DELETE_AFTER_MS(
+            "autoDeleteAfterMs",
+            Scope.CONFIGURABLE,
+            "0",
+            AllowedValues.duration(),
+            "how long an automatically created destination is empty and unused before it is"
+                    + " [deleted](../guide/destinations.md#idle-destinations); 0: never for a queue, 5 minutes for a"
+                    + " topic"),
     EXCLUSIVE(
             "exclusive",
             Scope.PROPERTY_ONLY,

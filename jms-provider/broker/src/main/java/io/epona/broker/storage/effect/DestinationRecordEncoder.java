@@ -26,7 +26,7 @@ final class DestinationRecordEncoder {
         this.sink = sink;
     }
 
-    void created(int destination, boolean isQueue, String name) {
+    void created(int destination, boolean isQueue, String name, DestinationOrigin origin) {
         byte[] encodedName = name.getBytes(StandardCharsets.UTF_8);
         int length = HEADER
                 + DestinationCreatedEncoder.BLOCK_LENGTH
@@ -37,6 +37,7 @@ final class DestinationRecordEncoder {
                 .wrapAndApplyHeader(buffer, sink.claimOffset(), header)
                 .destination(destination)
                 .kind(isQueue ? Kind.QUEUE : Kind.TOPIC)
+                .origin(origin.code)
                 .putName(encodedName, 0, encodedName.length);
     }
 

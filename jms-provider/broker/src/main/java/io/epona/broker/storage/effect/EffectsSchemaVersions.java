@@ -46,6 +46,9 @@ public final class EffectsSchemaVersions implements JournaledState {
     /** The first version whose relocated messages may leave out delivery counts and due times. */
     public static final int SHORT_RELOCATIONS = 17;
 
+    /** The first version with the origin of a destination, and the properties for addressing and auto-deletion. */
+    public static final int AUTO_DELETION = 18;
+
     private int active = BASELINE;
     private long recordedAt;
 

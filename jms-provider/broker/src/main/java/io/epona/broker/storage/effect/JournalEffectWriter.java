@@ -327,8 +327,8 @@ public final class JournalEffectWriter {
     }
 
     /** Records that a queue or topic exists. */
-    public void destinationCreated(int destination, boolean isQueue, String name) {
-        destinations.created(destination, isQueue, name);
+    public void destinationCreated(int destination, boolean isQueue, String name, DestinationOrigin origin) {
+        destinations.created(destination, isQueue, name, origin);
         commitAsOwnGroup();
     }
 

@@ -1,11 +1,11 @@
-package io.epona.jms.migration;
+package io.epona.protocol.text;
 
-import io.epona.jms.destination.EponaDestination;
 import io.epona.protocol.Wildcards;
 
-/** Detects the destination syntax of ActiveMQ Classic, Artemis and IBM MQ, and names its replacement in Epona. */
-enum ForeignDestinationSyntax {
-    URI("a destination URI", "pass the bare name to createQueue or createTopic"),
+/** Detects the destination syntax of ActiveMQ Classic, Artemis, IBM MQ and RabbitMQ, and names its replacement in Epona. */
+public enum ForeignDestinationSyntax {
+    URI("a destination URI", "use the bare name, as the argument of createQueue or createTopic in JMS"),
+    EXCHANGE("a RabbitMQ address", "use the name of a queue or topic, with routes in place of bindings"),
     OPTIONS("destination options", "set them in the connection URI, or as properties of the destination"),
     FULLY_QUALIFIED_QUEUE(
             "a fully qualified queue name",
@@ -17,20 +17,32 @@ enum ForeignDestinationSyntax {
     TOPIC_WILDCARD("the wildcard >", "use #"),
     MANAGEMENT("an advisory or management destination", "use EponaAdmin, the HTTP API or the metrics");
 
-    final String meaning;
-    final String remedy;
+    private final String meaning;
+    private final String remedy;
 
     ForeignDestinationSyntax(String meaning, String remedy) {
         this.meaning = meaning;
         this.remedy = remedy;
     }
 
+    /** What is wrong with a destination in this syntax, for a warning or an error. */
+    public String problem(String destination) {
+        return "name has another broker's syntax, which Epona takes literally: destination=" + destination
+                + " syntax=\"" + meaning + "\"";
+    }
+
+    /** What to use instead. */
+    public String remedy() {
+        return remedy;
+    }
+
     /** Returns null for an ordinary name, without allocating: an anonymous producer calls this for each send. */
-    static ForeignDestinationSyntax of(EponaDestination destination) {
-        String name = destination.name();
+    public static ForeignDestinationSyntax of(String name, boolean isQueue) {
         int query = name.indexOf('?');
         if (name.startsWith("queue://") || name.startsWith("topic://")) {
             return URI;
+        } else if (name.startsWith("/exchange/") || name.startsWith("/exchanges/") || name.startsWith("/amq/queue/")) {
+            return EXCHANGE;
         } else if (query > 0 && name.indexOf('=', query) > 0) {
             return OPTIONS;
         } else if (name.contains("::")) {
@@ -41,7 +53,7 @@ enum ForeignDestinationSyntax {
             return MANAGEMENT;
         }
         boolean hasClassicWildcard = name.equals(">") || name.endsWith(".>");
-        if (!destination.isQueue()) {
+        if (!isQueue) {
             return hasClassicWildcard ? TOPIC_WILDCARD : null;
         } else if (name.startsWith("Consumer.") && name.contains(".VirtualTopic.")) {
             return VIRTUAL_TOPIC_QUEUE;

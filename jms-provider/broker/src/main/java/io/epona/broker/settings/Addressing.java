@@ -1,0 +1,50 @@
+package io.epona.broker.settings;
+
+import io.epona.broker.settings.key.DestinationKey;
+import java.util.Locale;
+import java.util.Objects;
+
+/**
+ * How the addresses of AMQP and STOMP clients are interpreted.
+ *
+ * @param kind what a name means if the client does not say whether it is a queue or a topic
+ * @param foreignSyntax what happens if the name has a special meaning in another broker
+ */
+public record Addressing(Kind kind, ForeignSyntax foreignSyntax) {
+    /** The kind is that of the existing destination, and another broker's syntax causes a warning. */
+    public static final Addressing DEFAULT = new Addressing(Kind.AUTO, ForeignSyntax.WARN);
+
+    /** The meanings of a name without a kind. */
+    public enum Kind {
+        /** An existing queue, else an existing topic, else a new queue. */
+        AUTO,
+        /** The queue. */
+        QUEUE,
+        /** The topic. */
+        TOPIC
+    }
+
+    /** The responses to a name in another broker's syntax. */
+    public enum ForeignSyntax {
+        /** The name is taken literally, and the broker logs a warning. */
+        WARN,
+        /** The client gets an error. */
+        REJECT,
+        /** The name is taken literally. */
+        ALLOW
+    }
+
+    /** Rejects null. */
+    public Addressing {
+        Objects.requireNonNull(kind, "kind");
+        Objects.requireNonNull(foreignSyntax, "foreignSyntax");
+    }
+
+    Addressing overriddenBy(DestinationProperties properties) {
+        return new Addressing(
+                Kind.valueOf(properties.get(DestinationKey.KIND, kind).toUpperCase(Locale.ROOT)),
+                ForeignSyntax.valueOf(properties
+                        .get(DestinationKey.FOREIGN_SYNTAX, foreignSyntax)
+                        .toUpperCase(Locale.ROOT)));
+    }
+}
