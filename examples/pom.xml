@@ -17,7 +17,7 @@
         <maven.deploy.skip>true</maven.deploy.skip>
         <skipTests>false</skipTests>
         <!-- The directories whose first command the extended tests run. The profile "examples" runs all commands of all. -->
-        <epona.examples>plain-jms,javax,spring-boot,amqp-java,amqp-node,amqp-python,stomp-python</epona.examples>
+        <epona.examples>plain-jms,javax,spring-boot,amqp-java,amqp-quarkus,amqp-node,amqp-python,stomp-python</epona.examples>
         <epona.examples.allCommands>false</epona.examples.allCommands>
         <!-- The first run downloads a framework. -->
         <epona.test.timeout>20m</epona.test.timeout>

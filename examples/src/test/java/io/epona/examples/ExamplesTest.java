@@ -6,6 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.epona.broker.EponaBroker;
+import io.epona.broker.settings.Addressing;
+import io.epona.broker.settings.DeliveryPolicy;
+import io.epona.broker.settings.DestinationSettings;
+import io.epona.broker.settings.NamePattern;
 import io.epona.testing.Extended;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -25,6 +29,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ExamplesTest {
     private static final Path ROOT = Path.of("").toAbsolutePath();
     private static final int LOG_TAIL = 10_000;
+    private static final DestinationSettings PRICES_ARE_TOPICS = DestinationSettings.DEFAULT.with(
+            new DestinationSettings.Rule(NamePattern.of("prices.#"), DeliveryPolicy.DEFAULT)
+                    .with(new Addressing(Addressing.Kind.TOPIC, Addressing.ForeignSyntax.WARN)));
+
     /** For the examples that are not in Java: a command that succeeds if their client can be used. */
     private static final Map<String, String> PREREQUISITES = Map.of(
             "amqp-python", "python3 -c 'import proton'",
@@ -77,10 +85,13 @@ class ExamplesTest {
                         .port(0)
                         .amqpPort(0)
                         .stompPort(0)
+                        .destinations(PRICES_ARE_TOPICS)
                         .start()) {
             Map<String, String> variables = Map.of(
                     "AMQP_URL",
                     "amqp://127.0.0.1:" + broker.amqpPort(),
+                    "AMQP_PORT",
+                    Integer.toString(broker.amqpPort()),
                     "STOMP_URL",
                     "tcp://127.0.0.1:" + broker.stompPort());
             exitCode = ExampleShell.run(command, repository.directory(), variables, log);
@@ -104,7 +115,7 @@ class ExamplesTest {
         String version = "<epona.version>" + System.getProperty("epona.version") + "</epona.version>";
 
         assertFalse(pom.contains("epona-parent"), "has Epona's parent: example=" + example);
-        assertTrue(pom.contains(version), "POM lacks " + version + ": example=" + example);
+        assertTrue(pom.contains(version) || !pom.contains("io.epona"), "POM lacks " + version + ": example=" + example);
         assertTrue(pom.contains("<arg>-Xlint:all"), "POM lacks -Xlint:all: example=" + example);
     }
 
