@@ -4,10 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.jms.EponaConnectionFactory;
+import io.epona.jms.admin.EponaAdmin;
 import io.epona.testing.production.Login;
 import io.epona.testing.production.LoopbackTls;
 import io.epona.testing.production.ProductionConditions;
 import jakarta.jms.ConnectionFactory;
+import jakarta.jms.JMSException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -42,6 +44,8 @@ public final class GatewayLedgerLoad implements AutoCloseable {
     private final DeliveryLedger ledger = new DeliveryLedger();
     private final WorkerGroup workers = new WorkerGroup(ledger);
     private final RepeatedDeliveries repeats = new RepeatedDeliveries();
+    private final String uri;
+    private final boolean isSecured;
 
     /** What the clients speak. */
     public enum Protocol {
@@ -59,9 +63,10 @@ public final class GatewayLedgerLoad implements AutoCloseable {
             throws InterruptedException {
         String user = isSecured ? Login.APPLICATION.user() : null;
         String password = isSecured ? Login.PASSWORD : null;
-        String uri = isSecured ? LoopbackTls.secure(eponaUri) : eponaUri;
+        String base = isSecured ? LoopbackTls.secure(eponaUri) : eponaUri;
         // The first TLS handshakes of two cold JVMs take seconds on a busy machine.
-        uri += (uri.contains("?") ? "&" : "?") + "connectTimeoutMs=" + PROGRESS_TIMEOUT_MS;
+        this.uri = base + (base.contains("?") ? "&" : "?") + "connectTimeoutMs=" + PROGRESS_TIMEOUT_MS;
+        this.isSecured = isSecured;
         DemoWorkload epona = workload(new EponaConnectionFactory(uri, user, password));
         workers.startConsumer("stored", new AutoAcknowledgeConsumer(epona, STORED));
         workers.startConsumer("moved", new AutoAcknowledgeConsumer(epona, MOVED));
@@ -120,8 +125,9 @@ public final class GatewayLedgerLoad implements AutoCloseable {
     }
 
     /** Stops the producers, consumes the rest, checks the ledger, and returns its totals. */
-    public String finish() throws InterruptedException {
+    public String finish() throws InterruptedException, JMSException {
         workers.stopProducers();
+        awaitEmptyQueues();
         workers.drain();
         workers.stopConsumers();
         VerificationResult findings = ledger.check();
@@ -130,6 +136,25 @@ public final class GatewayLedgerLoad implements AutoCloseable {
         assertTrue(findings.isClean(), () -> "ledger does not balance: " + totals);
         assertEquals(0, repeats.unmarkedRepeats(), () -> "repeats are not marked as redelivered: " + totals);
         return totals;
+    }
+
+    /**
+     * The ledger's totals cannot tell when all is consumed, since they include sends with an unknown outcome. What remains
+     * after the timeout is reported as lost.
+     */
+    private void awaitEmptyQueues() throws InterruptedException, JMSException {
+        try (EponaAdmin admin = isSecured ? EponaAdmin.connect(uri, Login.OPERATOR.user(), Login.PASSWORD) : EponaAdmin.connect(uri)) {
+            ConditionPoller.await(() -> workers.hasFailed() || isEmpty(admin), PROGRESS_TIMEOUT_MS);
+        }
+    }
+
+    private static boolean isEmpty(EponaAdmin admin) {
+        try {
+            return admin.queue(TO_MOVE).messages() == 0
+                    && admin.destinations("#").stream().allMatch(queue -> queue.messages() == 0);
+        } catch (JMSException e) {
+            throw new IllegalStateException("queues cannot be listed", e);
+        }
     }
 
     /** Stops the workers without checking the ledger. */
