@@ -173,8 +173,8 @@ public final class BrokerBuilder {
     private static long gatewayTimeoutMs(Duration timeout, long minMs) {
         long timeoutMs = timeout.toMillis();
         if (timeoutMs < minMs || timeoutMs > IdleTimeouts.MAX_MS) {
-            throw new IllegalArgumentException(
-                    "timeout is out of range: timeoutMs=" + timeoutMs + " allowed=" + minMs + ".." + IdleTimeouts.MAX_MS);
+            throw new IllegalArgumentException("timeout is out of range: timeoutMs=" + timeoutMs + " allowed=" + minMs
+                    + ".." + IdleTimeouts.MAX_MS);
         }
         return timeoutMs;
     }

@@ -383,7 +383,10 @@ public final class SendPipeline {
         boolean isLateReply = reason.code() == ErrorCode.INVALID_DESTINATION && router.isForTemporary(message);
         if (mode == SendMode.CONFIRMED && (isDiskFull || confirmer.isStopped())) {
             confirmer.rejectUnjournaled(sequence, reason.code(), reason.getMessage());
-        } else if (mode == SendMode.CONFIRMED && isLateReply && confirmer.isForGateway() && !router.isPersistent(message)) {
+        } else if (mode == SendMode.CONFIRMED
+                && isLateReply
+                && confirmer.isForGateway()
+                && !router.isPersistent(message)) {
             router.logRejection(sender.name(), reason);
             confirmer.advance(sequence, effects.lastPosition());
             confirmer.confirm(0, sequence, 0);
