@@ -147,6 +147,7 @@ final class StompWorkers {
             while (jobs < JOBS_PER_CONNECTION && isRunning.getAsBoolean()) {
                 Map<String, String> message = client.receive(POLL_MS);
                 if (message != null) {
+                    repeats.checkMark(message.get("message-id"), Boolean.parseBoolean(message.get("redelivered")));
                     if (count(message)) {
                         received.delivered(number(message, "stream"), number(message, "sequence"));
                         received.settle(DeliveryOutcome.CONSUMED);
