@@ -350,8 +350,16 @@ public sealed class EponaMessage implements Message
         setProperty(name, value);
     }
 
-    /** As in ActiveMQ Classic and Artemis, two headers are also accessible as properties, but not listed. */
     private void setProperty(String name, Object value) throws JMSException {
+        PropertyNameValidator.requireSettable(name);
+        setPropertyOfAnyName(name, value);
+    }
+
+    /**
+     * Accepts the names that AMQP and STOMP allow, such as {@code x-trace-id}. As in ActiveMQ Classic and Artemis, two headers are
+     * also accessible as properties, but not listed.
+     */
+    public final void setPropertyOfAnyName(String name, Object value) throws JMSException {
         properties.requireSettable(name, value);
         if (TYPE.equals(name)) {
             type = JmsTypeConversion.toText(value);
@@ -360,6 +368,16 @@ public sealed class EponaMessage implements Message
         } else {
             properties.set(name, value);
         }
+    }
+
+    /** What only the sender's protocol knows of a received message, in the format of its gateway; null for nothing. */
+    public final byte[] envelope() throws JMSException {
+        return properties.receivedEnvelope();
+    }
+
+    /** Has a send include an {@link #envelope}, which is otherwise left out. The message must have a property, and the same body. */
+    public final void setEnvelope(byte[] envelope) {
+        properties.setEnvelope(envelope);
     }
 
     private Object property(String name) throws JMSException {

@@ -77,10 +77,21 @@ final class MessageFieldWriter {
 
     /** Writes a data field that holds these values with their names. */
     void putValues(Map<String, Object> named) throws JMSException {
+        putValues(named, null);
+    }
+
+    /** @param envelope follows the values in the same field; null for none */
+    void putValues(Map<String, Object> named, byte[] envelope) throws JMSException {
         int field = position;
         ValuesEncoder.EntriesEncoder entries = beginValues(named.size());
         for (Map.Entry<String, Object> entry : named.entrySet()) {
             putEntry(entries, entry.getKey(), entry.getValue());
+        }
+        if (envelope != null) {
+            position = values.limit();
+            requireRoom(envelope.length);
+            buffer.putBytes(position, envelope);
+            values.limit(position + envelope.length);
         }
         endValues(field);
     }

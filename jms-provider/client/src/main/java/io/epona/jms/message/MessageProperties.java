@@ -17,6 +17,12 @@ final class MessageProperties {
     /** Null until there is a property. */
     private Map<String, Object> values;
 
+    /** The bytes after the received values, once those are decoded; null for none. */
+    private ByteArraySlice receivedEnvelope;
+
+    /** To be sent after the values; null for none. */
+    private byte[] envelope;
+
     /** Exposed as JMSXDeliveryCount; 0 if the message was not received or its properties were cleared. */
     private int deliveryCount;
 
@@ -35,6 +41,8 @@ final class MessageProperties {
     void clear() {
         encoded = null;
         values = null;
+        receivedEnvelope = null;
+        envelope = null;
         deliveryCount = 0;
         isFirstInGroup = false;
         hasActiveMqProperty = false;
@@ -68,6 +76,15 @@ final class MessageProperties {
         return names;
     }
 
+    byte[] receivedEnvelope() throws JMSException {
+        decoded();
+        return receivedEnvelope == null ? null : receivedEnvelope.copy();
+    }
+
+    void setEnvelope(byte[] bytes) {
+        envelope = bytes;
+    }
+
     void markFirstInGroup() {
         isFirstInGroup = true;
     }
@@ -92,9 +109,8 @@ final class MessageProperties {
                         + " value=" + label + " allowed=" + Durability.labels()));
     }
 
-    /** Throws unless the property may be set to this value now. */
+    /** Throws unless a property may be set to this value now. */
     void requireSettable(String name, Object value) throws JMSException {
-        PropertyNameValidator.requireSettable(name);
         if (isReadOnly) {
             throw MessageExceptionFactory.notWriteable("properties");
         }
@@ -132,15 +148,20 @@ final class MessageProperties {
             Map<String, Object> forwarded = new LinkedHashMap<>(values);
             forwarded.remove(PropertyNameValidator.REPLAYED);
             forwarded.remove(PropertyNameValidator.ROUTED_FROM);
-            out.putValues(forwarded);
+            out.putValues(forwarded, envelope);
         } else {
-            out.putValues(values);
+            out.putValues(values, envelope);
         }
     }
 
     private Map<String, Object> decoded() throws JMSException {
         if (encoded != null) {
-            values = new TypedValueGroupReader(encoded).named();
+            TypedValueGroupReader reader = new TypedValueGroupReader(encoded);
+            values = reader.named();
+            int end = reader.position();
+            receivedEnvelope = end == encoded.length()
+                    ? null
+                    : new ByteArraySlice(encoded.array(), encoded.offset() + end, encoded.length() - end);
             encoded = null;
         }
         return values == null ? Collections.emptyMap() : values;

@@ -34,6 +34,11 @@ final class TypedValueGroupReader {
         return values;
     }
 
+    /** The number of bytes that have been read. */
+    int position() {
+        return codec.limit();
+    }
+
     private void forEach(BiConsumer<String, Object> target) throws JMSException {
         try {
             ValuesDecoder.EntriesDecoder entries = entries();
