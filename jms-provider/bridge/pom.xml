@@ -26,5 +26,10 @@
             <groupId>io.epona</groupId>
             <artifactId>epona-test-support</artifactId>
         </dependency>
+        <dependency>
+            <groupId>org.apache.qpid</groupId>
+            <artifactId>protonj2</artifactId>
+            <version>${protonj2.version}</version>
+        </dependency>
     </dependencies>
 </project>

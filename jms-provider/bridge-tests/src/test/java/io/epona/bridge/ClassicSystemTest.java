@@ -54,7 +54,7 @@ class ClassicSystemTest extends PeerTest {
                 eponaUrl(),
                 "queue://named");
 
-        Migrate.run(options, "--dry-run").expect(4, "name=content-type");
+        Migrate.run(options, "--dry-run").expect(0, " 1 0 0");
         Migrate.run(options, "--rename-properties").expect(0, " 1 0 0");
 
         try (JMSContext context = eponaFactory().createContext()) {

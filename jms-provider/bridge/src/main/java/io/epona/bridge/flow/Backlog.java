@@ -1,5 +1,6 @@
 package io.epona.bridge.flow;
 
+import io.epona.bridge.provider.MessageFeed;
 import io.epona.bridge.provider.Provider;
 import io.epona.bridge.provider.ProviderSession;
 import jakarta.jms.JMSException;
@@ -26,12 +27,9 @@ public record Backlog(long total, long hidden, boolean isHiddenKnown, boolean is
     public static Backlog browse(FlowSettings settings, FlowEnds ends) throws JMSException {
         long visible = 0;
         try (ProviderSession source = settings.source().connect(false, null)) {
-            Session session = source.session();
-            Enumeration<?> messages = session.createBrowser(
-                            (Queue) ends.source().in(session), settings.selector())
-                    .getEnumeration();
-            for (; messages.hasMoreElements(); visible++) {
-                messages.nextElement();
+            MessageFeed feed = settings.source().browse(source.session(), ends.source(), settings.selector());
+            while (feed.skip()) {
+                visible++;
             }
             source.checkConnected();
         }

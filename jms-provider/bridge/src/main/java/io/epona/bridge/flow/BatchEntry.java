@@ -9,6 +9,7 @@ final class BatchEntry {
     private final Message original;
     private final PortableMessage portable;
     private String parkReason;
+    private boolean isSent;
 
     /** @param portable null if the message cannot be read */
     BatchEntry(Message original, PortableMessage portable) {
@@ -29,7 +30,17 @@ final class BatchEntry {
         return portable == null ? 0 : portable.body().size();
     }
 
+    /** The target's current transaction has the whole message. */
+    void markSent() {
+        isSent = true;
+    }
+
+    boolean isSent() {
+        return isSent;
+    }
+
     void park(Exception cause) {
+        isSent = false;
         String reason = cause.getMessage() == null ? cause.toString() : cause.getMessage();
         parkReason = reason.substring(0, Math.min(MAX_REASON_LENGTH, reason.length()));
     }

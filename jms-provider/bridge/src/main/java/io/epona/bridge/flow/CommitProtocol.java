@@ -9,6 +9,10 @@ import javax.transaction.xa.XAException;
  * connection, after either has failed. After any other failure, both connections are replaced.
  */
 interface CommitProtocol {
+    static CommitProtocol of(Guarantee guarantee, String flowId) {
+        return guarantee == Guarantee.XA ? new TwoPhaseCommit(flowId) : new TargetFirstCommit();
+    }
+
     /** Completes what earlier connections have left in doubt. */
     default void recover(ProviderSession source, ProviderSession target) throws XAException {}
 
@@ -21,6 +25,9 @@ interface CommitProtocol {
 
     /** Called once, before the first {@link #secureTarget}. */
     default void prepareSource(ProviderSession source) throws XAException {}
+
+    /** Takes the place of all steps after {@link #prepareSource}, if the target has no part in the transaction. */
+    void rollbackSource(ProviderSession source) throws JMSException, XAException;
 
     /**
      * Called before {@link #secureTarget} is repeated. While this flow was disconnected, another process may have taken it over

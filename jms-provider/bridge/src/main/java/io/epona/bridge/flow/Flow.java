@@ -1,5 +1,7 @@
 package io.epona.bridge.flow;
 
+import io.epona.bridge.provider.MessageFeed;
+import io.epona.bridge.provider.UndeliverableMessageException;
 import io.epona.bridge.provider.ProviderSession;
 import io.epona.bridge.provider.Secrets;
 import io.epona.logging.AsyncLogger;
@@ -22,14 +24,13 @@ public final class Flow {
     private static final long MIN_BACKOFF_MS = 100;
     private static final long MAX_BACKOFF_MS = 5_000;
 
-    /** Each failure counts as a delivery of the whole batch, which the source would end up dead-lettering. */
-    private static final int MAX_PARK_ATTEMPTS = 3;
-
     private final FlowSettings settings;
     private final FlowEnds ends;
     private final String id;
     private final MessageReader reader;
     private final CommitProtocol protocol;
+    private final ParkingQueue parking;
+    private final BatchLimit limit;
     private final FlowStatus status = new FlowStatus();
     private final CountDownLatch stopped = new CountDownLatch(1);
 
@@ -37,8 +38,6 @@ public final class Flow {
     private FlowTarget target;
 
     private long backoffMs = MIN_BACKOFF_MS;
-    /** Since the last commit. */
-    private int parkAttempts;
 
     /** A step at the target. */
     private interface TargetStep {
@@ -51,7 +50,9 @@ public final class Flow {
         this.ends = ends;
         id = "epona-bridge-" + FlowSettings.hash(settings.name(), ends.source(), ends.target());
         reader = new MessageReader(settings, ends);
-        protocol = settings.guarantee() == Guarantee.XA ? new TwoPhaseCommit(id) : new TargetFirstCommit();
+        protocol = CommitProtocol.of(settings.guarantee(), id);
+        parking = new ParkingQueue(settings, ends, id);
+        limit = new BatchLimit(settings.batchSize());
     }
 
     public FlowEnds ends() {
@@ -70,29 +71,23 @@ public final class Flow {
     /**
      * Blocks until the flow is stopped, or the source has had no message for a while.
      *
-     * @return false if it was stopped
+     * @param idleNs {@link Long#MAX_VALUE} for a flow that never ends by itself, even if it has {@linkplain FlowStatus#haltReason halted}
+     * @return false if it was stopped, or has halted
      * @throws IllegalArgumentException if the source rejects the selector
      */
     public boolean run(long idleNs) {
-
         try {
             while (true) {
                 try {
-                    retryTarget(connected -> {});
-                    return runConnected(idleNs);
-                } catch (CancellationException e) {
-                    throw e;
-                } catch (InvalidSelectorException e) {
-                    throw new IllegalArgumentException("selector is invalid: " + e.getMessage(), e);
-                } catch (JMSException | XAException | RuntimeException | LinkageError e) {
-                    boolean halts = parkAttempts >= MAX_PARK_ATTEMPTS;
-                    if (halts) {
-                        status.onHalted("cannot park in " + ends.parked() + ": " + Secrets.redact(e.toString()));
+                    return runUntilHalted(idleNs);
+                } catch (MessageStaysException e) {
+                    onHalted(e);
+                    if (idleNs != Long.MAX_VALUE) {
+                        return false;
                     }
-                    onFailure(
-                            halts ? "halted until a restart, cannot park in " + ends.parked() + ": " : "",
-                            e,
-                            halts ? Long.MAX_VALUE : backoffMs);
+                    do {
+                        pause(MAX_BACKOFF_MS);
+                    } while (!e.awaitsParkingQueue() || parking.problem().isPresent());
                 }
             }
         } catch (CancellationException e) {
@@ -102,28 +97,63 @@ public final class Flow {
         }
     }
 
-    private boolean runConnected(long idleNs) throws JMSException, XAException {
+    private boolean runUntilHalted(long idleNs) throws MessageStaysException {
+        while (true) {
+            try {
+                retryTarget(connected -> {});
+                return runConnected(idleNs);
+            } catch (CancellationException e) {
+                throw e;
+            } catch (InvalidSelectorException e) {
+                throw new IllegalArgumentException("selector is invalid: " + e.getMessage(), e);
+            } catch (UndeliverableMessageException e) {
+                closeTarget();
+                status.onProgress(0, parking.park(e));
+            } catch (JMSException | XAException | RuntimeException | LinkageError e) {
+                if (limit.onFailed()) {
+                    throw new MessageStaysException(
+                            "it cannot be received, or cannot be parked in " + ends.parked() + ": " + describe(e), false);
+                }
+                onFailure("", e);
+            }
+        }
+    }
+
+    private boolean runConnected(long idleNs) throws JMSException, XAException, MessageStaysException {
         try (ProviderSession connection = settings.source().connect(settings.guarantee() == Guarantee.XA, id)) {
             protocol.recover(connection, target.connection());
-            FlowSource source = new FlowSource(settings, ends, reader, connection, id);
-            long lastBatchNs = System.nanoTime();
-            while (stopped.getCount() > 0) {
-                protocol.beginSource(connection);
-                List<BatchEntry> batch = source.receive();
-                if (batch.isEmpty()) {
-                    protocol.cancelSource(connection);
-                    retryTarget(connected -> connected.connection().checkConnected());
-                } else {
-                    transfer(batch, source, connection);
-                    lastBatchNs = System.nanoTime();
-                }
-                onProgress(batch);
-                if (System.nanoTime() - lastBatchNs > idleNs) {
-                    return true;
-                }
+            parking.check();
+            MessageFeed feed = settings.source().consume(connection.session(), ends.source(), id, settings.selector());
+            try {
+                return drain(new FlowSource(reader, connection, feed, parking, limit), connection, idleNs);
+            } catch (JMSException | XAException e) {
+                feed.checkDeliverable(MAX_BACKOFF_MS);
+                throw e;
             }
-            return false;
         }
+    }
+
+    private boolean drain(FlowSource source, ProviderSession connection, long idleNs)
+            throws JMSException, XAException, MessageStaysException {
+        long lastBatchNs = System.nanoTime();
+        while (stopped.getCount() > 0) {
+            protocol.beginSource(connection);
+            List<BatchEntry> batch = source.receive();
+            if (batch.isEmpty()) {
+                protocol.cancelSource(connection);
+                retryTarget(connected -> connected.connection().checkConnected());
+            } else {
+                transfer(batch, source, connection);
+                lastBatchNs = System.nanoTime();
+            }
+            onProgress(batch);
+            if (source.undeliverable().isPresent()) {
+                throw source.undeliverable().get();
+            } else if (System.nanoTime() - lastBatchNs > idleNs) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /**
@@ -131,18 +161,14 @@ public final class Flow {
      * dead-lettering it.
      */
     private void transfer(List<BatchEntry> batch, FlowSource source, ProviderSession connection)
-            throws JMSException, XAException {
+            throws JMSException, XAException, MessageStaysException {
         TargetStep send = connected -> {
             protocol.beginTarget(connected.connection());
             connected.send(batch, ends.target());
         };
         retryTarget(send);
         List<BatchEntry> parked = parked(batch);
-        // Some brokers reject a send only when its transaction ends.
-        parkAttempts += parked.isEmpty() ? 0 : 1;
-        for (BatchEntry entry : parked) {
-            source.park(entry);
-        }
+        source.release(batch);
         protocol.prepareSource(connection);
         while (!tryTarget(connected -> protocol.secureTarget(connected.connection()))) {
             retryTarget(send);
@@ -174,7 +200,7 @@ public final class Flow {
             step.run(target);
             return true;
         } catch (JMSException | XAException | RuntimeException | LinkageError e) {
-            onFailure("target: ", e, backoffMs);
+            onFailure("target: ", e);
             return false;
         }
     }
@@ -197,19 +223,35 @@ public final class Flow {
         }
         int parkedCount = parked(batch).size();
         status.onProgress(batch.size() - parkedCount, parkedCount);
-        parkAttempts = batch.isEmpty() ? parkAttempts : 0;
+        limit.onCommitted(batch.size());
         backoffMs = MIN_BACKOFF_MS;
     }
 
-    /** @throws CancellationException if the flow is stopped */
-    private void onFailure(String context, Throwable failure, long waitMs) {
+    private void onHalted(MessageStaysException cause) {
         closeTarget();
-        String reason = context
-                + Secrets.redact(failure instanceof JMSException ? failure.getMessage() : failure.toString())
-                + (failure instanceof XAException xa ? " xaCode=" + xa.errorCode : "");
+        String reason = "halted at a message that stays in the source: " + cause.getMessage();
+        status.onHalted(reason);
+        LOG.warn("flow has halted: source={} reason={}", ends.source(), cause.getMessage());
+    }
+
+    private void onFailure(String context, Throwable failure) {
+        closeTarget();
+        String reason = context + describe(failure);
         if (status.onFailure(reason)) {
             LOG.warn("flow has failed: source={} reason={}", ends.source(), reason);
         }
+        pause(backoffMs);
+        backoffMs = Math.min(MAX_BACKOFF_MS, 2 * backoffMs);
+    }
+
+    /** Without secrets. */
+    static String describe(Throwable failure) {
+        return Secrets.redact(failure instanceof JMSException ? failure.getMessage() : failure.toString())
+                + (failure instanceof XAException xa ? " xaCode=" + xa.errorCode : "");
+    }
+
+    /** @throws CancellationException if the flow is stopped */
+    private void pause(long waitMs) {
         try {
             if (stopped.await(waitMs, TimeUnit.MILLISECONDS)) {
                 throw new CancellationException();
@@ -218,7 +260,6 @@ public final class Flow {
             Thread.currentThread().interrupt();
             throw new CancellationException();
         }
-        backoffMs = Math.min(MAX_BACKOFF_MS, 2 * backoffMs);
     }
 
     private void closeTarget() {

@@ -32,8 +32,8 @@ public record FlowEnds(DestinationName source, DestinationName target) {
         return Wildcards.isPattern(source.name());
     }
 
-    /** The queue of the source's broker for the messages that cannot be converted. */
+    /** The queue of the source's broker for the messages that cannot be converted. Artemis would split its name at {@code ::}. */
     public DestinationName parked() {
-        return DestinationName.queue(PARKED_PREFIX + source.name());
+        return DestinationName.queue(PARKED_PREFIX + source.name().replace("::", "."));
     }
 }

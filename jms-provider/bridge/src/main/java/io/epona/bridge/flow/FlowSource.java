@@ -1,26 +1,21 @@
 package io.epona.bridge.flow;
 
+import io.epona.bridge.provider.MessageFeed;
 import io.epona.bridge.provider.ProviderSession;
-import io.epona.logging.AsyncLogger;
-import jakarta.jms.DeliveryMode;
-import jakarta.jms.Destination;
+import io.epona.bridge.provider.UndeliverableMessageException;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
-import jakarta.jms.MessageConsumer;
 import jakarta.jms.MessageProducer;
-import jakarta.jms.Session;
-import jakarta.jms.Topic;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
-/** Receives a flow's messages in batches, and parks some in the same transaction. Confined to the flow's thread. */
+/**
+ * Receives a flow's messages in batches, and decides whether a batch may leave the source. <b>A message is deleted only if the
+ * target has all of it, or an intact copy is parked.</b> Confined to the flow's thread.
+ */
 final class FlowSource {
-    private static final AsyncLogger LOG = AsyncLogger.of(FlowSource.class);
-
     private static final long POLL_MS = 500;
 
     /** Not 0, since some clients return nothing at once while their next messages are on the way. */
@@ -29,71 +24,83 @@ final class FlowSource {
     private static final long MAX_BATCH_BYTES = 4 * 1024 * 1024;
     private static final long MAX_BATCH_NS = TimeUnit.MILLISECONDS.toNanos(200);
 
-    private final FlowSettings settings;
-    private final FlowEnds ends;
     private final MessageReader reader;
     private final ProviderSession connection;
-    private final MessageConsumer consumer;
-    private MessageProducer parking;
+    private final MessageFeed feed;
+    private final ParkingQueue parking;
+    private final BatchLimit limit;
+    private UndeliverableMessageException undeliverable;
 
-    /** @param subscription the name of the durable subscription, if the source is a topic */
     FlowSource(
-            FlowSettings settings, FlowEnds ends, MessageReader reader, ProviderSession connection, String subscription)
-            throws JMSException {
-        this.settings = settings;
-        this.ends = ends;
+            MessageReader reader,
+            ProviderSession connection,
+            MessageFeed feed,
+            ParkingQueue parking,
+            BatchLimit limit) {
         this.reader = reader;
         this.connection = connection;
-        Session session = connection.session();
-        Destination source = ends.source().in(session);
-        consumer = ends.source().isTopic()
-                ? session.createDurableSubscriber((Topic) source, subscription, settings.selector(), false)
-                : session.createConsumer(source, settings.selector());
+        this.feed = feed;
+        this.parking = parking;
+        this.limit = limit;
     }
 
     /** Empty if no message arrives for a while. */
     List<BatchEntry> receive() throws JMSException {
+        int maxCount = parking.problem().isPresent() ? 1 : limit.maxCount();
         List<BatchEntry> batch = new ArrayList<>();
-        Message message = consumer.receive(POLL_MS);
+        try {
+            fill(batch, maxCount);
+        } catch (UndeliverableMessageException e) {
+            undeliverable = e;
+        } catch (JMSException | RuntimeException e) {
+            limit.suspect(batch.size() + 1);
+            throw e;
+        }
+        connection.checkConnected();
+        feed.checkDeliverable(0);
+        return batch;
+    }
+
+    private void fill(List<BatchEntry> batch, int maxCount) throws JMSException {
+        Message message = feed.receive(POLL_MS);
         // With some clients, only this call asks the broker, and so tells an empty queue from a slow one.
-        message = message == null ? consumer.receiveNoWait() : message;
+        message = message == null ? feed.receive(0) : message;
         long startNs = System.nanoTime();
         long bytes = 0;
         while (message != null) {
             BatchEntry entry = reader.read(message);
             batch.add(entry);
             bytes += entry.size();
-            boolean isFull = batch.size() == settings.batchSize()
-                    || bytes >= MAX_BATCH_BYTES
-                    || System.nanoTime() - startNs > MAX_BATCH_NS;
-            message = isFull ? null : consumer.receive(LINGER_MS);
+            boolean isFull =
+                    batch.size() == maxCount || bytes >= MAX_BATCH_BYTES || System.nanoTime() - startNs > MAX_BATCH_NS;
+            message = isFull ? null : feed.receive(LINGER_MS);
         }
-        connection.checkConnected();
-        return batch;
     }
 
-    /** A broker can always store its own message again, which the target may not. It no longer expires. */
-    void park(BatchEntry entry) throws JMSException {
-        Message message = entry.original();
-        LOG.warn(
-                "message is parked: queue={} messageId={} reason={}",
-                ends.parked(),
-                message.getJMSMessageID(),
-                entry.parkReason());
-        Map<String, String> changes = new HashMap<>();
-        changes.put(MessageReader.PARK_REASON, entry.parkReason());
-        if (!message.propertyExists(MessageReader.MESSAGE_ID)) {
-            // The parked copy gets an id and a timestamp of its own.
-            changes.put(MessageReader.MESSAGE_ID, message.getJMSMessageID());
-            changes.put(MessageReader.TIMESTAMP, Long.toString(message.getJMSTimestamp()));
+    /** The message that has ended the last batch, after which this source receives nothing. */
+    Optional<UndeliverableMessageException> undeliverable() {
+        return Optional.ofNullable(undeliverable);
+    }
+
+    /**
+     * Adds the batch's deletion to the source's transaction, together with a parked copy of each message that the target's
+     * transaction lacks. The caller commits it once the target's transaction is durable.
+     *
+     * @throws MessageStaysException if the transaction must not be committed
+     */
+    void release(List<BatchEntry> batch) throws JMSException, MessageStaysException {
+        List<BatchEntry> unsent =
+                batch.stream().filter(entry -> !entry.isSent()).toList();
+        if (!unsent.isEmpty()) {
+            parking.requireUsable(unsent.get(0).parkReason());
+            // Some brokers reject a send only when its transaction ends.
+            limit.suspect(batch.size());
+            try (MessageProducer producer = parking.producer(connection.session())) {
+                for (BatchEntry entry : unsent) {
+                    parking.park(entry, producer);
+                }
+            }
         }
-        // With these it would be parked again after a redrive, and then be dropped as a duplicate.
-        Stream.of(MessageReader.PATH, MessageReader.DUPLICATE_ID, MessageReader.ARTEMIS_DUPLICATE_ID)
-                .forEach(name -> changes.put(name, null));
-        settings.source().changeProperties(message, changes);
-        if (parking == null) {
-            parking = connection.session().createProducer(ends.parked().in(connection.session()));
-        }
-        parking.send(message, DeliveryMode.PERSISTENT, message.getJMSPriority(), 0);
+        feed.acknowledge();
     }
 }

@@ -41,6 +41,7 @@ public final class FlowStatus {
     }
 
     void onHalted(String reason) {
+        onFailure(reason);
         haltReason = reason;
     }
 

@@ -38,7 +38,7 @@ final class FlowTarget implements AutoCloseable {
     /** Sends the entries that are not parked, and parks those that turn out to be unfit for the target. */
     void send(List<BatchEntry> batch, DestinationName target) throws JMSException {
         if (producer == null) {
-            producer = connection.session().createProducer(destination(target));
+            producer = provider.producer(connection.session(), target);
         }
         for (BatchEntry entry : batch) {
             Message message = convert(entry);
@@ -62,6 +62,7 @@ final class FlowTarget implements AutoCloseable {
         setDelay(Math.max(0, portable.dueMs() - nowMs));
         try {
             producer.send(message, portable.deliveryMode(), portable.priority(), portable.timeToLiveMs(nowMs));
+            entry.markSent();
         } catch (JMSException e) {
             if (!(e instanceof MessageFormatException)
                     && !ErrorCode.MESSAGE_TOO_LONG.label().equals(e.getErrorCode())) {

@@ -42,34 +42,28 @@ record MessageBody(Kind kind, Object value) {
         if (message instanceof TextMessage text) {
             return new MessageBody(Kind.TEXT, text.getText());
         } else if (message instanceof BytesMessage bytes) {
-            return new MessageBody(Kind.BYTES, read(bytes));
+            return Boolean.TRUE.equals(message.getObjectProperty(NativeAmqpBody.MARK))
+                    ? NativeAmqpBody.decode(read(bytes), message)
+                    : new MessageBody(Kind.BYTES, read(bytes));
         } else if (message instanceof MapMessage map) {
-            return new MessageBody(Kind.MAP, read(map));
+            return new MessageBody(Kind.MAP, provider.entries(map));
         } else if (message instanceof StreamMessage stream) {
             return new MessageBody(Kind.STREAM, read(stream));
         } else if (message instanceof ObjectMessage object) {
             return new MessageBody(Kind.OBJECT, provider.serializedObject(object));
-        } else if (message.getClass().getSimpleName().endsWith("BlobMessage")) {
-            throw new MessageFormatException("body of a blob message is stored outside the broker");
         }
-        return new MessageBody(Kind.NONE, null);
+        byte[] untyped = provider.untypedBody(message);
+        return new MessageBody(untyped == null ? Kind.NONE : Kind.BYTES, untyped);
     }
 
     private static byte[] read(BytesMessage message) throws JMSException {
         byte[] bytes = new byte[Math.toIntExact(message.getBodyLength())];
         if (bytes.length > 0 && message.readBytes(bytes) != bytes.length) {
             throw new MessageFormatException("body is shorter than its length: length=" + bytes.length);
+        } else if (message.readBytes(new byte[1]) > 0) {
+            throw new MessageFormatException("body is longer than its length: length=" + bytes.length);
         }
         return bytes;
-    }
-
-    private static Map<String, Object> read(MapMessage message) throws JMSException {
-        Map<String, Object> entries = new LinkedHashMap<>();
-        for (Enumeration<?> names = message.getMapNames(); names.hasMoreElements(); ) {
-            String name = (String) names.nextElement();
-            entries.put(name, message.getObject(name));
-        }
-        return entries;
     }
 
     private static List<Object> read(StreamMessage message) throws JMSException {

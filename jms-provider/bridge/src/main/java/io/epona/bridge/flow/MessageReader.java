@@ -24,41 +24,19 @@ final class MessageReader {
     static final String PARK_REASON = "EponaBridgeParkReason";
     static final String MESSAGE_ID = "EponaBridgeMessageID";
     static final String TIMESTAMP = "EponaBridgeTimestamp";
-    private static final String GROUP_ID = "JMSXGroupID";
-    private static final String GROUP_SEQUENCE = "JMSXGroupSeq";
 
-    /** They describe the delivery or its storage, or would make the target delay the message again or drop it. */
-    private static final Set<String> LEFT_OUT = Set.of(
-            "JMSXDeliveryCount",
-            "JMSXGroupFirstForConsumer",
-            "JMS_Epona_FirstInGroup",
-            GROUP_SEQUENCE,
-            PARK_REASON,
-            DUPLICATE_ID,
-            ARTEMIS_DUPLICATE_ID,
-            "__AMQ_CID",
-            "_AMQ_ROUTING_TYPE",
-            "_AMQ_LARGE_SIZE",
-            "_AMQ_LARGE_COMPRESSED",
-            "_AMQ_SCHED_DELIVERY",
-            "_AMQ_GROUP_ID",
-            "_AMQ_GROUP_SEQUENCE",
-            "AMQ_SCHEDULED_DELAY",
-            "AMQ_SCHEDULED_PERIOD",
-            "AMQ_SCHEDULED_REPEAT",
-            "AMQ_SCHEDULED_CRON",
-            "scheduledJobId");
-
-    private static final Pattern INVALID_IN_NAME = Pattern.compile("^(?=\\d)|\\P{javaJavaIdentifierPart}");
+    private static final int MAX_PRIORITY = 9;
 
     private final FlowSettings settings;
     private final FlowEnds ends;
+    private final PropertyMapping mapping;
     private final LoopDetector loops;
 
     /** @throws IllegalArgumentException if source and target are the same */
     MessageReader(FlowSettings settings, FlowEnds ends) {
         this.settings = settings;
         this.ends = ends;
+        mapping = new PropertyMapping(settings);
         loops = new LoopDetector(settings, ends);
     }
 
@@ -75,7 +53,7 @@ final class MessageReader {
                             message.getJMSType(),
                             replyTo(message),
                             message.getJMSDeliveryMode(),
-                            message.getJMSPriority(),
+                            priority(message),
                             message.getJMSExpiration(),
                             dueMs(message)));
             if (body.size() > settings.maxBodySize()) {
@@ -90,6 +68,11 @@ final class MessageReader {
         }
     }
 
+    /** Other protocols allow more priorities than JMS. */
+    static int priority(Message message) throws JMSException {
+        return Math.min(MAX_PRIORITY, message.getJMSPriority());
+    }
+
     /** A message without a delay has its send time as the delivery time, and the sender's clock may be ahead. */
     private long dueMs(Message message) throws JMSException {
         return settings.movesDelayed() && message.getJMSDeliveryTime() > message.getJMSTimestamp()
@@ -98,45 +81,34 @@ final class MessageReader {
     }
 
     private Map<String, Object> properties(Message message, MessageBody body) throws JMSException {
-        Map<String, Object> properties = new LinkedHashMap<>();
-        for (Enumeration<?> names = message.getPropertyNames(); names.hasMoreElements(); ) {
-            String name = (String) names.nextElement();
-            String renamed =
-                    settings.renamesProperties() ? INVALID_IN_NAME.matcher(name).replaceAll("_") : name;
-            if (!renamed.equals(name) && (message.propertyExists(renamed) || properties.containsKey(renamed))) {
-                throw new MessageFormatException("renamed property would replace another: name=" + name);
-            } else if (!LEFT_OUT.contains(name)) {
-                properties.put(renamed, message.getObjectProperty(name));
-            }
-        }
-        // ActiveMQ Classic does not list these two, and both its brokers have a sequence of 0 in place of none.
-        if (message.getStringProperty(GROUP_ID) != null) {
-            properties.put(GROUP_ID, message.getStringProperty(GROUP_ID));
-        }
-        if (message.getObjectProperty(GROUP_SEQUENCE) instanceof Integer sequence && sequence != 0) {
-            properties.put(GROUP_SEQUENCE, sequence);
-        }
-        if (message.getJMSMessageID() != null) {
-            properties.putIfAbsent(MESSAGE_ID, message.getJMSMessageID());
+        Map<String, Object> properties = mapping.map(settings.source().properties(message));
+        String messageId = settings.source().messageId(message);
+        if (messageId != null) {
+            properties.putIfAbsent(MESSAGE_ID, messageId);
         }
         properties.put(
                 TIMESTAMP,
                 message.propertyExists(TIMESTAMP) ? message.getLongProperty(TIMESTAMP) : message.getJMSTimestamp());
         properties.put(PATH, loops.extend(properties.get(PATH)));
         if (settings.guarantee() == Guarantee.DUPLICATE_ID) {
-            properties.put(DUPLICATE_ID, duplicateId(message, body));
+            properties.put(DUPLICATE_ID, duplicateId(message, messageId, body));
         }
         return properties;
     }
 
-    /** A message id alone is not enough: a broker keeps it when it moves or copies a message, which may then come twice. */
-    private String duplicateId(Message message, MessageBody body) throws JMSException {
+    /**
+     * A message id alone is not enough: a broker keeps it when it moves or copies a message, which may then come twice. Neither is
+     * an enqueue id, which starts again in a broker without its data.
+     */
+    private String duplicateId(Message message, String messageId, MessageBody body) throws JMSException {
         String enqueueId = settings.source().enqueueId(message);
-        if (enqueueId == null && message.getJMSMessageID() == null) {
-            throw new MessageFormatException("message has no id: use another guarantee");
+        if (enqueueId == null && messageId == null) {
+            throw new MessageFormatException(
+                    "message has no id by which to detect a duplicate: use --guarantee xa, or accept duplicates with at-least-once");
         }
-        return message.getJMSMessageID() + " " + message.getJMSTimestamp() + " "
-                + (enqueueId == null ? body.contentHash() : enqueueId) + " " + ends.source();
+        long timestampMs = message.getJMSTimestamp();
+        return messageId + " " + timestampMs + " " + (enqueueId == null ? body.contentHash() : enqueueId) + " "
+                + ends.source() + (enqueueId != null && timestampMs == 0 ? " " + body.contentHash() : "");
     }
 
     /** JMS does not tell which form was set. Clients return the bytes as null, or as text with replacement characters. */
@@ -150,12 +122,12 @@ final class MessageReader {
         }
     }
 
-    private static DestinationName replyTo(Message message) throws JMSException {
+    private DestinationName replyTo(Message message) throws JMSException {
         Destination replyTo = message.getJMSReplyTo();
         if (replyTo instanceof TemporaryQueue || replyTo instanceof TemporaryTopic) {
             throw new MessageFormatException(
                     "reply-to is a temporary destination, which exists only on the source's broker");
         }
-        return replyTo == null ? null : DestinationName.of(replyTo);
+        return replyTo == null ? null : settings.source().nameOf(replyTo);
     }
 }

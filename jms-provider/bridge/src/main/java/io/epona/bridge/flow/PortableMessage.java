@@ -28,7 +28,7 @@ record PortableMessage(
     void writeTo(Message message, Provider provider) throws JMSException {
         body.writeTo(message, provider);
         for (Map.Entry<String, Object> property : properties.entrySet()) {
-            message.setObjectProperty(property.getKey(), property.getValue());
+            provider.setProperty(message, property.getKey(), property.getValue());
         }
         if (correlationId instanceof byte[] bytes) {
             message.setJMSCorrelationIDAsBytes(bytes);

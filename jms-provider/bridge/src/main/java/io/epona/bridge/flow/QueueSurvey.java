@@ -1,5 +1,7 @@
 package io.epona.bridge.flow;
 
+import io.epona.bridge.provider.MessageFeed;
+import io.epona.bridge.provider.UndeliverableMessageException;
 import io.epona.bridge.provider.ProviderSession;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
@@ -23,12 +25,8 @@ public record QueueSurvey(Backlog backlog, long unconvertible, String firstParkR
         String firstReason = null;
         try (ProviderSession source = settings.source().connect(false, null);
                 FlowTarget target = new FlowTarget(settings, null)) {
-            Session session = source.session();
-            Enumeration<?> messages = session.createBrowser(
-                            (Queue) ends.source().in(session), settings.selector())
-                    .getEnumeration();
-            for (; messages.hasMoreElements(); count++) {
-                BatchEntry entry = reader.read((Message) messages.nextElement());
+            MessageFeed feed = settings.source().browse(source.session(), ends.source(), settings.selector());
+            for (BatchEntry entry = next(feed, reader); entry != null; entry = next(feed, reader), count++) {
                 if (entry.size() >= limit) {
                     entry.park(new MessageFormatException(
                             "message is too long for the target: bodySize=" + entry.size() + " limit=" + limit));
@@ -40,5 +38,16 @@ public record QueueSurvey(Backlog backlog, long unconvertible, String firstParkR
             source.checkConnected();
         }
         return new QueueSurvey(Backlog.afterBrowsing(settings, ends, count), unconvertible, firstReason);
+    }
+
+    private static BatchEntry next(MessageFeed feed, MessageReader reader) throws JMSException {
+        try {
+            Message message = feed.receive(0);
+            return message == null ? null : reader.read(message);
+        } catch (UndeliverableMessageException e) {
+            BatchEntry entry = new BatchEntry(null, null);
+            entry.park(e);
+            return entry;
+        }
     }
 }

@@ -110,6 +110,13 @@ final class TwoPhaseCommit implements CommitProtocol {
     }
 
     @Override
+    public void rollbackSource(ProviderSession source) throws XAException {
+        if (hasSourceWork) {
+            source.resource().rollback(sourceXid);
+        }
+    }
+
+    @Override
     public void checkSource(ProviderSession source) throws XAException {
         if (hasSourceWork
                 && prepared(source, true).stream()

@@ -1,5 +1,10 @@
 package io.epona.bridge.provider;
 
+import jakarta.jms.Destination;
+import jakarta.jms.MessageProducer;
+import jakarta.jms.Topic;
+import java.util.Optional;
+import java.util.stream.Collectors;
 import jakarta.jms.Connection;
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSException;
@@ -24,36 +29,150 @@ record ArtemisProvider(ForeignClient client) implements ForeignProvider {
     /** The field of an object message that holds the serialized object. */
     private static final String OBJECT_FIELD = "data";
 
+    private static final Pattern JSON_SPECIAL = Pattern.compile("[\"\\\\\\p{Cntrl}]");
     private static final Pattern INTERNAL_QUEUE =
             Pattern.compile("\\$.*|activemq\\..*|\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
 
     @Override
-    public byte[] serializedObject(ObjectMessage message) throws JMSException {
-        Object own = JavaxAdapter.unwrap(message);
-        return client.withLoader(
-                () -> (byte[]) Reflection.field(own, OBJECT_FIELD).get(own));
+    public MessageFeed consume(Session session, DestinationName source, String subscription, String selector)
+            throws JMSException {
+        Object core = Reflection.call(session, "getCoreSession");
+        Reflection.call(core, "stop");
+        ArtemisFeed feed = ArtemisFeed.of(source.consumer(session, subscription, selector), session);
+        long[] unconvertible = findUnconvertible(feed);
+        if (unconvertible.length > 0) {
+            throw new UndeliverableMessageException(ArtemisScan.REASON, feed.queue(), feed.filter(), unconvertible);
+        }
+        Reflection.call(core, "start");
+        return feed;
     }
 
-    @Override
-    public void setSerializedObject(ObjectMessage message, byte[] bytes) throws JMSException {
-        Object own = JavaxAdapter.unwrap(message);
+    private long[] findUnconvertible(ArtemisFeed feed) {
         try {
-            Reflection.field(own, OBJECT_FIELD).set(own, bytes);
-        } catch (ReflectiveOperationException e) {
-            throw Reflection.failure(e);
+            return new ArtemisScan(this, feed.queue(), feed.filter()).find();
+        } catch (JMSException e) {
+            // Most queues have none, so a flow must be able to run without the search.
+            return new long[0];
         }
     }
 
     @Override
+    public MessageFeed browse(Session session, DestinationName queue, String selector) throws JMSException {
+        return ArtemisFeed.of(session.createBrowser((Queue) queue.in(session), selector), session);
+    }
+
+    @Override
+    public MessageProducer producer(Session session, DestinationName destination) throws JMSException {
+        MessageProducer producer = session.createProducer(destination.in(session));
+        if (!destination.isTopic()) {
+            ArtemisQueues.checkRouting(session, destination.name());
+        }
+        return producer;
+    }
+
+    @Override
+    public Optional<String> findDiscardPolicy(Session session, String queue) throws JMSException {
+        return ArtemisQueues.findDiscardPolicy(session, queue)
+                .or(() -> dropsWhenFull(queue) ? Optional.of("its address-full-policy is DROP") : Optional.empty());
+    }
+
+    private boolean dropsWhenFull(String address) {
+        try {
+            return manage("broker", "getAddressSettingsAsJSON", "[" + quoted(address) + "]")
+                    .toString()
+                    .contains("\"addressFullMessagePolicy\":\"DROP\"");
+        } catch (JMSException e) {
+            // The user needs no permission to manage.
+            return false;
+        }
+    }
+
+    @Override
+    public int parkUndeliverable(UndeliverableMessageException undeliverable, String queue) throws JMSException {
+        long[] ids = undeliverable.enqueueIds().length > 0
+                ? undeliverable.enqueueIds()
+                : new ArtemisScan(this, undeliverable.queue(), undeliverable.filter()).find();
+        int count = 0;
+        for (long id : ids) {
+            count += (Boolean) manageQueue(undeliverable.queue(), "moveMessage", id, queue) ? 1 : 0;
+        }
+        if (ids.length == 0) {
+            throw new JMSException("the message was not found");
+        }
+        return count;
+    }
+
+    /** @param parameters strings and numbers */
+    Object manageQueue(String queue, String operation, Object... parameters) throws JMSException {
+        return manage(
+                resourceOf(queue),
+                operation,
+                Stream.of(parameters)
+                        .map(each -> each instanceof String text ? quoted(text) : each.toString())
+                        .collect(Collectors.joining(",", "[", "]")));
+    }
+
+    /** As a JSON string. */
+    private static String quoted(String text) {
+        return '"' + JSON_SPECIAL.matcher(text).replaceAll(match -> "\\\\u%04x".formatted((int) match.group().charAt(0))) + '"';
+    }
+
+    @Override
+    public byte[] untypedBody(Message message) throws JMSException {
+        return ArtemisMessages.untypedBody(core(message));
+    }
+
+    @Override
+    public Map<String, Object> properties(Message message) throws JMSException {
+        return ArtemisMessages.properties(core(message));
+    }
+
+    /** The JMS method would reject some names, but knows where those of JMS are stored. */
+    @Override
+    public void setProperty(Message message, String name, Object value) throws JMSException {
+        if (name.startsWith("JMSX")) {
+            message.setObjectProperty(name, value);
+        } else {
+            Reflection.call(core(message), "putObjectProperty", name, value);
+        }
+    }
+
+    @Override
+    public String messageId(Message message) throws JMSException {
+        return ArtemisMessages.messageId(message);
+    }
+
+    /** STOMP and core producers name an address, which is neither queue nor topic. */
+    @Override
+    public DestinationName nameOf(Destination replyTo) throws JMSException {
+        return replyTo instanceof Queue || replyTo instanceof Topic
+                ? DestinationName.of(replyTo)
+                : DestinationName.queue((String) Reflection.call(replyTo, "getAddress"));
+    }
+
+    @Override
+    public byte[] serializedObject(ObjectMessage message) throws JMSException {
+        return (byte[]) Reflection.get(message, OBJECT_FIELD);
+    }
+
+    @Override
+    public void setSerializedObject(ObjectMessage message, byte[] bytes) throws JMSException {
+        Reflection.set(message, OBJECT_FIELD, bytes);
+    }
+
+    @Override
     public String enqueueId(Message message) throws JMSException {
-        return Reflection.call(Reflection.call(message, "getCoreMessage"), "getMessageID")
-                .toString();
+        return Reflection.call(core(message), "getMessageID").toString();
+    }
+
+    private static Object core(Message message) throws JMSException {
+        return Reflection.call(message, "getCoreMessage");
     }
 
     /** Other protocols' producers may have set properties that the JMS methods would reject. */
     @Override
     public void changeProperties(Message message, Map<String, String> changes) throws JMSException {
-        Object core = Reflection.call(message, "getCoreMessage");
+        Object core = core(message);
         for (Map.Entry<String, String> change : changes.entrySet()) {
             if (change.getValue() == null) {
                 Reflection.call(core, "removeProperty", change.getKey());
@@ -128,7 +247,7 @@ record ArtemisProvider(ForeignClient client) implements ForeignProvider {
             if (reply == null) {
                 throw new JMSException("management request timed out: operation=" + operation);
             }
-            Object result = resultOf(Reflection.call(reply, "getCoreMessage"));
+            Object result = resultOf(core(reply));
             if (!reply.getBooleanProperty("_AMQ_OperationSucceeded")) {
                 throw new JMSException("management request failed: operation=" + operation + " reason=" + result);
             }

@@ -1,5 +1,7 @@
 package io.epona.bridge.provider;
 
+import jakarta.jms.MapMessage;
+import jakarta.jms.MessageFormatException;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
@@ -42,6 +44,34 @@ record ClassicProvider(ForeignClient client) implements ForeignProvider {
 
     @Override
     public byte[] serializedObject(ObjectMessage message) throws JMSException {
+        return content(message);
+    }
+
+    /** OpenWire clients for other languages can give a plain message a body. */
+    @Override
+    public byte[] untypedBody(Message message) throws JMSException {
+        if (JavaxAdapter.unwrap(message).getClass().getSimpleName().endsWith("BlobMessage")) {
+            throw new MessageFormatException("body of a blob message is stored outside the broker");
+        }
+        byte[] content = content(message);
+        return content == null || content.length == 0 ? null : content;
+    }
+
+    @Override
+    public Map<String, Object> entries(MapMessage message) throws JMSException {
+        Map<String, Object> entries = ForeignProvider.super.entries(message);
+        entries.putAll(ClassicStrings.corrections(Reflection.call(message, "getContentMap")));
+        return entries;
+    }
+
+    @Override
+    public Map<String, Object> properties(Message message) throws JMSException {
+        Map<String, Object> properties = ForeignProvider.super.properties(message);
+        properties.putAll(ClassicStrings.corrections(Reflection.call(message, "getProperties")));
+        return properties;
+    }
+
+    private static byte[] content(Message message) throws JMSException {
         Object content = Reflection.call(message, "getContent");
         if (content == null) {
             return null;
@@ -77,6 +107,11 @@ record ClassicProvider(ForeignClient client) implements ForeignProvider {
     @Override
     public void changeProperties(Message message, Map<String, String> changes) throws JMSException {
         Reflection.call(message, "setReadOnlyProperties", false);
+        // Any change has the client encode all properties again.
+        for (Map.Entry<String, Object> correction :
+                ClassicStrings.corrections(Reflection.call(message, "getProperties")).entrySet()) {
+            message.setObjectProperty(correction.getKey(), correction.getValue());
+        }
         for (Map.Entry<String, String> change : changes.entrySet()) {
             if (change.getValue() == null) {
                 Reflection.call(message, "removeProperty", change.getKey());

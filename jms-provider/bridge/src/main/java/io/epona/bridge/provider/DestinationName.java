@@ -1,5 +1,6 @@
 package io.epona.bridge.provider;
 
+import jakarta.jms.MessageConsumer;
 import jakarta.jms.Destination;
 import jakarta.jms.JMSException;
 import jakarta.jms.Queue;
@@ -33,6 +34,13 @@ public record DestinationName(boolean isTopic, String name) {
     /** The destination of this name for a session's provider, which may ask its broker. */
     public Destination in(Session session) throws JMSException {
         return isTopic ? session.createTopic(name) : session.createQueue(name);
+    }
+
+    /** For a topic, a subscriber of the durable subscription. */
+    MessageConsumer consumer(Session session, String subscription, String selector) throws JMSException {
+        return isTopic
+                ? session.createDurableSubscriber((Topic) in(session), subscription, selector, false)
+                : session.createConsumer(in(session), selector);
     }
 
     @Override

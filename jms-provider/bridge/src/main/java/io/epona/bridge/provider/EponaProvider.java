@@ -1,5 +1,8 @@
 package io.epona.bridge.provider;
 
+import jakarta.jms.Message;
+import jakarta.jms.Session;
+import io.epona.jms.message.EponaMessage;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.EponaRuntime;
 import io.epona.jms.EponaXAConnectionFactory;
@@ -49,6 +52,43 @@ record EponaProvider(ProviderSettings settings) implements Provider {
                         .createXAConnection(settings.user(), settings.password())
                 : new EponaConnectionFactory(url).with(runtime).createConnection(settings.user(), settings.password());
         return ProviderSession.open(connection, runtime, isXa, clientId);
+    }
+
+    @Override
+    public Optional<String> findDiscardPolicy(Session session, String queue) throws JMSException {
+        return find(DestinationName.queue(queue))
+                .map(info -> info.properties().get("atLimit"))
+                .filter("dropOldest"::equals)
+                .map(policy -> "atLimit=" + policy);
+    }
+
+    /** Includes what JMS does not see of an AMQP message, so that the target gets it or rejects the message. */
+    @Override
+    public Map<String, Object> properties(Message message) throws JMSException {
+        Map<String, Object> properties = Provider.super.properties(message);
+        byte[] envelope = ((EponaMessage) message).envelope();
+        if (envelope != null) {
+            AmqpSections.propertiesOf(envelope).forEach(properties::putIfAbsent);
+        }
+        return properties;
+    }
+
+    @Override
+    public void changeProperties(Message message, Map<String, String> changes) throws JMSException {
+        EponaMessage own = (EponaMessage) message;
+        byte[] envelope = own.envelope();
+        Map<String, Object> properties = Provider.super.properties(message);
+        changes.forEach((name, value) -> properties.compute(name, (key, former) -> value));
+        own.clearProperties();
+        for (Map.Entry<String, Object> property : properties.entrySet()) {
+            own.setPropertyOfAnyName(property.getKey(), property.getValue());
+        }
+        own.setEnvelope(envelope);
+    }
+
+    @Override
+    public void setProperty(Message message, String name, Object value) throws JMSException {
+        ((EponaMessage) message).setPropertyOfAnyName(name, value);
     }
 
     @Override

@@ -1,5 +1,12 @@
 package io.epona.bridge.provider;
 
+import jakarta.jms.MapMessage;
+import jakarta.jms.Destination;
+import jakarta.jms.MessageConsumer;
+import jakarta.jms.MessageProducer;
+import jakarta.jms.MessageFormatException;
+import jakarta.jms.Queue;
+import jakarta.jms.Session;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.ObjectMessage;
@@ -37,6 +44,90 @@ public interface Provider {
     /** @param clientId null for none */
     ProviderSession connect(boolean isXa, String clientId) throws JMSException;
 
+    /**
+     * Starts to consume in the session's transaction.
+     *
+     * @param subscription the name of the durable subscription, if the source is a topic
+     * @param selector null for none
+     * @throws UndeliverableMessageException if the source is known to have messages that would make the consumer fail
+     */
+    default MessageFeed consume(Session session, DestinationName source, String subscription, String selector)
+            throws JMSException {
+        MessageConsumer consumer = source.consumer(session, subscription, selector);
+        return timeoutMs -> timeoutMs == 0 ? consumer.receiveNoWait() : consumer.receive(timeoutMs);
+    }
+
+    /** @param selector null for none */
+    default MessageFeed browse(Session session, DestinationName queue, String selector) throws JMSException {
+        Enumeration<?> messages =
+                session.createBrowser((Queue) queue.in(session), selector).getEnumeration();
+        return timeoutMs -> messages.hasMoreElements() ? (Message) messages.nextElement() : null;
+    }
+
+    /** Fails if the broker is known to confirm sends to this queue without storing them. */
+    default MessageProducer producer(Session session, DestinationName destination) throws JMSException {
+        return session.createProducer(destination.in(session));
+    }
+
+    /** Why a queue is known not to keep every message until it is consumed. */
+    default Optional<String> findDiscardPolicy(Session session, String queue) throws JMSException {
+        return Optional.empty();
+    }
+
+    /** Has the broker itself move messages to another queue, and counts them. The consumer that has met them must be closed. */
+    default int parkUndeliverable(UndeliverableMessageException undeliverable, String queue) throws JMSException {
+        throw new JMSException("this provider cannot move a message");
+    }
+
+    /**
+     * The body of a received message that has none of the five body types; null if it has no body.
+     *
+     * @throws MessageFormatException if it has a body that cannot be moved as bytes
+     */
+    default byte[] untypedBody(Message message) throws JMSException {
+        return null;
+    }
+
+    /** The body of a received map message. */
+    default Map<String, Object> entries(MapMessage message) throws JMSException {
+        Map<String, Object> entries = new LinkedHashMap<>();
+        for (Enumeration<?> names = message.getMapNames(); names.hasMoreElements(); ) {
+            String name = (String) names.nextElement();
+            entries.put(name, message.getObject(name));
+        }
+        return entries;
+    }
+
+    /** All properties of a received message. */
+    default Map<String, Object> properties(Message message) throws JMSException {
+        Map<String, Object> properties = new LinkedHashMap<>();
+        for (Enumeration<?> names = message.getPropertyNames(); names.hasMoreElements(); ) {
+            String name = (String) names.nextElement();
+            properties.put(name, message.getObjectProperty(name));
+        }
+        // ActiveMQ Classic does not list these two.
+        for (String name : List.of("JMSXGroupID", "JMSXGroupSeq")) {
+            if (message.getObjectProperty(name) != null) {
+                properties.put(name, message.getObjectProperty(name));
+            }
+        }
+        return properties;
+    }
+
+    /** Sets a property of a new message, if possible also one whose name JMS does not allow, such as {@code x-trace-id}. */
+    default void setProperty(Message message, String name, Object value) throws JMSException {
+        message.setObjectProperty(name, value);
+    }
+
+    /** The id that the sender has given a received message; null for none. */
+    default String messageId(Message message) throws JMSException {
+        return message.getJMSMessageID();
+    }
+
+    default DestinationName nameOf(Destination replyTo) throws JMSException {
+        return DestinationName.of(replyTo);
+    }
+
     /** The serialized object of a received message; null if it has none. */
     byte[] serializedObject(ObjectMessage message) throws JMSException;
 
@@ -53,16 +144,12 @@ public interface Provider {
 
     /** Changes properties of a received message; a null value removes one. */
     default void changeProperties(Message message, Map<String, String> changes) throws JMSException {
-        Map<String, Object> properties = new LinkedHashMap<>();
-        for (Enumeration<?> names = message.getPropertyNames(); names.hasMoreElements(); ) {
-            String name = (String) names.nextElement();
-            properties.put(name, message.getObjectProperty(name));
-        }
+        Map<String, Object> properties = properties(message);
         properties.keySet().removeIf(name -> name.equals("JMSXDeliveryCount") || changes.containsKey(name));
         changes.forEach((name, value) -> properties.compute(name, (key, none) -> value));
         message.clearProperties();
         for (Map.Entry<String, Object> property : properties.entrySet()) {
-            message.setObjectProperty(property.getKey(), property.getValue());
+            setProperty(message, property.getKey(), property.getValue());
         }
     }
 

@@ -1,56 +1,127 @@
 package io.epona.bridge.provider;
 
 import jakarta.jms.JMSException;
+import java.lang.invoke.MethodType;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Calls the extensions of clients that the bridge is not compiled against. */
 final class Reflection {
-    /** The public methods without parameters, by name. Cached, because some are called for each message. */
-    private static final ClassValue<Map<String, Method>> GETTERS = new ClassValue<>() {
+    /** The public methods, by name. Cached, because some are called for each message. */
+    private static final ClassValue<Map<String, List<Signature>>> METHODS = new ClassValue<>() {
         @Override
-        protected Map<String, Method> computeValue(Class<?> type) {
+        protected Map<String, List<Signature>> computeValue(Class<?> type) {
             return Stream.of(type.getMethods())
-                    .filter(method -> method.getParameterCount() == 0)
-                    .collect(Collectors.toUnmodifiableMap(Method::getName, method -> method, (one, other) -> one));
+                    .collect(Collectors.groupingBy(
+                            Method::getName, Collectors.mapping(Signature::new, Collectors.toList())));
         }
     };
 
+    /** @param parameters with wrappers in place of primitive types */
+    private record Signature(Executable executable, List<Class<?>> parameters) {
+        Signature(Executable executable) {
+            this(
+                    executable,
+                    MethodType.methodType(void.class, executable.getParameterTypes())
+                            .wrap()
+                            .parameterList());
+        }
+
+        boolean accepts(Object[] arguments) {
+            boolean accepts = parameters.size() == arguments.length;
+            for (int i = 0; accepts && i < arguments.length; i++) {
+                accepts = arguments[i] == null || parameters.get(i).isInstance(arguments[i]);
+            }
+            return accepts;
+        }
+    }
+
     private Reflection() {}
 
-    /** Calls the public method of this name that takes these arguments, none of which is null. */
+    /**
+     * Calls the public method of this name that takes these arguments.
+     *
+     * @param target a class, for a static method
+     */
     static Object call(Object target, String name, Object... arguments) throws JMSException {
         Object unwrapped = JavaxAdapter.unwrap(target);
+        Class<?> type = unwrapped instanceof Class<?> declaring ? declaring : unwrapped.getClass();
         try {
-            Method method =
-                    arguments.length == 0 ? GETTERS.get(unwrapped.getClass()).get(name) : null;
-            if (method == null) {
-                Class<?>[] types =
-                        Stream.of(arguments).map(Reflection::parameterType).toArray(Class<?>[]::new);
-                method = unwrapped.getClass().getMethod(name, types);
-            }
-            return method.invoke(unwrapped, arguments);
+            return ((Method) find(METHODS.get(type).getOrDefault(name, List.of()), name, arguments))
+                    .invoke(unwrapped, arguments);
         } catch (ReflectiveOperationException e) {
             throw failure(e);
         }
     }
 
-    private static Class<?> parameterType(Object argument) {
-        if (argument instanceof Integer) {
-            return int.class;
+    /** Calls the public constructor that takes these arguments. */
+    static Object create(Class<?> type, Object... arguments) throws JMSException {
+        List<Signature> all =
+                Stream.of(type.getConstructors()).map(Signature::new).toList();
+        try {
+            return ((Constructor<?>) find(all, type.getName(), arguments)).newInstance(arguments);
+        } catch (ReflectiveOperationException e) {
+            throw failure(e);
         }
-        return argument instanceof Boolean ? boolean.class : argument.getClass();
     }
 
-    /** A field that the class of an unwrapped object declares. */
-    static Field field(Object target, String name) throws NoSuchFieldException {
-        Field field = target.getClass().getDeclaredField(name);
-        field.setAccessible(true);
-        return field;
+    private static Executable find(List<Signature> overloads, String name, Object[] arguments)
+            throws NoSuchMethodException {
+        for (Signature overload : overloads) {
+            if (overload.accepts(arguments)) {
+                return overload.executable();
+            }
+        }
+        throw new NoSuchMethodException(name);
+    }
+
+    /** A class of the client that an object belongs to. */
+    static Class<?> load(Object sibling, String name) throws JMSException {
+        try {
+            return Class.forName(
+                    name, false, JavaxAdapter.unwrap(sibling).getClass().getClassLoader());
+        } catch (ClassNotFoundException e) {
+            throw failure(e);
+        }
+    }
+
+    /** The value of a field that the object's class or a superclass declares. */
+    static Object get(Object target, String name) throws JMSException {
+        Object unwrapped = JavaxAdapter.unwrap(target);
+        try {
+            return field(unwrapped.getClass(), name).get(unwrapped);
+        } catch (ReflectiveOperationException e) {
+            throw failure(e);
+        }
+    }
+
+    static void set(Object target, String name, Object value) throws JMSException {
+        Object unwrapped = JavaxAdapter.unwrap(target);
+        try {
+            field(unwrapped.getClass(), name).set(unwrapped, value);
+        } catch (ReflectiveOperationException e) {
+            throw failure(e);
+        }
+    }
+
+    private static Field field(Class<?> type, String name) throws NoSuchFieldException {
+        try {
+            Field field = type.getDeclaredField(name);
+            field.setAccessible(true);
+            return field;
+        } catch (NoSuchFieldException e) {
+            if (type.getSuperclass() == null) {
+                throw e;
+            }
+            return field(type.getSuperclass(), name);
+        }
     }
 
     static JMSException failure(Throwable thrown) {

@@ -1,5 +1,6 @@
 package io.epona.bridge.provider;
 
+import jakarta.jms.Message;
 import io.epona.jms.message.EponaObjectMessage;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageFormatException;
@@ -7,6 +8,22 @@ import jakarta.jms.ObjectMessage;
 
 /** A client of which only the specification is known. */
 record StandardProvider(ForeignClient client) implements ForeignProvider {
+    @Override
+    public byte[] untypedBody(Message message) throws JMSException {
+        if (hasBody(message) || JavaxAdapter.unwrap(message).getClass().getSimpleName().endsWith("BlobMessage")) {
+            throw new MessageFormatException("body has none of the types of JMS");
+        }
+        return null;
+    }
+
+    private static boolean hasBody(Message message) throws JMSException {
+        try {
+            return message.getBody(Object.class) != null;
+        } catch (UnsupportedOperationException | AbstractMethodError e) {
+            // JMS 1.1 has no way to ask.
+            return false;
+        }
+    }
 
     @Override
     public byte[] serializedObject(ObjectMessage message) throws JMSException {

@@ -1,0 +1,96 @@
+package io.epona.bridge.flow;
+
+import jakarta.jms.MessageFormatException;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/** Decides which of a message's properties move, and under what names. */
+final class PropertyMapping {
+    private static final String GROUP_ID = "JMSXGroupID";
+    private static final String GROUP_SEQUENCE = "JMSXGroupSeq";
+    private static final String CONTENT_TYPE = "JMS_AMQP_CONTENT_TYPE";
+
+    /** They describe the delivery, its storage or its encoding, or would make the target delay the message again or drop it. */
+    private static final Set<String> LEFT_OUT = Set.of(
+            "JMSXDeliveryCount",
+            "JMSXGroupFirstForConsumer",
+            "JMS_Epona_FirstInGroup",
+            MessageReader.PARK_REASON,
+            MessageReader.DUPLICATE_ID,
+            MessageReader.ARTEMIS_DUPLICATE_ID,
+            "__AMQ_CID",
+            "_AMQ_ROUTING_TYPE",
+            "_AMQ_LARGE_SIZE",
+            "_AMQ_LARGE_COMPRESSED",
+            "_AMQ_SCHED_DELIVERY",
+            "_AMQ_GROUP_ID",
+            "_AMQ_GROUP_SEQUENCE",
+            "AMQ_SCHEDULED_DELAY",
+            "AMQ_SCHEDULED_PERIOD",
+            "AMQ_SCHEDULED_REPEAT",
+            "AMQ_SCHEDULED_CRON",
+            "scheduledJobId",
+            NativeAmqpBody.MARK,
+            "JMS_AMQP_HEADER",
+            "JMS_AMQP_HEADERDURABLE",
+            "JMS_AMQP_HEADERPRIORITY",
+            "JMS_AMQP_PROPERTIES",
+            "JMS_AMQP_FirstAcquirer",
+            "JMS_AMQP_ORIGINAL_ENCODING",
+            "JMS_AMQP_MA_x-opt-jms-dest",
+            "JMS_AMQP_MA_x-opt-jms-reply-to",
+            "JMS_AMQP_MA_x-opt-jms-msg-type",
+            "JMS_AMQP_MA_x-opt-delivery-time",
+            "JMS_AMQP_MA_x-opt-delivery-delay");
+
+    /** Where Artemis and Classic keep fields of AMQP and STOMP, and where Epona's gateways look for them. */
+    private static final Map<String, String> EPONA_NAMES = Map.of(
+            "JMS_AMQP_ContentType",
+            CONTENT_TYPE,
+            "_AMQ_CONTENT_TYPE",
+            CONTENT_TYPE,
+            "content-type",
+            CONTENT_TYPE,
+            "JMS_AMQP_ContentEncoding",
+            "JMS_AMQP_CONTENT_ENCODING",
+            "content-encoding",
+            "JMS_AMQP_CONTENT_ENCODING",
+            "JMS_AMQP_ReplyToGroupID",
+            "JMS_AMQP_REPLY_TO_GROUP_ID");
+
+    private static final Pattern INVALID_IN_NAME = Pattern.compile("^(?=\\d)|\\P{javaJavaIdentifierPart}");
+
+    private final boolean renames;
+    private final boolean isForEpona;
+
+    PropertyMapping(FlowSettings settings) {
+        renames = settings.renamesProperties();
+        isForEpona = settings.target().settings().isEpona();
+    }
+
+    Map<String, Object> map(Map<String, Object> received) throws MessageFormatException {
+        Map<String, Object> properties = new LinkedHashMap<>();
+        for (Map.Entry<String, Object> property : received.entrySet()) {
+            String name = property.getKey();
+            if (LEFT_OUT.contains(name) || isUnsetGroupField(name, property.getValue())) {
+                continue;
+            }
+            String renamed = renames ? INVALID_IN_NAME.matcher(name).replaceAll("_") : name;
+            if (!renamed.equals(name) && (received.containsKey(renamed) || properties.containsKey(renamed))) {
+                throw new MessageFormatException("renamed property would replace another: name=" + name);
+            }
+            properties.put(renamed, property.getValue());
+            if (isForEpona && EPONA_NAMES.containsKey(name)) {
+                properties.putIfAbsent(EPONA_NAMES.get(name), property.getValue());
+            }
+        }
+        return properties;
+    }
+
+    /** Both ActiveMQ brokers have a sequence of 0 in place of none. */
+    private static boolean isUnsetGroupField(String name, Object value) {
+        return name.equals(GROUP_SEQUENCE) ? value == null || value.equals(0) : name.equals(GROUP_ID) && value == null;
+    }
+}

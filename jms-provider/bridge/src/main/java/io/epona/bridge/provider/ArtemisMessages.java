@@ -1,0 +1,129 @@
+package io.epona.bridge.provider;
+
+import static io.epona.bridge.provider.Reflection.call;
+
+import jakarta.jms.JMSException;
+import jakarta.jms.Message;
+import jakarta.jms.MessageFormatException;
+import jakarta.jms.Session;
+import jakarta.jms.StreamMessage;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+
+/** Reads Artemis's core messages. Its JMS client shows only what a JMS producer could have written, and hides the rest. */
+final class ArtemisMessages {
+    private static final String CLIENT_PACKAGE = ArtemisProvider.PACKAGE + "jms.client.";
+    private static final byte UNTYPED = 0;
+    private static final byte OBJECT = 2;
+    private static final byte BYTES = 4;
+
+    /** Marks a message that the broker has converted from AMQP for this delivery. */
+    private static final String AMQP_ENCODING = "JMS_AMQP_ORIGINAL_ENCODING";
+
+    private static final String AMQP_MESSAGE_ID = "NATIVE_MESSAGE_ID";
+
+    /** JMS headers, and what STOMP frames have said about their transport. */
+    private static final Set<String> HEADERS =
+            Set.of("JMSCorrelationID", "JMSReplyTo", "JMSType", "content-length", "destination-type");
+
+    private static final Map<String, String> JMS_NAMES = Map.of(
+            "_AMQ_GROUP_ID", "JMSXGroupID", "_AMQ_GROUP_SEQUENCE", "JMSXGroupSeq", "_AMQ_VALIDATED_USER", "JMSXUserID");
+
+    private ArtemisMessages() {}
+
+    /** Known before a large message's body has arrived. */
+    static long bodySize(Object core) throws JMSException {
+        return (Boolean) call(core, "isLargeMessage")
+                ? (Long) call(core, "getLongProperty", "_AMQ_LARGE_SIZE")
+                : (Integer) call(core, "getBodySize");
+    }
+
+    /**
+     * A JMS message of the core message's type if that accounts for every byte of the body, and otherwise a plain message. Sending
+     * either sends the same bytes.
+     *
+     * @throws JMSException if the body has not arrived
+     */
+    static Message toJms(Object core, Session session) throws JMSException {
+        call(core, "checkCompletion");
+        Object body = call(core, "getBodyBuffer");
+        Class<?> type = Reflection.load(
+                core,
+                CLIENT_PACKAGE
+                        + ((Boolean) call(session, "isEnable1xPrefixes")
+                                ? "compatible1X.ActiveMQCompatibleMessage"
+                                : "ActiveMQMessage"));
+        try {
+            return decode(core, body, type);
+        } catch (JMSException | RuntimeException | OutOfMemoryError e) {
+            // The client allocates whatever a length in the body asks for. untypedBody reports the failure.
+            return (Message) JavaxAdapter.toJakarta(Reflection.create(type, core, null));
+        }
+    }
+
+    private static Message decode(Object core, Object body, Class<?> type) throws JMSException {
+        byte kind = (Byte) call(core, "getType");
+        call(body, "resetReaderIndex");
+        int size = unread(body);
+        // The client would take such a body for a null object.
+        if (kind == OBJECT && size > 0 && (Integer) call(body, "readInt") != size - Integer.BYTES) {
+            throw new MessageFormatException("object body has a wrong length");
+        }
+        Message message = (Message) JavaxAdapter.toJakarta(call(type, "createMessage", core, null, null));
+        call(body, "resetReaderIndex");
+        call(message, "doBeforeReceive");
+        if (message instanceof StreamMessage stream) {
+            // The client would take a truncated value for the end of the stream.
+            while (unread(body) > 0) {
+                stream.readObject();
+            }
+            stream.reset();
+        } else if (kind != UNTYPED && kind != BYTES && unread(body) > 0) {
+            throw new MessageFormatException("body has trailing bytes");
+        }
+        return message;
+    }
+
+    private static int unread(Object body) throws JMSException {
+        return (Integer) call(body, "readableBytes");
+    }
+
+    /** See {@link Provider#untypedBody}. */
+    static byte[] untypedBody(Object core) throws JMSException {
+        Object body = call(core, "getBodyBuffer");
+        call(body, "resetReaderIndex");
+        byte[] bytes = new byte[unread(body)];
+        byte kind = (Byte) call(core, "getType");
+        if (bytes.length > 0 && kind != UNTYPED) {
+            throw new MessageFormatException(
+                    "body is not what JMS expects of its core message type: type=" + kind + " size=" + bytes.length);
+        }
+        call(body, "readBytes", (Object) bytes);
+        return bytes.length == 0 ? null : bytes;
+    }
+
+    static Map<String, Object> properties(Object core) throws JMSException {
+        Map<String, Object> properties = new LinkedHashMap<>();
+        for (Object key : (Collection<?>) call(core, "getPropertyNames")) {
+            String name = key.toString();
+            if (!HEADERS.contains(name) && !name.startsWith("_AMQ_ROUTE_TO")) {
+                Object value = call(core, "getObjectProperty", name);
+                properties.put(
+                        JMS_NAMES.getOrDefault(name, name), value instanceof CharSequence ? value.toString() : value);
+            }
+        }
+        if (properties.containsKey(AMQP_ENCODING)) {
+            properties.remove(AMQP_MESSAGE_ID);
+        }
+        return properties;
+    }
+
+    /** Unless an AMQP message's id is a UUID, the broker makes up another {@code JMSMessageID} for each delivery. */
+    static String messageId(Message message) throws JMSException {
+        return message.propertyExists(AMQP_ENCODING)
+                ? message.getStringProperty(AMQP_MESSAGE_ID)
+                : message.getJMSMessageID();
+    }
+}
