@@ -40,11 +40,7 @@ final class BridgeBenchmark {
             Path directory = Files.createDirectories(Path.of(arguments[0], peer.name()));
             int peerPort = Ports.next();
             int eponaPort = Ports.next();
-            try (ChildJvm other = new ChildJvm(
-                            directory.resolve("peer.log"),
-                            Peer.READY,
-                            Peer.class,
-                            List.of(peer.name(), directory.resolve("peer").toString(), Integer.toString(peerPort)));
+            try (ChildJvm other = peer.start(directory, peerPort);
                     ChildJvm epona = new ChildJvm(
                             directory.resolve("epona.log"),
                             "ready in",

@@ -26,18 +26,29 @@ final class ChildJvm implements AutoCloseable {
     }
 
     ChildJvm(Path log, String readyText, String classPath, Class<?> main, List<String> arguments) throws IOException {
+        this(log, readyText, List.of("-cp", classPath), main, arguments);
+    }
+
+    private ChildJvm(Path log, String readyText, List<String> options, Class<?> main, List<String> arguments)
+            throws IOException {
         this.log = log;
         this.readyText = readyText;
         command.addAll(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx512m",
                 System.getProperty("epona.jit", "-XX:TieredStopAtLevel=1"),
-                "-XX:+UseSerialGC",
-                "-cp",
-                classPath,
-                main.getName()));
+                "-XX:+UseSerialGC"));
+        command.addAll(options);
+        command.add(main.getName());
         command.addAll(arguments);
         start();
+    }
+
+    /** @param maxHeap as for {@code -Xmx} */
+    static ChildJvm withHeap(String maxHeap, Path log, String readyText, Class<?> main, List<String> arguments)
+            throws IOException {
+        List<String> options = List.of("-Xmx" + maxHeap, "-cp", System.getProperty("java.class.path"));
+        return new ChildJvm(log, readyText, options, main, arguments);
     }
 
     private void start() throws IOException {

@@ -1,5 +1,6 @@
 package io.epona.bridge;
 
+import java.io.IOException;
 import jakarta.jms.ConnectionFactory;
 import java.io.File;
 import java.nio.file.Path;
@@ -32,6 +33,15 @@ enum Peer {
         return factory;
     }
 
+    /** Starts the broker, which is then not yet ready. */
+    ChildJvm start(Path directory, int port) throws IOException {
+        return new ChildJvm(
+                directory.resolve(name() + ".log"),
+                READY,
+                Peer.class,
+                List.of(name(), directory.resolve(name()).toString(), Integer.toString(port)));
+    }
+
     /** The test's libraries, without Epona and the other peer. */
     List<String> classPath() {
         return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
@@ -50,17 +60,18 @@ enum Peer {
             ConfigurationImpl configuration = new ConfigurationImpl();
             configuration.setBrokerInstance(new File(arguments[1]));
             configuration
-                    .setSecurityEnabled(false)
                     .setJMXManagementEnabled(false)
                     .setJournalType(JournalType.NIO)
                     .setMaxDiskUsage(-1)
                     .addAcceptorConfiguration("tcp", url);
-            new EmbeddedActiveMQ().setConfiguration(configuration).start();
+            ArtemisPolicies.addTo(configuration);
+            new EmbeddedActiveMQ().setConfiguration(configuration).setSecurityManager(new ArtemisPolicies()).start();
         } else {
             BrokerService broker = new BrokerService();
             broker.setDataDirectory(arguments[1]);
             broker.setUseJmx(false);
-            broker.addConnector(url);
+            // Detects OpenWire, AMQP and STOMP, as an acceptor of Artemis does.
+            broker.addConnector(url.replace("tcp:", "auto:"));
             broker.start();
         }
         System.out.println(READY);

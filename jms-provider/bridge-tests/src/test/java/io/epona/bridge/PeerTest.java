@@ -60,11 +60,7 @@ abstract class PeerTest {
     @BeforeAll
     void startBrokers(@TempDir Path temporary) throws Exception {
         directory = temporary;
-        peerProcess = new ChildJvm(
-                directory.resolve("peer.log"),
-                Peer.READY,
-                Peer.class,
-                List.of(peer().name(), directory.resolve("peer").toString(), Integer.toString(peerPort)));
+        peerProcess = peer().start(directory, peerPort);
         eponaProcess = new ChildJvm(
                 directory.resolve("epona.log"),
                 "ready in",

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import org.apache.qpid.jms.message.JmsMessage;
+import org.junit.jupiter.params.provider.ValueSource;
 import io.epona.bridge.flow.Flow;
 import io.epona.bridge.flow.FlowEnds;
 import io.epona.bridge.flow.FlowSettings;
@@ -59,6 +61,7 @@ class TwoEponasTest {
                 .dataDirectory(directory.resolve(name))
                 .journal(journal -> journal.segmentLength(1024 * 1024))
                 .port(0)
+                .amqpPort(0)
                 .limits(limits)
                 .start();
     }
@@ -133,17 +136,47 @@ class TwoEponasTest {
         }
     }
 
-    @Test
-    void shouldHaltInsteadOfDeadLetteringABatchThatItCannotPark() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"refuse", "dropOldest"})
+    void shouldMoveWhatPrecedesAMessageThatItCannotParkAndResumeOnceItCan(String atLimit) throws Exception {
         try (EponaAdmin admin = EponaAdmin.connect(east.uri());
                 JMSContext context = factory(east).createContext()) {
-            admin.setQueueProperties("PARKED.orders", true, Map.of("maxMessages", "1", "atLimit", "refuse"));
+            admin.setQueueProperties("PARKED.orders", true, Map.of("maxMessages", "1", "atLimit", atLimit));
+            admin.setQueueProperties("orders", true, Map.of("maxDeliveries", "2"));
             Numbers.send(factory(east), "PARKED.orders", 0, 1);
+            Numbers.send(factory(east), "orders", 0, 2);
             context.createProducer().send(context.createQueue("orders"), new byte[2 * SMALLEST_MESSAGE_LIMIT]);
+            Numbers.send(factory(east), "orders", 2, 4);
 
             FlowStatus status = bridge(provider(east), provider(west), "queue://orders", null);
 
             await(() -> status.problem().orElse("").startsWith("halted"), status);
+            assertEquals(2, status.moved());
+            assertEquals(3, admin.queue("orders").messages());
+
+            admin.setQueueProperties("PARKED.orders", false, Map.of("maxMessages", "2", "atLimit", "refuse"));
+
+            Numbers.assertReceived(factory(west), "orders", 4, status.problem()::toString);
+            assertEquals(2, admin.queue("PARKED.orders").messages());
+        }
+    }
+
+    @Test
+    void shouldRetryABatchOneByOneIfTheParkingQueueHasFilledSinceItsCheck() throws Exception {
+        try (EponaAdmin admin = EponaAdmin.connect(east.uri());
+                JMSContext context = factory(east).createContext(JMSContext.SESSION_TRANSACTED)) {
+            admin.setQueueProperties("PARKED.orders", true, Map.of("maxMessages", "1", "atLimit", "refuse"));
+            admin.setQueueProperties("orders", true, Map.of("maxDeliveries", "3"));
+            FlowStatus status = bridge(provider(east), provider(west), "queue://orders", null);
+            await(() -> status.problem().isEmpty(), status);
+            Numbers.send(factory(east), "PARKED.orders", 0, 1);
+            Queue orders = context.createQueue("orders");
+            context.createProducer().send(orders, "0").send(orders, "1").send(orders, new byte[2 * SMALLEST_MESSAGE_LIMIT]);
+            context.commit();
+
+            await(() -> status.haltReason().isPresent(), status);
+
+            Numbers.assertReceived(factory(west), "orders", 2, status.problem()::toString);
             assertEquals(1, admin.queue("orders").messages());
         }
     }
@@ -184,6 +217,31 @@ class TwoEponasTest {
 
         await(() -> back.parked() == 1, back);
         assertEquals(0, back.moved());
+    }
+
+    @Test
+    void shouldMoveAnAmqpAnnotationAndParkAllOfAMessageWithAPropertyThatJmsDoesNotSee() throws Exception {
+        try (JMSContext amqp = Origin.amqpFactory(east.amqpPort()).createContext();
+                JMSContext jms = factory(west).createContext()) {
+            JmsMessage annotated = (JmsMessage) amqp.createTextMessage("moved");
+            annotated.getFacade().setTracingAnnotation("x-trace", "7");
+            annotated.setStringProperty("x-tenant", "a");
+            JmsMessage nested = (JmsMessage) amqp.createTextMessage("parked");
+            nested.getFacade().setProperty("route", List.of("a", "b"));
+            nested.setStringProperty("x-tenant", "b");
+            amqp.createProducer().send(amqp.createQueue("orders"), annotated).send(amqp.createQueue("orders"), nested);
+
+            FlowStatus status = bridge(provider(east), provider(west), "queue://orders", null);
+
+            await(() -> status.moved() == 1 && status.parked() == 1, status);
+            Message moved = jms.createConsumer(jms.createQueue("orders")).receive(Await.TIMEOUT_MS);
+            assertEquals("7", moved.getStringProperty("JMS_AMQP_MA_x-trace"));
+            assertEquals("a", moved.getStringProperty("x-tenant"));
+            JmsMessage parked = (JmsMessage)
+                    amqp.createConsumer(amqp.createQueue("PARKED.orders")).receive(Await.TIMEOUT_MS);
+            assertEquals("parked", parked.getBody(String.class));
+            assertEquals(List.of("a", "b"), parked.getFacade().getProperty("route"));
+        }
     }
 
     @Test
