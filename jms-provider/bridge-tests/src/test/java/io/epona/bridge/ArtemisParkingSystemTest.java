@@ -153,7 +153,7 @@ class ArtemisParkingSystemTest {
 
     @ParameterizedTest
     @CsvSource({
-        "missing,duplicate-id,does not exist",
+        "missing,duplicate-id,no such queue",
         "denied,xa,does not have permission",
         "filtered,at-least-once,has a filter",
         "elsewhere,duplicate-id,would drop",

@@ -247,7 +247,11 @@ public final class Flow {
     /** Without secrets. */
     static String describe(Throwable failure) {
         return Secrets.redact(failure instanceof JMSException ? failure.getMessage() : failure.toString())
-                + (failure instanceof XAException xa ? " xaCode=" + xa.errorCode : "");
+                + (failure instanceof XAException xa ? " xaCode=" + xa.errorCode + causeOf(xa) : "");
+    }
+
+    private static String causeOf(XAException failure) {
+        return failure.getCause() == null ? "" : " cause=" + describe(failure.getCause());
     }
 
     /** @throws CancellationException if the flow is stopped */
