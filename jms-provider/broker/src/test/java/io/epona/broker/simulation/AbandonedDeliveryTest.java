@@ -134,7 +134,8 @@ class AbandonedDeliveryTest {
         List<ModelMessage> jobs = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             SeededTestMessageBody body = new SeededTestMessageBody(1, 10);
-            jobs.add(new ModelMessage("m" + ++lastNumber, JOBS, true, priority, 0, 0, ModelMessageProperties.NONE, body));
+            jobs.add(new ModelMessage(
+                    "m" + ++lastNumber, JOBS, true, priority, 0, 0, ModelMessageProperties.NONE, body));
         }
         clients.send(session(PRODUCER), jobs);
         return jobs.stream().map(ModelMessage::id).toList();
