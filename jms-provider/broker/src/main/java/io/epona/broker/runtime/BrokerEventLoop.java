@@ -33,7 +33,8 @@ public interface BrokerEventLoop {
     }
 
     /** Established sockets, and the direct memory of frames that are partly received or not sent yet. */
-    record SocketUsage(long sockets, long socketBudget, long bufferBytes, long bufferBudgetBytes, GatewayUsage gateways) {}
+    record SocketUsage(
+            long sockets, long socketBudget, long bufferBytes, long bufferBudgetBytes, GatewayUsage gateways) {}
 
     /** A scheduled task. */
     @FunctionalInterface

@@ -88,9 +88,11 @@ final class CoreBrowser implements MessageSource {
         if (delivery != null) {
             credit--;
             quota.onPolled(delivery.message().length);
-            if (page.isEmpty() || credit == 0 || quota.allowance() == 0) {
+            if (page.isEmpty() || credit == 0) {
                 connection.execute(this::advance);
             }
+        } else if (credit > 0 && request == 0 && !page.isEmpty()) {
+            connection.execute(this::advance);
         }
         return delivery;
     }

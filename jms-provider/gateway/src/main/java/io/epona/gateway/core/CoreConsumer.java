@@ -117,7 +117,8 @@ public final class CoreConsumer implements MessageSource {
     @Override
     public CoreDelivery poll() {
         CoreDelivery delivery = credit > 0 && !arrived.isEmpty() && quota.allowance() > 0 ? arrived.remove() : null;
-        if (delivery != null || isWritingLong) {
+        // One that is held back must be released, and its consumer paused.
+        if (delivery != null || isWritingLong || credit > 0 && !arrived.isEmpty()) {
             isWritingLong = delivery != null && delivery.message().length > Protocol.LARGE_FRAME_LENGTH;
             connection.consumers().onChanged(this);
         }

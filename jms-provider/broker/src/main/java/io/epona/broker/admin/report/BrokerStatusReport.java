@@ -19,8 +19,11 @@ import io.epona.broker.storage.index.IndexedJournal;
 import io.epona.broker.storage.memory.InMemoryMessageStore;
 import io.epona.broker.transaction.xa.XaBranch;
 import io.epona.journal.Journal;
+import io.epona.protocol.gateway.GatewayUsage;
+import java.util.Arrays;
 import java.util.List;
 import java.util.LongSummaryStatistics;
+import java.util.stream.Stream;
 import org.agrona.concurrent.EpochClock;
 
 /** Reports the state of the whole broker in one row. */
@@ -117,6 +120,19 @@ final class BrokerStatusReport implements Report {
 
     @Override
     public void fill(ReportPageBuilder page, String about, long after) {
+        BrokerEventLoop.SocketUsage sockets = connections.socketUsage();
+        GatewayUsage gateways = sockets.gateways();
+        Stream<Object> ofGateways = Stream.of(
+                gateways.bufferBytes(),
+                gateways.bufferBudgetBytes(),
+                gateways.pausedSenders(),
+                gateways.pausedReceivers(),
+                gateways.evictions(),
+                state.destinations().addresses().conflictCount());
+        page.add(Stream.concat(Arrays.stream(coreCells(sockets)), ofGateways).toArray());
+    }
+
+    private Object[] coreCells(BrokerEventLoop.SocketUsage sockets) {
         long nowMs = clock.time();
         LongSummaryStatistics preparedMs = state.branches().all().stream()
                 .filter(branch -> branch.is(XaBranch.XaBranchState.PREPARED))
@@ -124,12 +140,11 @@ final class BrokerStatusReport implements Report {
                 .summaryStatistics();
         DequeueCounters exits = deliveries.statistics().all();
         InMemoryMessageStore memory = state.memory();
-        BrokerEventLoop.SocketUsage sockets = connections.socketUsage();
         boolean isDurable = settings.isDurable();
         MessageQueue quarantine = state.destinations().findQueue(DestinationSettings.QUARANTINE_QUEUE);
         PendingCorruptionReports corruption = state.corruption();
         QueuePager pager = state.destinations().queueMemory().pager();
-        page.add(
+        return new Object[] {
                 startedMs,
                 nowMs,
                 isDurable ? settings.durability().label() : "none",
@@ -174,12 +189,7 @@ final class BrokerStatusReport implements Report {
                 indexedJournal.lastBackupMs(),
                 pager == null ? 0L : pager.fileLength(),
                 pager == null ? 0L : pager.readCount(),
-                state.router().duplicates().droppedCount(),
-                sockets.gateways().bufferBytes(),
-                sockets.gateways().bufferBudgetBytes(),
-                sockets.gateways().pausedSenders(),
-                sockets.gateways().pausedReceivers(),
-                sockets.gateways().evictions(),
-                state.destinations().addresses().conflictCount());
+                state.router().duplicates().droppedCount()
+        };
     }
 }
