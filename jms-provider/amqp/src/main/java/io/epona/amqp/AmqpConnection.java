@@ -178,7 +178,10 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter implements Proto
             links = new LinkContext(socket, writer, gate, codec, converter, containerId);
             writer.write(0, open(Map.of(Symbol.valueOf("product"), "Epona")));
             long heartbeatMs = open.getIdleTimeout() == 0 ? 0 : Math.max(MIN_HEARTBEAT_MS, open.getIdleTimeout() / 2);
-            socket.startHeartbeats(heartbeatMs, writer::heartbeat, idleTimeoutMs(socket.settings().timeouts(), heartbeatMs > 0));
+            socket.startHeartbeats(
+                    heartbeatMs,
+                    writer::heartbeat,
+                    idleTimeoutMs(socket.settings().timeouts(), heartbeatMs > 0));
             gate.resume();
         });
     }

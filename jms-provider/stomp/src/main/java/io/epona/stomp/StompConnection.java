@@ -149,7 +149,9 @@ final class StompConnection extends ChannelInboundHandlerAdapter implements Prot
                 .header("session", id)
                 .header("server", "Epona"));
         socket.startHeartbeats(
-                request.sendIntervalMs(), transport::writeHeartbeat, request.idleTimeoutMs(socket.settings().timeouts()));
+                request.sendIntervalMs(),
+                transport::writeHeartbeat,
+                request.idleTimeoutMs(socket.settings().timeouts()));
         outcome.done(null);
     }
 
@@ -229,7 +231,9 @@ final class StompConnection extends ChannelInboundHandlerAdapter implements Prot
 
     @Override
     public long queuedInputBytes() {
-        return receipts.heldBytes() + (gate.isOpen() ? 0 : reader.heldBytes()) + (gate.isOpen() || gate.isShut() ? 0 : lastBodyLength);
+        return receipts.heldBytes()
+                + (gate.isOpen() ? 0 : reader.heldBytes())
+                + (gate.isOpen() || gate.isShut() ? 0 : lastBodyLength);
     }
 
     @Override
@@ -239,7 +243,6 @@ final class StompConnection extends ChannelInboundHandlerAdapter implements Prot
 
     @Override
     public boolean isCongested() {
-        return !gate.isOpen() && reader.unreadBytes() > FrameReader.MAX_HEAD_LENGTH
-                || receipts.isCongested();
+        return !gate.isOpen() && reader.unreadBytes() > FrameReader.MAX_HEAD_LENGTH || receipts.isCongested();
     }
 }

@@ -37,8 +37,9 @@ class BackpressureTest {
     private static final String LARGE = "x".repeat(MESSAGE_SIZE - 4_096);
 
     @RegisterExtension
-    static final TestBroker BROKER = new TestBroker(broker -> broker.limits(Limits.defaults().withMessageSize(MESSAGE_SIZE))
-            .budgets(new Budgets(128 << 20, 32 << 20, 1_000)));
+    static final TestBroker BROKER =
+            new TestBroker(broker -> broker.limits(Limits.defaults().withMessageSize(MESSAGE_SIZE))
+                    .budgets(new Budgets(128 << 20, 32 << 20, 1_000)));
 
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final List<RawClient> stalled = new ArrayList<>();
@@ -91,7 +92,8 @@ class BackpressureTest {
             RawClient plain = BROKER.connect();
             RawClient transacted = BROKER.connect().call("BEGIN", "transaction:t");
             senders.add(() -> plain.send(BROKER.queue(), LARGE));
-            senders.add(() -> transacted.send(BROKER.queue(), LARGE, "transaction:t").call("COMMIT", "transaction:t"));
+            senders.add(() ->
+                    transacted.send(BROKER.queue(), LARGE, "transaction:t").call("COMMIT", "transaction:t"));
             senders.add(() -> sendOverWebSocket(http));
         }
 

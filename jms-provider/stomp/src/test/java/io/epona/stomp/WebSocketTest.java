@@ -148,10 +148,13 @@ class WebSocketTest {
     @CsvSource({"false,CONNECT,ERROR", "true,Cookie: a,HTTP/1.1 408", "true,'',ERROR"})
     void shouldEndAStalledHandshake(boolean isHttp, String lastLine, String expected) throws Exception {
         InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-        GatewaySettings settings = new GatewaySettings(address, null, false, 10, 1 << 20, 1 << 10, List.of(), IdleTimeouts.DEFAULT);
+        GatewaySettings settings =
+                new GatewaySettings(address, null, false, 10, 1 << 20, 1 << 10, List.of(), IdleTimeouts.DEFAULT);
         // A handshake that never ends needs only the platform.
         GatewayHost host = (GatewayHost) Proxy.newProxyInstance(
-                getClass().getClassLoader(), new Class<?>[] {GatewayHost.class}, (proxy, method, none) -> GatewayPlatform.SYSTEM);
+                getClass().getClassLoader(),
+                new Class<?>[] {GatewayHost.class},
+                (proxy, method, none) -> GatewayPlatform.SYSTEM);
         try (GatewayServer server = GatewayServer.start("stomp", host, settings, WebSocketTest::withShortDeadline);
                 RawClient client = new RawClient(server.port())) {
             String replies =

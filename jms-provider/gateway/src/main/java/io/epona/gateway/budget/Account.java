@@ -104,7 +104,8 @@ public final class Account {
 
     /** Whether deliveries should be written without delay, because others may need their room. */
     public boolean isOutputScarce() {
-        return longCharge.bytes() > 0 || budget.shortDeliveries().heldBytes() > budget.limits().shortDeliveries() / 8;
+        return longCharge.bytes() > 0
+                || budget.shortDeliveries().heldBytes() > budget.limits().shortDeliveries() / 8;
     }
 
     /** Measures the input after the protocol has processed a read. */

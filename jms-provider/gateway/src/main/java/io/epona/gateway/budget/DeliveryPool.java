@@ -195,7 +195,8 @@ final class DeliveryPool {
                 .toList();
         for (Account account : stalled) {
             long stalledMs = account.outputStalledMs();
-            if (waiting.values().stream().anyMatch(line -> isInTheWay(account, line.iterator().next()))) {
+            if (waiting.values().stream()
+                    .anyMatch(line -> isInTheWay(account, line.iterator().next()))) {
                 account.evict("gateway buffers are full, and this client does not read: held="
                         + account.chargeIn(this).bytes + " stalledMs=" + stalledMs);
             }

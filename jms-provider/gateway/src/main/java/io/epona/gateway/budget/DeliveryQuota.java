@@ -98,7 +98,9 @@ public final class DeliveryQuota {
 
     /** Whether room is reserved for a delivery that was refused. If not, the receiver is told when to ask again. */
     public boolean tryReserve(int length) {
-        if (!isClosed && reservation == null && (request == null || request.lane() != lane() || account.isBacklogged())) {
+        if (!isClosed
+                && reservation == null
+                && (request == null || request.lane() != lane() || account.isBacklogged())) {
             cancel();
             if (account.isBacklogged()) {
                 account.awaitDrain(this);

@@ -100,8 +100,9 @@ public final class SocketBudget {
         stateBytes += bytes;
         while (stateBytes > limits.state()) {
             Account largest = Collections.max(accounts, Comparator.comparingLong(Account::state));
-            largest.evict("too many subscriptions, links and transactions in the gateway, and this client has most: held="
-                    + largest.state() + " limit=" + limits.state());
+            largest.evict(
+                    "too many subscriptions, links and transactions in the gateway, and this client has most: held="
+                            + largest.state() + " limit=" + limits.state());
         }
     }
 

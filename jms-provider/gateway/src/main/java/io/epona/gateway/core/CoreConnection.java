@@ -296,7 +296,8 @@ public final class CoreConnection {
     /** Whether the client has sessions, and the core gives none of them credit. */
     public boolean isBlocked() {
         return sessions.size() > idleSessions.size()
-                && sessions.values().stream().allMatch(session -> !session.hasCredit() || idleSessions.contains(session));
+                && sessions.values().stream()
+                        .allMatch(session -> !session.hasCredit() || idleSessions.contains(session));
     }
 
     /** The bytes that wait for the core's credit, or for the core to read them. */

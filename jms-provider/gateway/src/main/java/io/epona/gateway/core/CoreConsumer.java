@@ -57,7 +57,12 @@ public final class CoreConsumer implements MessageSource {
         this.requests = requests;
         this.number = number;
         this.onAvailable = onAvailable;
-        this.quota = connection.account().openQuota(spec.source(), spec.isWorkQueue(), () -> connection.consumers().onChanged(this));
+        this.quota = connection
+                .account()
+                .openQuota(
+                        spec.source(),
+                        spec.isWorkQueue(),
+                        () -> connection.consumers().onChanged(this));
     }
 
     int number() {

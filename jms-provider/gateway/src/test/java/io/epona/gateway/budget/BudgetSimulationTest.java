@@ -48,7 +48,8 @@ class BudgetSimulationTest {
     private void run(long seed) {
         Random random = new Random(seed * 0x9E3779B97F4A7C15L);
         int messageSize = 64 * 1024 << random.nextInt(9);
-        SimulatedGateway gateway = new SimulatedGateway(seed, messageSize + (2L << 20 << random.nextInt(5)), messageSize);
+        SimulatedGateway gateway =
+                new SimulatedGateway(seed, messageSize + (2L << 20 << random.nextInt(5)), messageSize);
         int kinds = random.nextInt(1 << KINDS);
         List<SimulatedClient> healthy = new ArrayList<>();
 

@@ -78,5 +78,4 @@ final class SimulatedGateway {
         assertTrue(output <= limits.shortDeliveries() + limits.longDeliveries(), "output=" + output + " " + limits);
         assertTrue(unsettled <= limits.unsettledCount(), "unsettled=" + unsettled + " " + limits);
     }
-
 }

@@ -273,15 +273,35 @@ public enum PrometheusMetric {
             "socketBudget",
             "Maximum number of TCP connections; further ones are rejected"),
     /** Gateways' buffers. */
-    GATEWAY_BUFFERS(MetricScope.BROKER, "gateway_buffer_bytes", "gatewayBufferBytes", "Memory of the messages that are passing through the AMQP and STOMP gateways"),
+    GATEWAY_BUFFERS(
+            MetricScope.BROKER,
+            "gateway_buffer_bytes",
+            "gatewayBufferBytes",
+            "Memory of the messages that are passing through the AMQP and STOMP gateways"),
     /** Gateways' buffer budget. */
-    GATEWAY_BUFFER_BUDGET(MetricScope.BROKER, "gateway_buffer_budget_bytes", "gatewayBufferBudgetBytes", "Memory budget for the messages in the gateways"),
+    GATEWAY_BUFFER_BUDGET(
+            MetricScope.BROKER,
+            "gateway_buffer_budget_bytes",
+            "gatewayBufferBudgetBytes",
+            "Memory budget for the messages in the gateways"),
     /** Backpressure on gateways' senders. */
-    GATEWAY_PAUSED_SENDERS(MetricScope.BROKER, "gateway_paused_senders", "gatewayPausedSenders", "AMQP and STOMP connections that are not read for lack of buffers"),
+    GATEWAY_PAUSED_SENDERS(
+            MetricScope.BROKER,
+            "gateway_paused_senders",
+            "gatewayPausedSenders",
+            "AMQP and STOMP connections that are not read for lack of buffers"),
     /** Backpressure on gateways' receivers. */
-    GATEWAY_PAUSED_RECEIVERS(MetricScope.BROKER, "gateway_paused_receivers", "gatewayPausedReceivers", "AMQP and STOMP receivers whose deliveries wait for memory"),
+    GATEWAY_PAUSED_RECEIVERS(
+            MetricScope.BROKER,
+            "gateway_paused_receivers",
+            "gatewayPausedReceivers",
+            "AMQP and STOMP receivers whose deliveries wait for memory"),
     /** Connections that gateways have evicted. */
-    GATEWAY_EVICTIONS(MetricScope.BROKER, "gateway_evictions_total", "gatewayEvictions", "AMQP and STOMP connections that were closed to free memory"),
+    GATEWAY_EVICTIONS(
+            MetricScope.BROKER,
+            "gateway_evictions_total",
+            "gatewayEvictions",
+            "AMQP and STOMP connections that were closed to free memory"),
     /** Journal. */
     JOURNAL(MetricScope.BROKER, "journal_bytes", "journalBytes", "Size of the journal"),
     /** Live journal data. */
