@@ -155,19 +155,22 @@ class ConnectionEndTest {
             responder.write(responder.transfer(0).setSettled(true), to, body);
 
             assertInstanceOf(Accepted.class, responder.send(responder.transfer(0), to, body));
-            assertInstanceOf(Rejected.class, responder.send(responder.transfer(0), new Header().setDurable(true), to, body));
+            assertInstanceOf(
+                    Rejected.class, responder.send(responder.transfer(0), new Header().setDurable(true), to, body));
         }
     }
 
     @ParameterizedTest
     @CsvSource({"-1,true,60000", "-1,false,0", "0,true,0", "5000,true,5000", "5000,false,5000"})
-    void shouldLimitSilenceByDefaultOnlyForAClientWithHeartbeats(long settingMs, boolean usesHeartbeats, long timeoutMs) {
+    void shouldLimitSilenceByDefaultOnlyForAClientWithHeartbeats(
+            long settingMs, boolean usesHeartbeats, long timeoutMs) {
         assertEquals(timeoutMs, AmqpConnection.idleTimeoutMs(new IdleTimeouts(settingMs, 60_000), usesHeartbeats));
     }
 
     @Test
     void shouldAdvertiseHalfOfTheIdleTimeoutAndCloseASilentClient() throws Exception {
-        try (EponaBroker strict = builder().amqpIdleTimeout(Duration.ofMillis(200)).start();
+        try (EponaBroker strict =
+                        builder().amqpIdleTimeout(Duration.ofMillis(200)).start();
                 RawClient client = new RawClient(strict.amqpPort()).logIn()) {
             client.exchangeHeader(RawClient.AMQP_HEADER);
             client.write(new Open().setContainerId("silent"));

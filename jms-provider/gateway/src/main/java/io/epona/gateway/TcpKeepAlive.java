@@ -62,7 +62,8 @@ final class TcpKeepAlive {
                 onVanished.run();
             }
         };
-        Future<?> timer = channel.eventLoop().scheduleWithFixedDelay(check, timeoutMs, intervalMs, TimeUnit.MILLISECONDS);
+        Future<?> timer =
+                channel.eventLoop().scheduleWithFixedDelay(check, timeoutMs, intervalMs, TimeUnit.MILLISECONDS);
         channel.closeFuture().addListener(closed -> timer.cancel(false));
     }
 }

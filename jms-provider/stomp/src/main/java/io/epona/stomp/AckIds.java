@@ -123,7 +123,8 @@ final class AckIds {
         } else if (version != StompVersion.V1_2 || GENERATED.matcher(id).matches()) {
             return null;
         } else if (!isUnique(id)) {
-            throw frame.invalid(headerOf(frame), "the ack header of a MESSAGE frame, or a message-id that is globally unique");
+            throw frame.invalid(
+                    headerOf(frame), "the ack header of a MESSAGE frame, or a message-id that is globally unique");
         }
         for (Entry each : byMessageId.getOrDefault(id, List.of())) {
             if (isNamed.test(each.subscription())) {

@@ -167,11 +167,13 @@ final class StompSession {
         AckIds.Match match = subscriptions.findDelivery(frame);
         Subscription subscription = match == null ? null : match.subscription();
         if (subscription == null) {
-            // A late ACK is common after UNSUBSCRIBE or a reconnect, and harmless unless the client relies on its effect.
+            // A late ACK is common after UNSUBSCRIBE or a reconnect, and harmless unless the client relies on its
+            // effect.
             if (hasReceipt || transaction != null) {
                 throw new StompException(
                         ErrorCode.TAKEN_BY_OTHERS,
-                        "message is not awaiting acknowledgement: id=" + StompException.excerpt(subscriptions.ackIds().idOf(frame)));
+                        "message is not awaiting acknowledgement: id="
+                                + StompException.excerpt(subscriptions.ackIds().idOf(frame)));
             }
         } else if (transaction == null) {
             CoreConsumer consumer = subscription.consumer();

@@ -120,7 +120,8 @@ final class Subscription {
     private void write(CoreDelivery delivery, GatewayMessage message, FrameEncoder frame) {
         boolean coversOthers = request.mode() == SubscribeRequest.AckMode.CLIENT && !unacknowledged.isEmpty();
         String ackId = owner.ackIds()
-                .register(this, isAutomatic() ? null : message.messageId(), coversOthers && delivery.deliveryCount() > 1);
+                .register(
+                        this, isAutomatic() ? null : message.messageId(), coversOthers && delivery.deliveryCount() > 1);
         unacknowledged.put(ackId, delivery.id());
         boolean hasAckHeader = !isAutomatic() && owner.version() == StompVersion.V1_2;
         boolean keepsMessageId = message.messageId() != null && (isAutomatic() || hasAckHeader);

@@ -99,7 +99,11 @@ class LateAcknowledgementTest {
     void shouldNotAcceptTheIdOfAnEarlierRunOfTheBroker() throws Exception {
         String late = null;
         for (int run = 0; run < 2; run++) {
-            try (EponaBroker broker = EponaBroker.builder().inMemory().port(0).stompPort(0).start();
+            try (EponaBroker broker = EponaBroker.builder()
+                            .inMemory()
+                            .port(0)
+                            .stompPort(0)
+                            .start();
                     RawClient client = new RawClient(broker.stompPort())) {
                 client.connect().send("/queue/q", "job").subscribe("/queue/q", INDIVIDUAL);
                 String id = idOf(client.message("job"));
@@ -149,8 +153,9 @@ class LateAcknowledgementTest {
 
     @Test
     void shouldRejectAnAmbiguousMessageIdInVersion12() throws Exception {
-        Reply error =
-                BROKER.connect().post("ACK", "message-id:ID\\cAMQP_ULONG\\c1").expectError(ErrorCode.PROTOCOL_VIOLATION);
+        Reply error = BROKER.connect()
+                .post("ACK", "message-id:ID\\cAMQP_ULONG\\c1")
+                .expectError(ErrorCode.PROTOCOL_VIOLATION);
 
         assertTrue(error.text().contains("the ack header"), error.text());
     }

@@ -30,15 +30,22 @@ class PipelineTest {
     private static final String PERSISTENT = "persistent:true";
 
     @RegisterExtension
-    static final TestBroker BROKER = new TestBroker(builder -> builder.limits(Limits.defaults().withMessageSize(MESSAGE_SIZE))
-            .tls(
-                    new ServerTls(
-                            new TlsFiles(LoopbackTls.certificateAndKey(), null, null, null),
-                            ServerTls.ClientCertificates.NONE),
-                    0)
-            .destinations(DestinationSettings.DEFAULT
-                    .with("refusing.#", DeliveryPolicy.DEFAULT, new DestinationLimits(1, 0, 0, DestinationLimits.AtLimit.REFUSE))
-                    .with("blocking.#", DeliveryPolicy.DEFAULT, new DestinationLimits(1, 0, 0, DestinationLimits.AtLimit.BLOCK))));
+    static final TestBroker BROKER =
+            new TestBroker(builder -> builder.limits(Limits.defaults().withMessageSize(MESSAGE_SIZE))
+                    .tls(
+                            new ServerTls(
+                                    new TlsFiles(LoopbackTls.certificateAndKey(), null, null, null),
+                                    ServerTls.ClientCertificates.NONE),
+                            0)
+                    .destinations(DestinationSettings.DEFAULT
+                            .with(
+                                    "refusing.#",
+                                    DeliveryPolicy.DEFAULT,
+                                    new DestinationLimits(1, 0, 0, DestinationLimits.AtLimit.REFUSE))
+                            .with(
+                                    "blocking.#",
+                                    DeliveryPolicy.DEFAULT,
+                                    new DestinationLimits(1, 0, 0, DestinationLimits.AtLimit.BLOCK))));
 
     private static String send(String destination, String body, String... headers) {
         return frame("SEND\n" + PERSISTENT + "\ndestination:" + destination, body, headers);
@@ -133,7 +140,8 @@ class PipelineTest {
     @Test
     void shouldApplyTheFramesOfAClientThatClosesWhileReadingIsPaused() throws Exception {
         String blocking = "/queue/blocking." + BROKER.name();
-        List<String> bodies = IntStream.range(0, 90).mapToObj(i -> i + " ".repeat(1_000)).toList();
+        List<String> bodies =
+                IntStream.range(0, 90).mapToObj(i -> i + " ".repeat(1_000)).toList();
         StringBuilder frames = new StringBuilder(send(blocking, "b") + frame("UNSUBSCRIBE", "", "id:none"));
         bodies.forEach(body -> frames.append(send(BROKER.queue(), body, "receipt:unread")));
 

@@ -80,7 +80,8 @@ final class RawClient implements AutoCloseable {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         if (isWebSocket) {
             // A final binary frame with a length of 16 bits, and a mask of zeros.
-            out.write(new byte[] {(byte) 0x82, (byte) 0xFE, (byte) (bytes.length >> 8), (byte) bytes.length, 0, 0, 0, 0});
+            out.write(
+                    new byte[] {(byte) 0x82, (byte) 0xFE, (byte) (bytes.length >> 8), (byte) bytes.length, 0, 0, 0, 0});
         }
         out.write(bytes);
         out.writeTo(socket.getOutputStream());

@@ -28,10 +28,7 @@ class ScriptWorkersTest {
     private Path directory;
 
     @ParameterizedTest
-    @CsvSource({
-        "/usr/bin/ruby,-rstomp,worker.rb,ruby-stomp",
-        "/usr/bin/perl,-MNet::Stomp,worker.pl,libnet-stomp-perl"
-    })
+    @CsvSource({"/usr/bin/ruby,-rstomp,worker.rb,ruby-stomp", "/usr/bin/perl,-MNet::Stomp,worker.pl,libnet-stomp-perl"})
     void shouldDoEachJobOnce(String interpreter, String library, String name, String debianPackage) throws Exception {
         assumeTrue(
                 Files.isExecutable(Path.of(interpreter)) && run(interpreter, library, "-e", "1") == 0,
@@ -52,7 +49,8 @@ class ScriptWorkersTest {
 
     private String runScript(String interpreter, Path script, int count) throws Exception {
         String user = Login.APPLICATION.user();
-        int status = run(interpreter, "" + script, "" + BROKER.port(), BROKER.queue(), user, Login.PASSWORD, "" + count);
+        int status =
+                run(interpreter, "" + script, "" + BROKER.port(), BROKER.queue(), user, Login.PASSWORD, "" + count);
         String output = Files.readString(directory.resolve("log")).strip();
         assertEquals(0, status, output);
         return output;

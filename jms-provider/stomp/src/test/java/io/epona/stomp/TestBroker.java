@@ -156,7 +156,8 @@ final class TestBroker implements BeforeAllCallback, AfterAllCallback, BeforeEac
         long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(RawClient.WAIT_MS);
         try (EponaAdmin admin = EponaAdmin.connect(broker.uri(), Login.OPERATOR.user(), Login.PASSWORD)) {
             List<DestinationInfo> found = List.of();
-            while (found.stream().noneMatch(queue -> queue.messages() == count && queue.consumers() + queue.inFlight() == 0)) {
+            while (found.stream()
+                    .noneMatch(queue -> queue.messages() == count && queue.consumers() + queue.inFlight() == 0)) {
                 assertTrue(System.nanoTime() < deadlineNs, "expected=" + count + " found=" + found);
                 found = admin.destinations(name);
             }

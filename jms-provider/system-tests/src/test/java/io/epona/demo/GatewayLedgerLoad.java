@@ -143,7 +143,8 @@ public final class GatewayLedgerLoad implements AutoCloseable {
      * after the timeout is reported as lost.
      */
     private void awaitEmptyQueues() throws InterruptedException, JMSException {
-        try (EponaAdmin admin = isSecured ? EponaAdmin.connect(uri, Login.OPERATOR.user(), Login.PASSWORD) : EponaAdmin.connect(uri)) {
+        try (EponaAdmin admin =
+                isSecured ? EponaAdmin.connect(uri, Login.OPERATOR.user(), Login.PASSWORD) : EponaAdmin.connect(uri)) {
             ConditionPoller.await(() -> workers.hasFailed() || isEmpty(admin), PROGRESS_TIMEOUT_MS);
         }
     }

@@ -165,7 +165,8 @@ final class StompWorkers {
     /** Forwards every delivery, repeated or not, without knowing the outcome of a commit that has no receipt. */
     WorkerThread.Job moving() {
         return reconnecting((client, isRunning) -> {
-            client.call("SUBSCRIBE", "id:0", "destination:/queue/" + GatewayLedgerLoad.TO_MOVE, "ack:client-individual");
+            client.call(
+                    "SUBSCRIBE", "id:0", "destination:/queue/" + GatewayLedgerLoad.TO_MOVE, "ack:client-individual");
             int transactions = 0;
             while (isRunning.getAsBoolean()) {
                 client.post("BEGIN", TRANSACTION);

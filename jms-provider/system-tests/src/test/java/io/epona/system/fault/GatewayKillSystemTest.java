@@ -53,8 +53,11 @@ class GatewayKillSystemTest {
         int port = Ports.next();
         Path data = directory.resolve("data");
         List<String> lines = new ArrayList<>(ProductionConditions.configLines());
-        lines.addAll(
-                List.of("port=" + Ports.next(), protocol.name().toLowerCase(Locale.ROOT) + ".port=" + port, "http.port=-1", "journal.segmentLength=262144"));
+        lines.addAll(List.of(
+                "port=" + Ports.next(),
+                protocol.name().toLowerCase(Locale.ROOT) + ".port=" + port,
+                "http.port=-1",
+                "journal.segmentLength=262144"));
         Path config = Files.write(directory.resolve("epona.properties"), lines);
         String[] command = {"run", "--config", config.toString(), "--data", data.toString()};
         disk = SmallDisk.mount(data, ProductionConditions.DISK_SIZE);
@@ -80,7 +83,8 @@ class GatewayKillSystemTest {
             List<Integer> ports = new ArrayList<>();
             for (ClusterNodeProcess node : cluster.nodes) {
                 ports.add(Ports.next());
-                List<String> command = new ArrayList<>(List.of("env", "EPONA_" + protocol + "_PORT=" + ports.get(node.number)));
+                List<String> command =
+                        new ArrayList<>(List.of("env", "EPONA_" + protocol + "_PORT=" + ports.get(node.number)));
                 command.addAll(cluster.java(node, QuickJvm.options()));
                 node.install(command);
             }

@@ -102,7 +102,8 @@ class VanishedClientSystemTest {
 
         private static void vanish(Socket socket) throws IOException, InterruptedException {
             for (String direction : List.of("sport", "dport")) {
-                SystemCommands.run("nft", "add rule ip vanish input tcp " + direction + " " + socket.getLocalPort() + " drop");
+                SystemCommands.run(
+                        "nft", "add rule ip vanish input tcp " + direction + " " + socket.getLocalPort() + " drop");
             }
         }
 
