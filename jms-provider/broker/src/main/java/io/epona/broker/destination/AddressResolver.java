@@ -5,7 +5,7 @@ import io.epona.broker.settings.Addressing;
 import io.epona.broker.settings.NamePattern;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.ErrorCode;
-import io.epona.protocol.text.ForeignDestinationSyntax;
+import io.epona.protocol.ForeignDestinationSyntax;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;

@@ -1,6 +1,4 @@
-package io.epona.protocol.text;
-
-import io.epona.protocol.Wildcards;
+package io.epona.protocol;
 
 /** Detects the destination syntax of ActiveMQ Classic, Artemis, IBM MQ and RabbitMQ, and names its replacement in Epona. */
 public enum ForeignDestinationSyntax {
