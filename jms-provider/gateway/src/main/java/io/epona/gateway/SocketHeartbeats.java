@@ -2,7 +2,6 @@ package io.epona.gateway;
 
 import io.epona.gateway.core.CoreError;
 import io.epona.protocol.ErrorCode;
-import io.epona.protocol.loop.LoopClock;
 import io.epona.shaded.io.netty.util.concurrent.Future;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,10 +9,16 @@ import java.util.concurrent.TimeUnit;
 
 /** Sends a protocol's heartbeats on an idle socket, and detects a silent client. Event loop only. */
 final class SocketHeartbeats {
+    private static final int CHECKS_PER_TIMEOUT = 4;
+
     private final GatewaySocket socket;
     private final List<Future<?>> timers = new ArrayList<>(2);
     private boolean hasWritten;
-    private long lastReadNs;
+    /**
+     * Silence is counted in checks, not by the clock. After a pause of the broker, such as a garbage collection, a check
+     * may run before the socket is read, and the whole pause then counts as one.
+     */
+    private int silentChecks;
 
     SocketHeartbeats(GatewaySocket socket) {
         this.socket = socket;
@@ -33,11 +38,11 @@ final class SocketHeartbeats {
             });
         }
         if (timeoutMs > 0) {
-            every(timeoutMs / 4, () -> {
+            every((timeoutMs + CHECKS_PER_TIMEOUT - 1) / CHECKS_PER_TIMEOUT, () -> {
                 if (!socket.isReading()) {
                     // Backpressure makes a live client seem silent.
                     onRead();
-                } else if (nowNs() - lastReadNs > TimeUnit.MILLISECONDS.toNanos(timeoutMs)) {
+                } else if (++silentChecks > CHECKS_PER_TIMEOUT) {
                     socket.endInput(new CoreError(ErrorCode.PEER_SILENT, "nothing received: silentMs=" + timeoutMs));
                 }
             });
@@ -52,11 +57,7 @@ final class SocketHeartbeats {
     }
 
     void onRead() {
-        lastReadNs = nowNs();
-    }
-
-    private long nowNs() {
-        return LoopClock.nanoTime(socket.channel().eventLoop());
+        silentChecks = 0;
     }
 
     void onWrite() {
