@@ -239,8 +239,13 @@ public final class Transports {
 
     /** Frames a connected channel that is no TCP socket, such as a simulated one. Call before it is registered. */
     public static void initialize(Channel channel, boolean isClient, Endpoint endpoint) {
+        initialize(channel, new LinkInitializer(isClient, endpoint, null));
+    }
+
+    /** The same for a channel of any protocol. */
+    public static void initialize(Channel channel, ChannelInitializer<Channel> sockets) {
         channel.config().setWriteBufferWaterMark(WATER_MARK);
-        channel.pipeline().addLast(new LinkInitializer(isClient, endpoint, null));
+        channel.pipeline().addLast(sockets);
     }
 
     private static final class LinkInitializer extends ChannelInitializer<Channel> {

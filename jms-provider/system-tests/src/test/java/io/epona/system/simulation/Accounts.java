@@ -87,7 +87,8 @@ enum Accounts {
         return new EponaXAConnectionFactory(uri, user(login), Login.PASSWORD);
     }
 
-    private String user(Login login) {
+    /** Returns null if clients are anonymous. */
+    String user(Login login) {
         return this == LOGINS ? login.user() : null;
     }
 }

@@ -26,7 +26,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The real client against the real broker, under faults, on a virtual clock.
+ * The real client, and STOMP and AMQP clients, against the real broker and gateways, under faults, on a virtual clock.
  *
  * <p>{@code -Depona.seed=n} runs one seed and writes its trace, {@code -Depona.minutes=n} runs fresh ones for so long,
  * {@code -Depona.firstSeed=n} chooses where those begin, and {@code -Depona.feature=NAME} enables a feature in every run.
@@ -79,7 +79,44 @@ class ClientBrokerSimulationTest {
             "shard drained",
             "move interrupted",
             "backup hold ended",
-            "resolved in doubt");
+            "resolved in doubt",
+            "poison message dead-lettered",
+            "stomp SEND confirmed by a later receipt",
+            "stomp error TAKEN_BY_OTHERS");
+
+    /** The same for the clients of each gateway. */
+    private static final List<String> GATEWAY_OUTCOMES = List.of(
+            "SEND confirmed",
+            "SEND rejected",
+            "SEND arrived before the close",
+            "SEND has not arrived",
+            "SEND behind a failed frame",
+            "ACKNOWLEDGEMENT confirmed",
+            "ACKNOWLEDGEMENT confirmed by the close",
+            "ACKNOWLEDGEMENT arrived before the close",
+            "ACKNOWLEDGEMENT behind a failed frame",
+            "COMMIT confirmed",
+            "COMMIT rejected",
+            "COMMIT arrived before the close",
+            "rollback",
+            "subscribe AUTO",
+            "subscribe CUMULATIVE",
+            "subscribe INDIVIDUAL",
+            "redelivery",
+            "stall",
+            "acknowledgement of an earlier connection",
+            "acknowledgement of an earlier subscription",
+            "exit ORDERLY",
+            "exit HASTY with unread input",
+            "exit ABRUPT",
+            "exit ABRUPT with unread input",
+            "exit HALF_CLOSE",
+            "error BROKER_CLOSING",
+            "error NOT_AUTHORIZED",
+            "error NOT_SUPPORTED",
+            "error PEER_SILENT",
+            "error PROTOCOL_VIOLATION",
+            "error RESOURCES_EXHAUSTED");
 
     private final Set<String> occurred = new ConcurrentSkipListSet<>();
     private volatile boolean hasFailed;
@@ -102,7 +139,10 @@ class ClientBrokerSimulationTest {
     }
 
     private List<String> neverOccurred() {
-        return Stream.of(List.of(Feature.values()), List.of(Fault.values()), Observer.CAUSES, OUTCOMES)
+        List<String> ofGateways = Stream.of(GatewayProtocol.values())
+                .flatMap(protocol -> GATEWAY_OUTCOMES.stream().map(outcome -> protocol.label() + " " + outcome))
+                .toList();
+        return Stream.of(List.of(Feature.values()), List.of(Fault.values()), Observer.CAUSES, OUTCOMES, ofGateways)
                 .flatMap(kinds -> kinds.stream().map(Object::toString))
                 .filter(kind -> !occurred.contains(kind))
                 .toList();

@@ -10,6 +10,7 @@ import io.epona.system.simulation.world.SimulatedProcess;
 import io.epona.system.simulation.world.VirtualScheduler;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** A client process with its applications, which share an event loop and may share sockets. */
 final class ClientMachine {
@@ -17,6 +18,7 @@ final class ClientMachine {
     private final SimulatedNetwork network;
     private final NetworkPath path;
     private final List<Application> applications = new ArrayList<>();
+    private final List<Consumer<SimulatedProcess>> programs = new ArrayList<>();
     private SimulatedProcess process;
     private EponaRuntime runtime;
 
@@ -32,11 +34,18 @@ final class ClientMachine {
         process = new SimulatedProcess(scheduler);
         runtime = SimulatedRuntimes.on(newPlatform());
         applications.forEach(application -> application.start(process, runtime));
+        programs.forEach(program -> program.accept(process));
     }
 
     void run(Application application) {
         applications.add(application);
         application.start(process, runtime);
+    }
+
+    /** Starts a program without the JMS client, in this process and in each later one. */
+    void run(Consumer<SimulatedProcess> program) {
+        programs.add(program);
+        program.accept(process);
     }
 
     List<Application> applications() {

@@ -39,5 +39,13 @@ enum Feature {
     /** The link of the consumers' machine is always slow. Only in a scenario without faults. */
     SLOW_MACHINE,
     /** A subscriber works off a backlog while another topic of its subscription is busy. Only without faults. */
-    CATCH_UP
+    CATCH_UP,
+    /** A STOMP producer, and STOMP consumers in place of some of the others. */
+    STOMP,
+    /** The same for AMQP. */
+    AMQP,
+    /** Gateways' clients work off a queue that dead-letters, and fail at its poison messages. */
+    JOBS,
+    /** Several clients of one gateway send large messages at once, more than its buffers hold. */
+    LARGE_SENDERS
 }

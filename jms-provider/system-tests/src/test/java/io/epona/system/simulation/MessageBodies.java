@@ -7,6 +7,8 @@ import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.Session;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
 
@@ -29,16 +31,34 @@ final class MessageBodies {
         return message;
     }
 
+    /** For a STOMP or AMQP message. The caller may add to them. */
+    static Map<String, Object> properties(int id, int length) {
+        Map<String, Object> properties = new LinkedHashMap<>();
+        properties.put(ID, id);
+        properties.put(LENGTH, length);
+        return properties;
+    }
+
+    static int idOf(Map<String, ?> properties) {
+        return Integer.parseInt(properties.get(ID).toString());
+    }
+
     /** Returns the id of a received message, after checking its body. */
     static int verifiedId(Message message) throws JMSException {
-        int id = message.getIntProperty(ID);
-        byte[] body = Objects.requireNonNullElse(message.getBody(byte[].class), new byte[0]);
-        assertTrue(Arrays.equals(body(id, message.getIntProperty(LENGTH)), body), "body is damaged: message=m" + id);
+        return verifiedId(
+                properties(message.getIntProperty(ID), message.getIntProperty(LENGTH)),
+                Objects.requireNonNullElse(message.getBody(byte[].class), new byte[0]));
+    }
+
+    static int verifiedId(Map<String, ?> properties, byte[] body) {
+        int id = idOf(properties);
+        int length = Integer.parseInt(properties.get(LENGTH).toString());
+        assertTrue(Arrays.equals(body(id, length), body), "body is damaged: message=m" + id);
         return id;
     }
 
     /** Only the bodies of even ids can be compressed. */
-    private static byte[] body(int id, int length) {
+    static byte[] body(int id, int length) {
         byte[] body = new byte[length];
         byte[] pattern = new byte[Math.min(length, id % 2 == 0 ? SHORT_PATTERN_LENGTH : LONG_PATTERN_LENGTH)];
         new SplittableRandom(id).nextBytes(pattern);

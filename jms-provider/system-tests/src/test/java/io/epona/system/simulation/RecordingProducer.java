@@ -11,8 +11,8 @@ import jakarta.jms.Message;
 import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
 import java.util.ArrayDeque;
-import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.function.Consumer;
 
@@ -73,16 +73,11 @@ final class RecordingProducer {
     }
 
     private void call(Work work, SendStyle style, Consumer<JMSException> onOutcome) throws JMSException {
-        List<String> sources =
-                style.target().sources().stream().map(Source::label).toList();
-        int id = workload.history.send(work, sources, style.survives(workload.scenario.durability()));
-        workload.observer.trace("send m" + id + " " + work + " " + style);
+        int id = workload.recordSend(work, style);
         Message message = MessageBodies.create(session, id, style.length());
-        if (workload.uses(Feature.SHARDS, 2)) {
-            String group = "g" + workload.random.nextInt(4);
-            message.setStringProperty("JMSXGroupID", group);
-            workload.history.setGroup(id, group);
-            workload.observer.trace("group " + group);
+        Optional<String> group = workload.drawGroup(id);
+        if (group.isPresent()) {
+            message.setStringProperty("JMSXGroupID", group.get());
         }
         if (style.level() != null) {
             message.setStringProperty(Durability.PROPERTY, style.level().label());

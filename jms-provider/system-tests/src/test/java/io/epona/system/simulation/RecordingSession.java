@@ -19,6 +19,7 @@ import java.util.List;
 /** A JMS session that records in the history what it does, and reads each exception as the manual says. */
 final class RecordingSession {
     private static final int MAX_COMMIT_ATTEMPTS = 3;
+    private static final String DEAD_LETTER_TIME = "JMS_Epona_DeadLetterTime";
 
     private final Workload workload;
     private final History history;
@@ -96,7 +97,7 @@ final class RecordingSession {
         boolean isExclusive = isSole && connection.isFirst();
         // After a long outage two consumers may process a message, and automatic acknowledgement does not report it.
         hasReliableAcknowledgements &= isExclusive || isHealthy;
-        return history.newReader(source.label(), number, isExclusive, !isHealthy);
+        return history.newReader(source.origin(), number, isExclusive, !isHealthy);
     }
 
     /** Begins the next work unless there is one; returns false if that has failed. */
@@ -132,7 +133,12 @@ final class RecordingSession {
         Work own = mode == Mode.INDIVIDUAL ? history.begin(number, true) : work;
         int id = MessageBodies.verifiedId(message);
         observer.count(message.getJMSRedelivered() ? "redelivery" : "delivery", "m" + id + " " + own);
-        history.receive(own, reader, id);
+        // A dead letter begins a new count.
+        boolean isDeadLetter = message.propertyExists(DEAD_LETTER_TIME);
+        history.receive(own, reader, id, message.getJMSRedelivered() || isDeadLetter);
+        if (isDeadLetter) {
+            workload.jobs.onDeadLettered(id, message.getLongProperty(DEAD_LETTER_TIME));
+        }
         if (!mode.isAutomatic()) {
             unsettled.add(new Received(message, own));
         }
@@ -143,7 +149,7 @@ final class RecordingSession {
         Work failed = history.begin(number, true);
         int id = MessageBodies.verifiedId(message);
         observer.count("listener throws", "m" + id + " " + failed);
-        history.receive(failed, reader, id);
+        history.receive(failed, reader, id, message.getJMSRedelivered());
         workload.beforeCall();
     }
 

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * What a seed enables, and the settings that client and broker must agree on. One seed in four is <em>healthy</em>: it has no
@@ -38,6 +39,8 @@ record Scenario(
     static final int SLOW_BYTES_PER_S = 300 * KIB;
 
     static final int MAX_MESSAGE_LENGTH = 2 * MIB;
+    /** Leaves room for the headers. */
+    static final int MESSAGE_SIZE_LIMIT = MAX_MESSAGE_LENGTH + 64 * KIB;
 
     private static final int HEALTHY_ONE_IN = 4;
     private static final int FIRST_PORT = 7667;
@@ -86,6 +89,7 @@ record Scenario(
         if (!features.contains(Feature.SHARDS)) {
             features.remove(Feature.SHARD_MOVES);
         }
+        limitGateways(features, random);
         if (durability == Durability.OS) { // It would undo confirmed acknowledgements.
             faults.remove(Fault.POWER_LOSS);
         }
@@ -100,6 +104,16 @@ record Scenario(
                 hasLongOutage ? 1_000 : oneOf(random, List.of(300, 1_000)),
                 oneOf(random, List.of(500, 5_000)),
                 hasLongOutage ? 0 : oneOf(random, List.of(0, 4_000, 20_000)));
+    }
+
+    private static void limitGateways(Set<Feature> features, Random random) {
+        if (!features.contains(Feature.STOMP) && !features.contains(Feature.AMQP)) {
+            features.removeAll(EnumSet.of(Feature.JOBS, Feature.LARGE_SENDERS));
+        }
+        // They take much real time, and need room in the broker.
+        if (random.nextInt(3) > 0 || features.contains(Feature.SMALL_HEAP) || features.contains(Feature.TINY_DISK)) {
+            features.remove(Feature.LARGE_SENDERS);
+        }
     }
 
     static boolean isHealthy(long seed) {
@@ -124,6 +138,20 @@ record Scenario(
         return faults.isEmpty();
     }
 
+    List<GatewayProtocol> protocols() {
+        return Stream.of(GatewayProtocol.values())
+                .filter(protocol -> has(protocol.feature()))
+                .toList();
+    }
+
+    /** Whether a send or a commit may be rejected, or time out in the broker, whatever its destination. */
+    boolean mayRejectAnySend() {
+        return Stream.of(Feature.SMALL_HEAP, Feature.TINY_DISK, Feature.LONG_OUTAGE)
+                        .anyMatch(this::has)
+                || Stream.of(Fault.FULL_DISK, Fault.SLOW_DISK, Fault.PAUSE_BROKER)
+                        .anyMatch(faults::contains);
+    }
+
     /** How long the broker remembers outcomes. It keeps those of producers for a minimum time. */
     private long retentionMs() {
         if (has(Feature.TINY_TABLES)) {
@@ -139,6 +167,7 @@ record Scenario(
         addIf(Feature.COMPETING_CONSUMERS, targets, Target.COMPETED);
         addIf(Feature.REFUSING_QUEUE, targets, Target.REFUSING);
         addIf(Feature.BLOCKING_QUEUE, targets, Target.BLOCKING);
+        addIf(Feature.JOBS, targets, Target.JOBS);
         addIf(Feature.PERMISSIONS, targets, Target.DENIED, Target.REVOCABLE);
         return targets;
     }
@@ -213,12 +242,14 @@ record Scenario(
         DestinationSettings destinations = DestinationSettings.DEFAULT
                 .with(Source.REFUSING.label(), endless, limit(DestinationLimits.AtLimit.REFUSE))
                 .with(Source.BLOCKING.label(), endless, limit(DestinationLimits.AtLimit.BLOCK))
+                .with(Source.JOBS.label(), new DeliveryPolicy(JobLedger.MAX_DELIVERIES, 0, 1, 0, 0, "DLQ.*", ""))
                 .with("#", endless);
         Limits limits = new Limits(
                 has(Feature.SMALL_HEAP) ? 64 * MIB : oneOf(random, List.of(60_000, 64 * MIB)),
                 has(Feature.CATCH_UP) ? 256 * KIB : oneOf(random, List.of(64 * KIB, 2 * MIB)),
                 oneOf(random, List.of(1, 30_000, MIB)),
-                1_000);
+                1_000,
+                MESSAGE_SIZE_LIMIT);
         return new CoreSettings(
                 limits,
                 graceMs,

@@ -18,6 +18,7 @@ import io.epona.testing.production.Login;
 import jakarta.jms.JMSException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
@@ -31,6 +32,7 @@ final class ShardOperator {
     private static final int THIRD = 2;
     private static final List<List<Integer>> PLACEMENTS =
             List.of(List.of(0), List.of(1), List.of(0, 1), List.of(0, 1), List.of(0, 1));
+    private static final List<List<Integer>> WHOLE_PLACEMENTS = List.of(List.of(0), List.of(1));
     private static final List<List<Integer>> LATER_PLACEMENTS =
             List.of(List.of(0), List.of(THIRD), List.of(0, 1), List.of(1, THIRD), List.of(0, 1, THIRD));
 
@@ -52,19 +54,23 @@ final class ShardOperator {
     void setUp() {
         operate("set up shards", shards -> {
             shards.add(scenario.address(1), MoveOptions.DEFAULT);
-            for (String destinations : List.of(
-                    "queue://sink",
-                    "queue://solo",
-                    "queue://competed",
-                    "queue://refusing",
-                    "queue://blocking",
-                    "queue://denied",
-                    "queue://revocable",
-                    "topic://news",
-                    "topic://shop.#")) {
-                shards.move(destinations, Scenario.oneOf(workload.random, PLACEMENTS), false, MoveOptions.DEFAULT);
+            for (Target target : EnumSet.complementOf(EnumSet.of(Target.CLICKS))) {
+                List<Integer> holders =
+                        Scenario.oneOf(workload.random, mustBeWhole(target) ? WHOLE_PLACEMENTS : PLACEMENTS);
+                String destinations = target == Target.SCANS
+                        ? "topic://shop.#"
+                        : target.address().replaceFirst("/(\\w+)/", "$1://");
+                shards.move(destinations, holders, false, MoveOptions.DEFAULT);
+                boolean mayMove =
+                        scenario.has(Feature.SHARD_MOVES) && (target == Target.SOLO || target == Target.COMPETED);
+                workload.placement.set(target, mayMove ? List.of(0, 1, THIRD) : holders);
             }
         });
+    }
+
+    /** The clients of gateways need these. */
+    private boolean mustBeWhole(Target target) {
+        return target == Target.JOBS || target == Target.SINK && scenario.has(Feature.LARGE_SENDERS);
     }
 
     /** Starts the changes. They concern the queues that have consumers, without which no move ends. */

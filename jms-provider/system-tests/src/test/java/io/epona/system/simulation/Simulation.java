@@ -23,12 +23,14 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
@@ -41,6 +43,7 @@ final class Simulation implements AutoCloseable {
     private static final long DRAIN_TIMEOUT_MS = 500;
     private static final int MAX_REPORTED = 10;
     private static final int MAX_FILLING_MESSAGES = 1_000;
+    private static final int JOB_BACKLOG = 15;
 
     private final Random random;
     private final Scenario scenario;
@@ -50,6 +53,7 @@ final class Simulation implements AutoCloseable {
     private final ShardOperator shardOperator;
     private final Workload workload;
     private final XaCoordinator coordinator;
+    private final GatewayApplications gateways;
     private final List<ClientMachine> machines = new ArrayList<>();
     private final List<Application> applications = new ArrayList<>();
     private final List<Worker> producers = new ArrayList<>();
@@ -68,6 +72,7 @@ final class Simulation implements AutoCloseable {
         network = new SimulatedNetwork(scheduler);
         workload = new Workload(scenario, scheduler, new Observer(scheduler, scenario, trace, occurred));
         coordinator = new XaCoordinator(workload);
+        gateways = new GatewayApplications(workload, network);
         CoreSettings settings = scenario.drawCoreSettings(random);
         for (int shard = 0; shard < scenario.brokerCount(); shard++) {
             brokers.add(new SimulatedBroker(
@@ -79,6 +84,7 @@ final class Simulation implements AutoCloseable {
                     Scenario.oneOf(random, List.of(0, 400_000, 400_000)),
                     scenario.has(Feature.CLUSTER)));
             brokers.get(shard).setDiskSize(scenario.drawDiskSize(random));
+            gateways.install(brokers.get(shard));
         }
         operator = machine(100_000, NetworkPath.FAST_BYTES_PER_S);
         shardOperator = new ShardOperator(workload, operator);
@@ -102,12 +108,14 @@ final class Simulation implements AutoCloseable {
             faults.start();
             shardOperator.start();
             await(producers, () -> producers.stream().allMatch(Worker::isDone));
+            await(gateways::busyProducer);
             faults.stop();
             awaitLostConnections();
             operate("recovery", connection -> coordinator.recover(xaResource(connection), connection));
             shardOperator.finish();
             workload.startDraining();
             await(List.of(), () -> applications.stream().allMatch(Application::isDone));
+            await(gateways::busyWorker);
             check();
         } finally {
             workload.observer.trace("end events=" + scheduler.eventCount());
@@ -131,6 +139,9 @@ final class Simulation implements AutoCloseable {
         } else if (scenario.has(Feature.SMALL_HEAP)) {
             int length = Scenario.MIB - (40 + random.nextInt(80)) * Scenario.KIB;
             session.send(new SendStyle(Target.SINK, length, false, null, false));
+        }
+        for (int left = scenario.has(Feature.JOBS) ? JOB_BACKLOG : 0; left > 0; left--) {
+            session.send(new SendStyle(Target.JOBS, random.nextInt(300), true, null, false));
         }
         if (scenario.has(Feature.TINY_DISK)) {
             fillDisk(session);
@@ -157,7 +168,14 @@ final class Simulation implements AutoCloseable {
             producers.add(new ProducerWorker(workload));
         }
         List<Worker> workers = new ArrayList<>(producers);
-        scenario.consumedSources().forEach(source -> workers.add(new ConsumerWorker(workload, source)));
+        gateways.start(machines);
+        for (Source source : scenario.consumedSources()) {
+            ClientMachine machine =
+                    scenario.has(Feature.SLOW_MACHINE) ? machines.get(0) : Scenario.oneOf(random, machines);
+            if (!gateways.mayTakeOver(source, machine)) {
+                workers.add(new ConsumerWorker(workload, source));
+            }
+        }
         Collections.shuffle(workers, random);
         while (!workers.isEmpty()) {
             List<Worker> group = workers.subList(0, Math.min(workers.size(), 1 + random.nextInt(3)));
@@ -211,11 +229,18 @@ final class Simulation implements AutoCloseable {
         }
     }
 
+    private void await(Supplier<Optional<Coroutine>> busyThread) {
+        if (!scheduler.runUntil(() -> busyThread.get().isEmpty(), PHASE_TIMEOUT_NS)) {
+            throw busyThread.get().orElseThrow().stuck("client of a gateway does not end");
+        }
+    }
+
     /** Runs until both sides must have noticed each dead socket, and the broker has released what its clients held. */
     private void awaitLostConnections() {
         if (!scenario.isHealthy()) {
             scheduler.run(VirtualScheduler.ms(5L * scenario.heartbeatMs() + scenario.graceMs() + 6_000));
         }
+        gateways.awaitLostConnections();
     }
 
     private void check() {
@@ -236,6 +261,7 @@ final class Simulation implements AutoCloseable {
         shardOperator.checkEmpty();
         brokers.forEach(broker -> broker.stop(SimulatedBroker.Stop.GRACEFUL));
         scheduler.run(0);
+        gateways.resolveUnanswered();
         List<String> violations = new ArrayList<>(workload.history.violations());
         violations.addAll(undelivered);
         if (!violations.isEmpty()) {
@@ -251,13 +277,13 @@ final class Simulation implements AutoCloseable {
     private void drain(ApplicationConnection connection, List<String> undelivered) throws JMSException {
         RecordingSession session = new RecordingSession(workload, connection, Mode.CLIENT, coordinator);
         for (Source source : Source.values()) {
-            Reader reader = session.newReader(source, true);
+            Reader reader = session.newReader(source, source != Source.DEAD_JOBS);
             MessageConsumer consumer = source.subscribe(session.jms());
             for (Message next = consumer.receive(DRAIN_TIMEOUT_MS);
                     next != null;
                     next = consumer.receive(DRAIN_TIMEOUT_MS)) {
                 session.onReceived(reader, next);
-                if (scenario.consumedSources().contains(source)) {
+                if (source == Source.JOBS || scenario.consumedSources().contains(source)) {
                     undelivered.add("not delivered to a waiting consumer: message=m" + MessageBodies.verifiedId(next)
                             + " source=" + source.label());
                 }

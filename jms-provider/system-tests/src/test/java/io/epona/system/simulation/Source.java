@@ -18,7 +18,11 @@ enum Source {
     NEWS_READER("news"),
     /** Like {@link #SINK}. */
     NEWS_ARCHIVE("news"),
-    SHOP("shop.#");
+    SHOP("shop.#"),
+    /** Only the clients of gateways consume it. */
+    JOBS(null),
+    /** The dead-letter queue of {@link #JOBS}, which nobody consumes before the end. */
+    DEAD_JOBS(null);
 
     private final String topic;
 
@@ -28,7 +32,22 @@ enum Source {
     }
 
     String label() {
-        return name().toLowerCase(Locale.ROOT);
+        return this == DEAD_JOBS ? "DLQ." + JOBS.label() : name().toLowerCase(Locale.ROOT);
+    }
+
+    /** The label under which the history has its messages. A job is consumed once, from its queue or as a dead letter. */
+    String origin() {
+        return this == DEAD_JOBS ? JOBS.label() : label();
+    }
+
+    /** For STOMP and AMQP. */
+    String address() {
+        return topic == null ? "/queue/" + label() : "/topic/" + topic;
+    }
+
+    /** Returns null for a queue. */
+    String durableName() {
+        return topic == null ? null : label();
     }
 
     MessageConsumer subscribe(Session session) throws JMSException {

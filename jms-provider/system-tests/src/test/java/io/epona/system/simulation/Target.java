@@ -14,6 +14,7 @@ enum Target {
     BLOCKING(null, Source.BLOCKING),
     DENIED(null, Source.DENIED),
     REVOCABLE(null, Source.REVOCABLE),
+    JOBS(null, Source.JOBS),
     NEWS("news", Source.NEWS_READER, Source.NEWS_ARCHIVE),
     SCANS("shop.scans", Source.SHOP),
     CLICKS("shop.clicks", Source.SHOP);
@@ -34,6 +35,11 @@ enum Target {
     /** Whether a healthy broker may reject a message for it. */
     boolean mayReject() {
         return this == REFUSING || this == DENIED;
+    }
+
+    /** For STOMP and AMQP. */
+    String address() {
+        return topic == null ? sources.get(0).address() : "/topic/" + topic;
     }
 
     Destination in(Session session) throws JMSException {

@@ -1,10 +1,13 @@
 package io.epona.system.simulation;
 
 import io.epona.system.simulation.history.History;
+import io.epona.system.simulation.history.Work;
 import io.epona.system.simulation.world.Coroutine;
 import io.epona.system.simulation.world.VirtualScheduler;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 
 /** The state that all applications of a run share. */
@@ -19,6 +22,8 @@ final class Workload {
     final Random random;
     final Observer observer;
     final History history = new History();
+    final Placement placement = new Placement();
+    final JobLedger jobs = new JobLedger(this);
     /** The asynchronous sends whose listener has not been called, and who has sent them. */
     final Map<Integer, Coroutine> uncompleted = new LinkedHashMap<>();
 
@@ -45,6 +50,29 @@ final class Workload {
     /** Whether an enabled feature is used this time. */
     boolean uses(Feature feature, int oneIn) {
         return scenario.has(feature) && random.nextInt(oneIn) == 0;
+    }
+
+    /** Returns the id of a new message. */
+    int recordSend(Work work, SendStyle style) {
+        List<String> sources =
+                style.target().sources().stream().map(Source::label).toList();
+        int id = history.send(work, sources, style.survives(scenario.durability()));
+        observer.trace("send m" + id + " " + work + " " + style);
+        if (style.target() == Target.JOBS) {
+            jobs.onSent(id);
+        }
+        return id;
+    }
+
+    /** With shards, puts some messages into groups. */
+    Optional<String> drawGroup(int id) {
+        if (!uses(Feature.SHARDS, 2)) {
+            return Optional.empty();
+        }
+        String group = "g" + random.nextInt(4);
+        history.setGroup(id, group);
+        observer.trace("group " + group);
+        return Optional.of(group);
     }
 
     int drawMessageLength() {

@@ -39,8 +39,9 @@ public final class History {
         messages.get(id).group = group;
     }
 
-    public void receive(Work work, Reader reader, int id) {
-        Receipt receipt = new Receipt(messages.get(id), reader, work, ++step);
+    /** @param isMarked whether the delivery says that it may be a redelivery */
+    public void receive(Work work, Reader reader, int id, boolean isMarked) {
+        Receipt receipt = new Receipt(messages.get(id), reader, work, ++step, isMarked);
         receipts.add(receipt);
         receipt.message().receipts.add(receipt);
         work.receipts.add(receipt);

@@ -27,6 +27,7 @@ final class HistoryChecker {
         for (SentMessage message : messages) {
             checkOrigin(message);
             message.sources.forEach(source -> checkConsumption(message, source));
+            message.sources.forEach(source -> checkMarks(message, source));
         }
         checkOrder();
         return violations;
@@ -95,6 +96,16 @@ final class HistoryChecker {
             String problem = message.work.outcome == Outcome.CONFIRMED ? "confirmed but " : "partly committed and ";
             violations.add(problem + (all.isEmpty() ? "not stored" : "lost after a delivery") + ": message=" + message
                     + " sentBy=" + message.work + " source=" + source);
+        }
+    }
+
+    /** Which delivery was the first is unknown, since an application may take a prefetched message at any later time. */
+    private void checkMarks(SentMessage message, String source) {
+        List<Receipt> unmarked = message.receiptsFrom(source).stream()
+                .filter(receipt -> !receipt.isMarked())
+                .toList();
+        if (unmarked.size() > 1 && !message.isAtRisk) {
+            report("redelivered without a mark, first to " + unmarked.get(0).work(), unmarked.get(1));
         }
     }
 

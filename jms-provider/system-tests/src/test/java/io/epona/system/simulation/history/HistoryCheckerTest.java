@@ -115,7 +115,7 @@ class HistoryCheckerTest {
         int input = send(Outcome.CONFIRMED);
         Reader reader = reader(QUEUE, false);
         Work transaction = history.begin(reader.session(), true);
-        history.receive(transaction, reader, input);
+        history.receive(transaction, reader, input, true);
         int output = history.send(transaction, List.of(QUEUE), Failure.POWER_LOSS);
         history.setOutcome(transaction, Outcome.UNKNOWN);
         consume(Outcome.CONFIRMED, input, output);
@@ -169,6 +169,19 @@ class HistoryCheckerTest {
         assertViolations("non-persistent but consumed twice: message=m0");
     }
 
+    @Test
+    void shouldFindARedeliveryWithoutAMark() {
+        int id = send(Outcome.CONFIRMED);
+        for (Outcome outcome : List.of(Outcome.REJECTED, Outcome.CONFIRMED)) {
+            Reader reader = reader(QUEUE, false);
+            Work work = history.begin(reader.session(), true);
+            history.receive(work, reader, id, false);
+            settle(work, outcome);
+        }
+
+        assertViolations("redelivered without a mark");
+    }
+
     private int send(Outcome outcome) {
         return send(outcome, Failure.POWER_LOSS, QUEUE);
     }
@@ -190,7 +203,7 @@ class HistoryCheckerTest {
 
     private void consume(Reader reader, Outcome outcome, int... ids) {
         Work work = history.begin(reader.session(), true);
-        Arrays.stream(ids).forEach(id -> history.receive(work, reader, id));
+        Arrays.stream(ids).forEach(id -> history.receive(work, reader, id, true));
         settle(work, outcome);
     }
 

@@ -1,4 +1,8 @@
 package io.epona.system.simulation.history;
 
-/** One delivery to an application, which belongs to the work that would acknowledge it. */
-record Receipt(SentMessage message, Reader reader, Work work, long step) {}
+/**
+ * One delivery to an application, which belongs to the work that would acknowledge it.
+ *
+ * @param isMarked whether it says that it may be a redelivery
+ */
+record Receipt(SentMessage message, Reader reader, Work work, long step, boolean isMarked) {}

@@ -18,6 +18,9 @@ public final class Work {
 
     long confirmedStep = Long.MAX_VALUE;
 
+    /** How the application has come to know the outcome; null if it was simply told. */
+    private String reason;
+
     Work(int number, int session, boolean isAtomic) {
         this.number = number;
         this.session = session;
@@ -28,12 +31,17 @@ public final class Work {
         return outcome;
     }
 
+    /** Adds the reason for its outcome to the reports of violations. */
+    public void explain(String newReason) {
+        reason = newReason;
+    }
+
     public boolean isEmpty() {
         return sends.isEmpty() && receipts.isEmpty();
     }
 
     @Override
     public String toString() {
-        return "w" + number;
+        return "w" + number + (reason == null ? "" : " (" + reason + ")");
     }
 }

@@ -16,7 +16,6 @@ import io.epona.protocol.ErrorCode;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /**
  * The real transport, core and journal on a simulated loop and disk, as one broker or as the leader of a {@link
@@ -24,7 +23,6 @@ import java.util.concurrent.TimeUnit;
  */
 public final class SimulatedBroker {
 
-    private static final long START_MS = 1_800_000_000_000L;
     private static final long MAX_PIPELINE_DELAY_NS = VirtualScheduler.ms(20);
 
     private final VirtualScheduler scheduler;
@@ -37,6 +35,9 @@ public final class SimulatedBroker {
     private final List<SimulatedStore> nodes = new ArrayList<>();
     /** Null for a single broker. */
     private final SimulatedCluster cluster;
+
+    /** Null for none. */
+    private SimulatedGateways gateways;
 
     private int node;
     private SimulatedProcess process;
@@ -86,7 +87,12 @@ public final class SimulatedBroker {
     }
 
     private long nowMs() {
-        return START_MS + TimeUnit.NANOSECONDS.toMillis(scheduler.nowNs());
+        return scheduler.nowMs();
+    }
+
+    /** Starts and stops these gateways with the broker. Call before the first start. */
+    public void host(SimulatedGateways newGateways) {
+        gateways = newGateways;
     }
 
     private SimulatedStore store() {
@@ -121,6 +127,9 @@ public final class SimulatedBroker {
         transport.start(core);
         changeUsers(users);
         network.listen(port + node, transport.endpoint());
+        if (gateways != null) {
+            gateways.start(started, node, transport.endpoint(), () -> users);
+        }
     }
 
     private Journal openJournal(JournalRecoveryHandler handler) throws JournalOpenException {
@@ -145,7 +154,12 @@ public final class SimulatedBroker {
 
     private void shutDown() {
         loop.runTasksAtOnce();
-        transport.stop(ErrorCode.BROKER_CLOSING, "");
+        Runnable stopCore = () -> transport.stop(ErrorCode.BROKER_CLOSING, "");
+        if (gateways == null) {
+            stopCore.run();
+        } else {
+            gateways.stopAfter(stopCore);
+        }
         if (journal.freeLength() < journal.segmentLength()) {
             // A shutdown keeps unconfirmed messages only if the operator makes room for them.
             store().setFull(false);

@@ -1,18 +1,25 @@
 package io.epona.system.simulation.world;
 
 import io.epona.shaded.io.netty.buffer.ByteBuf;
-import io.epona.shaded.io.netty.buffer.Unpooled;
 import io.epona.shaded.io.netty.channel.AbstractChannel;
 import io.epona.shaded.io.netty.channel.ChannelConfig;
+import io.epona.shaded.io.netty.channel.ChannelFuture;
 import io.epona.shaded.io.netty.channel.ChannelMetadata;
 import io.epona.shaded.io.netty.channel.ChannelOutboundBuffer;
 import io.epona.shaded.io.netty.channel.ChannelPromise;
 import io.epona.shaded.io.netty.channel.DefaultChannelConfig;
 import io.epona.shaded.io.netty.channel.EventLoop;
+import io.epona.shaded.io.netty.channel.RecvByteBufAllocator;
+import io.epona.shaded.io.netty.channel.socket.DuplexChannel;
+import java.io.IOException;
 import java.net.SocketAddress;
+import java.util.function.Consumer;
 
-/** One end of a simulated socket, as a Netty channel with the real outbound buffer, water marks and auto-read. */
-final class SimulatedChannel extends AbstractChannel {
+/**
+ * One end of a simulated socket, as a Netty channel with the real outbound buffer, water marks, read sizes and auto-read.
+ * After a reset its writes fail, and like an epoll channel it reads what has arrived even while reading is paused.
+ */
+final class SimulatedChannel extends AbstractChannel implements DuplexChannel {
     private static final ChannelMetadata METADATA = new ChannelMetadata(false);
     private static final int MAX_READS = 16;
 
@@ -22,7 +29,9 @@ final class SimulatedChannel extends AbstractChannel {
     private final SocketAddress remote;
     private final SimulatedStream input;
     private final SimulatedStream output;
+    private Consumer<ByteBuf> tap = bytes -> {};
     private boolean isOpen = true;
+    private boolean isOutputShutdown;
 
     SimulatedChannel(
             SimulatedEventLoop loop,
@@ -46,25 +55,42 @@ final class SimulatedChannel extends AbstractChannel {
         }
     }
 
+    /** @param observer sees all that is written, also if it is never sent, and must not change the buffer */
+    void tap(Consumer<ByteBuf> observer) {
+        tap = observer;
+    }
+
+    @Override
+    protected Object filterOutboundMessage(Object message) {
+        tap.accept((ByteBuf) message);
+        return message;
+    }
+
     /** Writes and reads what the streams allow. Event loop. */
     void serve() {
-        if (isOpen && input.isReset()) {
-            unsafe().close(voidPromise());
-        } else if (isOpen) {
+        if (isOpen) {
             ((SimulatedUnsafe) unsafe()).writeFlushed();
             readAvailable();
         }
     }
 
+    @SuppressWarnings("deprecation") // Netty's own channels use this type, which its successor extends.
     private void readAvailable() {
+        RecvByteBufAllocator.Handle sizes = unsafe().recvBufAllocHandle();
+        sizes.reset(config);
         int readCount = 0;
-        while (isOpen && config.isAutoRead() && input.hasData() && readCount < MAX_READS) {
+        while (isOpen && input.hasData() && (input.isReset() || config.isAutoRead() && readCount < MAX_READS)) {
             readCount++;
-            pipeline().fireChannelRead(Unpooled.wrappedBuffer(input.read()));
+            sizes.attemptedBytesRead(sizes.guess());
+            ByteBuf bytes = input.read(sizes.guess());
+            sizes.lastBytesRead(bytes.readableBytes());
+            pipeline().fireChannelRead(bytes);
         }
         if (readCount > 0) {
+            sizes.readComplete();
             pipeline().fireChannelReadComplete();
-        } else if (isOpen && config.isAutoRead() && input.isAtEnd()) {
+        }
+        if (isOpen && (input.isReset() || readCount == 0 && config.isAutoRead() && input.isAtEnd())) {
             unsafe().close(voidPromise());
         }
     }
@@ -77,7 +103,10 @@ final class SimulatedChannel extends AbstractChannel {
     }
 
     @Override
-    protected void doWrite(ChannelOutboundBuffer pending) {
+    protected void doWrite(ChannelOutboundBuffer pending) throws IOException {
+        if (input.isReset()) {
+            throw new IOException("Broken pipe");
+        }
         for (ByteBuf next = (ByteBuf) pending.current(); next != null; next = (ByteBuf) pending.current()) {
             if (!next.isReadable()) {
                 pending.remove();
@@ -93,8 +122,59 @@ final class SimulatedChannel extends AbstractChannel {
     protected void doClose() {
         isOpen = false;
         loop.onClosed(this);
+        input.closeReader(output);
+    }
+
+    @Override
+    protected void doShutdownOutput() {
+        isOutputShutdown = true;
         output.closeWriter();
-        input.closeReader();
+    }
+
+    @Override
+    public ChannelFuture shutdownOutput() {
+        return shutdownOutput(newPromise());
+    }
+
+    @Override
+    public ChannelFuture shutdownOutput(ChannelPromise promise) {
+        ((SimulatedUnsafe) unsafe()).shutdownOutput(promise);
+        return promise;
+    }
+
+    @Override
+    public boolean isOutputShutdown() {
+        return isOutputShutdown || !isOpen;
+    }
+
+    @Override
+    public ChannelFuture shutdownInput() {
+        return shutdownInput(newPromise());
+    }
+
+    @Override
+    public ChannelFuture shutdownInput(ChannelPromise promise) {
+        throw new UnsupportedOperationException("only a close ends the input");
+    }
+
+    @Override
+    public boolean isInputShutdown() {
+        return !isOpen;
+    }
+
+    @Override
+    public ChannelFuture shutdown() {
+        return shutdownInput();
+    }
+
+    @Override
+    public ChannelFuture shutdown(ChannelPromise promise) {
+        return shutdownInput(promise);
+    }
+
+    @Override
+    public boolean isShutdown() {
+        return !isOpen;
     }
 
     private final class SimulatedUnsafe extends AbstractUnsafe {

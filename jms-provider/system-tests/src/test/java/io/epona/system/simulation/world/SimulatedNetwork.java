@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /** Connects simulated clients to the brokers that listen. No real socket is ever opened. */
@@ -19,7 +20,10 @@ public final class SimulatedNetwork {
     private final VirtualScheduler scheduler;
     private final List<SimulatedSocket> sockets = new ArrayList<>();
     private Consumer<SimulatedSocket> onConnected = socket -> {};
-    private final Map<Integer, Transports.Endpoint> listeners = new HashMap<>();
+    private final Map<Integer, Listener> listeners = new HashMap<>();
+
+    /** @param initializer prepares an accepted channel, before that is registered */
+    private record Listener(SimulatedEventLoop loop, BiConsumer<SimulatedChannel, SimulatedSocket> initializer) {}
 
     public SimulatedNetwork(VirtualScheduler scheduler) {
         this.scheduler = scheduler;
@@ -46,14 +50,18 @@ public final class SimulatedNetwork {
     }
 
     void listen(int port, Transports.Endpoint endpoint) {
-        listeners.put(port, endpoint);
+        listen(port, loopOf(endpoint), (channel, socket) -> Transports.initialize(channel, false, endpoint));
+    }
+
+    void listen(int port, SimulatedEventLoop loop, BiConsumer<SimulatedChannel, SimulatedSocket> initializer) {
+        listeners.put(port, new Listener(loop, initializer));
     }
 
     /** Ends a process, and with it its sockets. */
     public void kill(SimulatedProcess process, boolean isSilent) {
         process.kill();
         sockets.forEach(socket -> socket.onKilled(process, isSilent));
-        listeners.values().removeIf(listener -> loopOf(listener).process() == process);
+        listeners.values().removeIf(listener -> listener.loop().process() == process);
     }
 
     private static SimulatedEventLoop loopOf(Transports.Endpoint endpoint) {
@@ -72,32 +80,41 @@ public final class SimulatedNetwork {
             if (!listeners.containsKey(address.getPort())) {
                 outcome.setFailure(new ConnectException("Connection refused"));
             } else {
-                establish(path, address, client);
+                SimulatedSocket socket = establish(path, address, loopOf(client).process());
+                SimulatedChannel channel = new SimulatedChannel(
+                        loopOf(client), socket.clientAddress(), address, socket.toClient(), socket.toBroker());
+                Transports.initialize(channel, true, client);
+                client.loop().register(channel);
                 outcome.setSuccess(null);
             }
         });
         return outcome;
     }
 
+    /** Blocks the calling coroutine for the handshake. */
+    public BlockingSocket connect(NetworkPath path, SimulatedProcess client, int port) throws ConnectException {
+        Coroutine.delay(2 * path.latencyNs());
+        if (scheduler.nowNs() < path.partitionedUntilNs() || !listeners.containsKey(port)) {
+            throw new ConnectException("no connection: port=" + port);
+        }
+        return new BlockingSocket(establish(path, new InetSocketAddress("127.0.0.1", port), client));
+    }
+
     /** The broker's kernel accepts, even while its process is paused. */
-    private void establish(NetworkPath path, InetSocketAddress address, Transports.Endpoint client) {
-        Transports.Endpoint listener = listeners.get(address.getPort());
+    private SimulatedSocket establish(NetworkPath path, InetSocketAddress address, SimulatedProcess client) {
+        Listener listener = listeners.get(address.getPort());
         SimulatedStream toBroker = new SimulatedStream(scheduler, path);
         SimulatedStream toClient = new SimulatedStream(scheduler, path);
         toBroker.onRefused(() -> toClient.reset(path.latencyNs()));
         toClient.onRefused(() -> toBroker.reset(path.latencyNs()));
-        SimulatedSocket socket =
-                new SimulatedSocket(loopOf(client).process(), loopOf(listener).process(), toBroker, toClient);
         InetSocketAddress from =
                 new InetSocketAddress(address.getAddress(), FIRST_CLIENT_PORT + sockets.size() % CLIENT_PORT_COUNT);
+        SimulatedSocket socket = new SimulatedSocket(client, listener.loop().process(), from, toBroker, toClient);
         sockets.add(socket);
         onConnected.accept(socket);
-        register(new SimulatedChannel(loopOf(client), from, address, toClient, toBroker), true, client);
-        register(new SimulatedChannel(loopOf(listener), address, from, toBroker, toClient), false, listener);
-    }
-
-    private static void register(SimulatedChannel channel, boolean isClient, Transports.Endpoint endpoint) {
-        Transports.initialize(channel, isClient, endpoint);
-        endpoint.loop().register(channel);
+        SimulatedChannel accepted = new SimulatedChannel(listener.loop(), address, from, toBroker, toClient);
+        listener.initializer().accept(accepted, socket);
+        listener.loop().register(accepted);
+        return socket;
     }
 }

@@ -1,11 +1,26 @@
 package io.epona.system.simulation.world;
 
-/** A TCP connection between two processes. */
+import java.net.InetSocketAddress;
+
+/**
+ * A TCP connection between two processes.
+ *
+ * @param clientAddress as the broker sees it
+ */
 public record SimulatedSocket(
-        SimulatedProcess client, SimulatedProcess broker, SimulatedStream toBroker, SimulatedStream toClient) {
+        SimulatedProcess client,
+        SimulatedProcess broker,
+        InetSocketAddress clientAddress,
+        SimulatedStream toBroker,
+        SimulatedStream toClient) {
     /** Whether the client still uses it. */
     boolean isInUse() {
         return !toClient.isReaderClosed() && !toClient.isReset();
+    }
+
+    /** Whether the client has closed it, or a fault has broken it. */
+    public boolean isLost() {
+        return !isInUse() || toBroker.isBroken() || toClient.isBroken();
     }
 
     /** Does to the socket what the end of a process does. A machine that loses power tells its peers nothing. */
@@ -17,8 +32,7 @@ public record SimulatedSocket(
                 output.breakOff();
                 input.breakOff();
             }
-            output.closeWriter();
-            input.closeReader();
+            input.closeReader(output);
         }
     }
 }

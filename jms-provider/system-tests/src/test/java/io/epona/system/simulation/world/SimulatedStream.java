@@ -1,29 +1,37 @@
 package io.epona.system.simulation.world;
 
 import io.epona.shaded.io.netty.buffer.ByteBuf;
+import io.epona.shaded.io.netty.buffer.Unpooled;
 import java.util.ArrayDeque;
 import java.util.Arrays;
-import java.util.Queue;
+import java.util.Deque;
 import java.util.concurrent.TimeUnit;
 
 /** One direction of a TCP connection: ordered bytes, split anywhere, with latency, bandwidth and a window. */
 public final class SimulatedStream {
     private static final byte[] FIN = {};
+    private static final byte[] RST = {};
     private static final int MAX_SEGMENT_LENGTH = 64 * 1024;
     /** A slow link delivers something at least this often. */
     private static final int SEGMENTS_PER_S = 100;
 
     private final VirtualScheduler scheduler;
     private final NetworkPath path;
-    private final Queue<Segment> inFlight = new ArrayDeque<>();
-    private final Queue<byte[]> received = new ArrayDeque<>();
+    private final Deque<Segment> inFlight = new ArrayDeque<>();
+    private final Deque<byte[]> received = new ArrayDeque<>();
     private Runnable onReadable = () -> {};
     private Runnable onWritable = () -> {};
     private Runnable onRefused = () -> {};
     private Runnable onCut;
     private long bytesUntilCut = Long.MAX_VALUE;
     private long stalledUntilNs;
+    private long arrivedLength;
+    private long lastArrivalNs;
+    private long longestGapNs;
     private int unreadLength;
+    /** How much of the first received segment has been read. */
+    private int readOffset;
+
     private boolean isTransmitting;
     private boolean isBroken;
     private boolean isWriterClosed;
@@ -36,6 +44,7 @@ public final class SimulatedStream {
     SimulatedStream(VirtualScheduler scheduler, NetworkPath path) {
         this.scheduler = scheduler;
         this.path = path;
+        this.lastArrivalNs = scheduler.nowNs();
     }
 
     void onReadable(Runnable listener) {
@@ -73,6 +82,17 @@ public final class SimulatedStream {
         isWriterClosed = true;
     }
 
+    /** Resets the reader behind what has been transmitted. As in Linux, what waits in the send buffer is discarded. */
+    void abort() {
+        int transmittedCount = scheduler.random().nextInt(4) > 0 ? inFlight.size() : 1;
+        while (inFlight.size() > transmittedCount) {
+            inFlight.removeLast();
+        }
+        isWriterClosed = false;
+        send(RST);
+        isWriterClosed = true;
+    }
+
     private void send(byte[] bytes) {
         if (!isBroken && !isWriterClosed) {
             inFlight.add(new Segment(bytes, scheduler.nowNs() + path.latencyNs()));
@@ -101,31 +121,62 @@ public final class SimulatedStream {
     }
 
     private void arrive(byte[] bytes) {
-        if (bytes.length == 0) {
+        if (bytes == RST) {
+            isReset = true;
+        } else if (bytes == FIN) {
             hasEnded = true;
         } else if (isReaderClosed) {
             onRefused.run();
         } else if (bytes.length >= bytesUntilCut) {
-            received.add(Arrays.copyOf(bytes, (int) bytesUntilCut));
+            receive(Arrays.copyOf(bytes, (int) bytesUntilCut));
             breakOff();
             onCut.run();
         } else {
             bytesUntilCut -= bytes.length;
-            received.add(bytes);
+            receive(bytes);
         }
         onReadable.run();
+    }
+
+    private void receive(byte[] bytes) {
+        received.add(bytes);
+        arrivedLength += bytes.length;
+        longestGapNs = longestSilenceNs();
+        lastArrivalNs = scheduler.nowNs();
+    }
+
+    /** The longest time between two arrivals. */
+    public long longestGapNs() {
+        return longestGapNs;
+    }
+
+    /** The same, including the time since the last one. */
+    public long longestSilenceNs() {
+        return Math.max(longestGapNs, scheduler.nowNs() - lastArrivalNs);
+    }
+
+    /** How many bytes have reached the reader's kernel while its socket was open. */
+    public long arrivedLength() {
+        return arrivedLength;
     }
 
     boolean hasData() {
         return !received.isEmpty();
     }
 
-    byte[] read() {
-        byte[] bytes = received.remove();
+    /** Takes at most one segment. */
+    ByteBuf read(int maxLength) {
+        byte[] segment = received.element();
+        ByteBuf bytes = Unpooled.wrappedBuffer(segment, readOffset, Math.min(maxLength, segment.length - readOffset));
+        readOffset += bytes.readableBytes();
+        if (readOffset == segment.length) {
+            received.remove();
+            readOffset = 0;
+        }
         if (!hasRoom()) {
             scheduler.after(path.latencyNs(), () -> onWritable.run());
         }
-        unreadLength -= bytes.length;
+        unreadLength -= bytes.readableBytes();
         return bytes;
     }
 
@@ -137,7 +188,17 @@ public final class SimulatedStream {
         return isReset;
     }
 
-    void closeReader() {
+    boolean isBroken() {
+        return isBroken;
+    }
+
+    /** Closes the reader's socket, whose other direction is given. Unread input makes that a reset. */
+    void closeReader(SimulatedStream output) {
+        if (!isReaderClosed && hasData()) {
+            output.abort();
+        } else {
+            output.closeWriter();
+        }
         isReaderClosed = true;
     }
 
@@ -167,7 +228,7 @@ public final class SimulatedStream {
         bytesUntilCut = Long.MAX_VALUE;
     }
 
-    /** The reader gets a TCP reset after a delay, and loses what it has not read by then. */
+    /** The reader gets a TCP reset after a delay. As in Linux, it can still read what has arrived by then. */
     public void reset(long delayNs) {
         scheduler.after(delayNs, () -> {
             isReset = true;

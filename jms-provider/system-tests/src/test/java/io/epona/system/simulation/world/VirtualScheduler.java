@@ -17,6 +17,7 @@ public final class VirtualScheduler {
     /** Each reading by the code under test advances the clock, so that its busy waits end. */
     private static final long READING_NS = 100;
 
+    private static final long START_MS = 1_800_000_000_000L;
     private static final long MAX_EVENTS = 5_000_000;
 
     private final Queue<Event> events =
@@ -43,6 +44,11 @@ public final class VirtualScheduler {
 
     public long nowNs() {
         return nowNs;
+    }
+
+    /** The wall clock of the brokers. */
+    public long nowMs() {
+        return START_MS + TimeUnit.NANOSECONDS.toMillis(nowNs);
     }
 
     public long eventCount() {

@@ -1,0 +1,26 @@
+package io.epona.system.simulation;
+
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+
+/** Where the destinations are for gateways, which serve only those that are whole on their own shard. */
+final class Placement {
+    static final int NO_SHARD = -1;
+
+    private final Map<Source, Integer> shards = new EnumMap<>(Source.class);
+
+    /** @param holders the shards that have the destination during the run */
+    void set(Target target, List<Integer> holders) {
+        target.sources().forEach(source -> shards.put(source, holders.size() == 1 ? holders.get(0) : NO_SHARD));
+    }
+
+    /** Returns {@link #NO_SHARD} if it is partitioned, or may be moved. */
+    int shardOf(Source source) {
+        return shards.getOrDefault(source, 0);
+    }
+
+    int shardOf(Target target) {
+        return shardOf(target.sources().get(0));
+    }
+}

@@ -1,0 +1,167 @@
+package io.epona.system.simulation.world;
+
+import io.epona.broker.SimulatedGatewayHost;
+import io.epona.broker.users.Users;
+import io.epona.protocol.ErrorCode;
+import io.epona.protocol.gateway.GatewayPlatform;
+import io.epona.protocol.transport.FrameLink;
+import io.epona.protocol.transport.FrameListener;
+import io.epona.protocol.transport.Transports;
+import io.epona.shaded.io.netty.channel.Channel;
+import io.epona.shaded.io.netty.channel.ChannelFuture;
+import io.epona.shaded.io.netty.channel.ChannelInitializer;
+import io.epona.shaded.io.netty.channel.EventLoop;
+import io.epona.shaded.io.netty.channel.EventLoopGroup;
+import java.net.InetSocketAddress;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.concurrent.ExecutorService;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import org.agrona.DirectBuffer;
+
+/** The real gateways of a {@link SimulatedBroker}, on simulated event loops and sockets. */
+public final class SimulatedGateways implements GatewayPlatform {
+    private final VirtualScheduler scheduler;
+    private final SimulatedNetwork network;
+    private final Map<String, Integer> ports;
+    private final long heapBudget;
+    private final int messageSize;
+    private final RandomGenerator random;
+    private final List<SimulatedEventLoop> loops = new ArrayList<>();
+    /** By the client's address. */
+    private final Map<String, AcceptedSocket> accepted = new HashMap<>();
+
+    private SimulatedProcess process;
+    private SimulatedGatewayHost host;
+    private boolean isStopping;
+
+    /**
+     * @param ports of the first node, by protocol; the second has the next
+     * @param heapBudget of the broker, from which the gateways get their shares
+     */
+    public SimulatedGateways(
+            VirtualScheduler scheduler,
+            SimulatedNetwork network,
+            Map<String, Integer> ports,
+            long heapBudget,
+            int messageSize) {
+        this.scheduler = scheduler;
+        this.network = network;
+        this.ports = ports;
+        this.heapBudget = heapBudget;
+        this.messageSize = messageSize;
+        this.random = new SplittableRandom(scheduler.random().nextLong());
+    }
+
+    void start(SimulatedProcess started, int node, Transports.Endpoint core, Supplier<Users> users) {
+        process = started;
+        isStopping = false;
+        loops.clear();
+        Transports.Endpoint watched = new Transports.Endpoint(
+                core.loop(), link -> new WatchedLink(link, core.listeners().apply(link)), core.budgets());
+        host = new SimulatedGatewayHost(this, watched, users, heapBudget, messageSize, ports.size());
+        ports.forEach((protocol, port) -> host.start(protocol, port + node));
+    }
+
+    /** Shuts down gracefully, in the order of a real broker. */
+    void stopAfter(Runnable stopCore) {
+        isStopping = true;
+        stopCore.run();
+        loops.forEach(SimulatedEventLoop::runTasksAtOnce);
+        host.close();
+    }
+
+    /** This side of a socket that is connected to one of the gateways. */
+    public AcceptedSocket sideOf(SimulatedSocket socket) {
+        return accepted.get(nameOf(socket));
+    }
+
+    private static String nameOf(SimulatedSocket socket) {
+        return socket.clientAddress().getHostString() + ":"
+                + socket.clientAddress().getPort();
+    }
+
+    @Override
+    public EventLoopGroup newLoop(String threadName) {
+        SimulatedEventLoop loop = new SimulatedEventLoop(process, () -> {});
+        loops.add(loop);
+        return loop;
+    }
+
+    @Override
+    public ExecutorService newWorker(String threadName) {
+        return newLoop(threadName);
+    }
+
+    /** The port closes with the process, so a channel without a peer stands in for the server socket. */
+    @Override
+    public ChannelFuture listen(InetSocketAddress address, EventLoop loop, ChannelInitializer<Channel> sockets) {
+        network.listen(address.getPort(), (SimulatedEventLoop) loop, (channel, socket) -> {
+            AcceptedSocket side = new AcceptedSocket(socket);
+            accepted.put(nameOf(socket), side);
+            channel.tap(side::onWrite);
+            Transports.initialize(channel, sockets);
+        });
+        SimulatedStream unconnected = new SimulatedStream(scheduler, null);
+        unconnected.breakOff();
+        Channel server = new SimulatedChannel((SimulatedEventLoop) loop, address, null, unconnected, unconnected);
+        loop.register(server);
+        return server.newSucceededFuture();
+    }
+
+    @Override
+    public InstantSource clock() {
+        return () -> Instant.ofEpochMilli(scheduler.nowMs());
+    }
+
+    @Override
+    public RandomGenerator random() {
+        return random;
+    }
+
+    /** Notes when the core opens and closes its connection for a gateway's client. */
+    private final class WatchedLink implements FrameListener {
+        private final AcceptedSocket side;
+        private final FrameListener core;
+
+        WatchedLink(FrameLink link, FrameListener core) {
+            this.side = accepted.get(link.remoteAddress());
+            this.core = core;
+            side.onLinked();
+        }
+
+        @Override
+        public void onFrame(DirectBuffer buffer, int offset, int length) {
+            core.onFrame(buffer, offset, length);
+        }
+
+        @Override
+        public void onFramesEnd() {
+            core.onFramesEnd();
+        }
+
+        @Override
+        public void onMalformed(ErrorCode code, String reason) {
+            core.onMalformed(code, reason);
+        }
+
+        @Override
+        public void onWritabilityChanged() {
+            core.onWritabilityChanged();
+        }
+
+        @Override
+        public void onClosed() {
+            core.onClosed();
+            if (!isStopping) {
+                side.onUnlinked(scheduler.nowMs());
+            }
+        }
+    }
+}
