@@ -123,7 +123,7 @@ final class EponaConnectionConsumer implements ConnectionConsumer {
     /** Whether the consumer is closed or has failed permanently; a failure was already reported. Lock held. */
     private boolean isOver() {
         assert lock.isHeld();
-        return isClosing || lock.hasFailed() || consumer.hasFailed();
+        return isClosing || protocolSession.link().hasFailed() || consumer.hasFailed();
     }
 
     /** Returns whether a server session was started successfully. */

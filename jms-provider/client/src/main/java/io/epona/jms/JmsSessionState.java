@@ -55,9 +55,9 @@ final class JmsSessionState {
                 connection.objectFilter(), connection.temporaries().forReceived());
         this.mode = mode;
         ListenerThreadPool threads = connection.listenerThreads();
-        this.dispatcher = new MessageListenerDispatcher(lock, threads);
+        this.dispatcher = new MessageListenerDispatcher(protocolSession.link(), threads);
         this.completions = new CompletionListenerDispatcher(
-                lock, threads, protocolSession.shards().first().sender().completionBacklogLimit());
+                protocolSession.link(), threads, protocolSession.shards().first().sender().completionBacklogLimit());
         lock.onArrival(() -> {
             dispatcher.scheduleIfReady();
             completions.scheduleIfReady();

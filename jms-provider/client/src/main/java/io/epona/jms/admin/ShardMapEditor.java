@@ -3,6 +3,7 @@ package io.epona.jms.admin;
 import io.epona.jms.destination.EponaDestination;
 import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.link.ResumableConnection;
+import io.epona.jms.session.SessionLink;
 import io.epona.jms.session.SessionLock;
 import io.epona.jms.shard.ShardedConnection;
 import io.epona.protocol.ErrorCode;
@@ -32,6 +33,7 @@ final class ShardMapEditor {
 
     private final ShardedConnection connection;
     private final ShardFanOut shards;
+    private final SessionLink link;
     private final SessionLock lock;
     private final MoveOptions options;
 
@@ -40,10 +42,11 @@ final class ShardMapEditor {
         List<String> find() throws JMSException;
     }
 
-    ShardMapEditor(ShardedConnection connection, ShardFanOut shards, SessionLock lock, MoveOptions options) {
+    ShardMapEditor(ShardedConnection connection, ShardFanOut shards, SessionLink link, MoveOptions options) {
         this.connection = connection;
         this.shards = shards;
-        this.lock = lock;
+        this.link = link;
+        this.lock = link.lock();
         this.options = options;
     }
 
@@ -224,8 +227,8 @@ final class ShardMapEditor {
     private void pause(long ms) throws JMSException {
         lock.lock();
         try {
-            lock.pollArrival(lock::isFailedOrClosed, ms);
-            lock.checkAlive();
+            lock.pollArrival(() -> !link.isAlive(), ms);
+            link.checkAlive();
         } finally {
             lock.unlock();
         }

@@ -99,7 +99,7 @@ public final class Shards {
                 map.version(),
                 rows,
                 rules,
-                new ShardMapEditor(connection, shards, session.lock(), MoveOptions.DEFAULT).blockers(map));
+                new ShardMapEditor(connection, shards, session.link(), MoveOptions.DEFAULT).blockers(map));
     }
 
     /**
@@ -114,7 +114,7 @@ public final class Shards {
         if (canonical == null || address.contains("?") || shards.map() == null && connection.address() == null) {
             throw JmsExceptionFactory.of(ErrorCode.INVALID_URI, "a shard's address must be a TCP URI without options");
         }
-        ShardMapEditor editor = new ShardMapEditor(connection, shards, session.lock(), options);
+        ShardMapEditor editor = new ShardMapEditor(connection, shards, session.link(), options);
         ShardState first = ShardState.read(shards.on(0));
         ShardMap current = first.map() == null ? ShardMap.first(connection.newId(), connection.address()) : first.map();
         int shard = current.addresses().entrySet().stream()
@@ -199,7 +199,7 @@ public final class Shards {
         } finally {
             link.close();
         }
-        new ShardMapEditor(connection, shards, session.lock(), options)
+        new ShardMapEditor(connection, shards, session.link(), options)
                 .await(
                         "shard " + shard + " is not reachable yet",
                         () -> isReachable(shard)
@@ -216,7 +216,7 @@ public final class Shards {
      */
     public void move(String destinations, Collection<Integer> targets, boolean isUnordered, MoveOptions options)
             throws JMSException {
-        ShardMapEditor editor = new ShardMapEditor(connection, shards, session.lock(), options);
+        ShardMapEditor editor = new ShardMapEditor(connection, shards, session.link(), options);
         ShardMap map = editor.resume();
         if (targets.isEmpty() || !map.addresses().keySet().containsAll(targets)) {
             throw JmsExceptionFactory.of(
@@ -234,7 +234,7 @@ public final class Shards {
 
     /** Finishes a change that was interrupted, if there is one. */
     public void resume(MoveOptions options) throws JMSException {
-        new ShardMapEditor(connection, shards, session.lock(), options).resume();
+        new ShardMapEditor(connection, shards, session.link(), options).resume();
     }
 
     /**
@@ -242,7 +242,7 @@ public final class Shards {
      * stopped. Not even a forced drain removes a shard that has messages.
      */
     public void drain(int shard, MoveOptions options) throws JMSException {
-        ShardMapEditor editor = new ShardMapEditor(connection, shards, session.lock(), options);
+        ShardMapEditor editor = new ShardMapEditor(connection, shards, session.link(), options);
         ShardMap map = editor.resume();
         if (shard == 0 || !map.addresses().containsKey(shard)) {
             throw JmsExceptionFactory.of(

@@ -17,8 +17,10 @@ import io.epona.jms.send.SendFlowControlWindow;
 import io.epona.jms.session.CloseDeadline;
 import io.epona.jms.session.ErrorCodeAndText;
 import io.epona.jms.session.FrameWriter;
+import io.epona.jms.session.LinkCall;
 import io.epona.jms.session.OutgoingFrame;
 import io.epona.jms.session.RequestsAwaitingResponse;
+import io.epona.jms.session.SessionLink;
 import io.epona.jms.session.SessionLock;
 import io.epona.jms.xa.SessionXaBranches;
 import io.epona.jms.xa.XaSessionTransport;
@@ -38,6 +40,7 @@ public final class ClientSession implements SessionXaBranches.Owner {
     private final XaSessionTransport transport;
     private final long producerId;
     private final int sessionNumber;
+    private final SessionLink link;
     private final SessionLock lock;
     private final SendFlowControlWindow sends;
     private final SessionConsumerSet consumers;
@@ -50,6 +53,7 @@ public final class ClientSession implements SessionXaBranches.Owner {
     private final SessionSender sender;
     private final SessionXaBranches branches;
     private final RequestsAwaitingResponse.Request openRequest;
+    private final SessionOpener opener;
     private final SessionEventHandler events;
     private final BrowseRequestSender browsing;
     private final AdminRequestSender administration;
@@ -64,17 +68,18 @@ public final class ClientSession implements SessionXaBranches.Owner {
             int sessionNumber,
             EponaUri uri,
             FrameWriter writer,
-            SessionLock lock,
+            SessionLink link,
             long producerId,
             boolean isTransacted) {
         this.transport = transport;
         this.producerId = producerId;
         this.sessionNumber = sessionNumber;
-        this.lock = lock;
-        sends = new SendFlowControlWindow(sessionNumber, uri, writer, lock);
-        requests = new RequestsAwaitingResponse(writer, lock, () -> transport.addRequest(sessionNumber));
+        this.link = link;
+        this.lock = link.lock();
+        sends = new SendFlowControlWindow(sessionNumber, uri, writer, link);
+        requests = new RequestsAwaitingResponse(writer, link, () -> transport.addRequest(sessionNumber));
         consumers = new SessionConsumerSet(writer);
-        acknowledgements = new AcknowledgementBatcher(sessionNumber, writer, lock, consumers);
+        acknowledgements = new AcknowledgementBatcher(sessionNumber, writer, link, consumers);
         flow = new ConsumerFlowControl(writer, consumers.orderGuard());
         ConsumerOpener consumerOpening =
                 new ConsumerOpener(sessionNumber, uri, writer, lock, consumers, flow, requests, transport::report);
@@ -83,7 +88,7 @@ public final class ClientSession implements SessionXaBranches.Owner {
                 sessionNumber,
                 uri,
                 writer,
-                lock,
+                link,
                 this,
                 transport,
                 sends,
@@ -91,31 +96,35 @@ public final class ClientSession implements SessionXaBranches.Owner {
                 acknowledgements,
                 requests,
                 transaction);
-        SessionOpener opener = new SessionOpener(
-                writer, lock, sends, consumerOpening, acknowledgements, requests, transaction, branches.work());
+        opener = new SessionOpener(
+                writer, link, sends, consumerOpening, acknowledgements, requests, transaction, branches.work());
         receiving = new SessionReceiver(
                 sessionNumber,
                 uri,
                 writer,
-                lock,
+                link,
                 transport,
                 consumers,
                 flow,
                 consumerOpening,
                 acknowledgements,
                 requests);
-        transactions = new SessionTransactionControl(lock, this, sends, transaction, requests, receiving, isTransacted);
-        sender = new SessionSender(uri, writer, lock, this, transport, sends, branches, transactions);
+        transactions = new SessionTransactionControl(link, this, sends, transaction, requests, receiving, isTransacted);
+        sender = new SessionSender(uri, writer, link, this, transport, sends, branches, transactions);
         browsing = new BrowseRequestSender(sessionNumber, uri, lock, requests);
         administration = new AdminRequestSender(lock, requests, transport);
-        loader = new ServerSessionLoader(writer, lock, transport, requests, receiving, flow);
+        loader = new ServerSessionLoader(writer, link, transport, requests, receiving, flow);
         openRequest = requests.addFrameless(() -> {});
         events = new SessionEventHandler(
-                sessionNumber, uri, lock, openRequest.number(), producerId, sends, requests, opener);
+                sessionNumber, uri, link, openRequest.number(), producerId, sends, requests, opener);
     }
 
     public SessionLock lock() {
         return lock;
+    }
+
+    public SessionLink link() {
+        return link;
     }
 
     public SessionSender sender() {
@@ -142,7 +151,7 @@ public final class ClientSession implements SessionXaBranches.Owner {
      */
     public InboundDelivery peekDelivery(ClientConsumer consumer) throws JMSException {
         assert lock.isHeld();
-        lock.checkAlive();
+        link.checkAlive();
         boolean isThere = flow.mayDeliver(consumer) && consumer.deliveries().hasPrefetched();
         return isThere ? consumer.deliveries().firstPrefetched(1).get(0) : null;
     }
@@ -196,7 +205,7 @@ public final class ClientSession implements SessionXaBranches.Owner {
     public void awaitOpen(BooleanSupplier isDeferred) throws JMSException {
         lock.lock();
         try {
-            lock.await(() -> openRequest.isComplete() || isDeferred.getAsBoolean(), lock.responseWait("open session"));
+            link.await(() -> openRequest.isComplete() || isDeferred.getAsBoolean(), link.responseWait("open session"));
             openRequest.throwIfRejected();
         } finally {
             lock.unlock();
@@ -214,7 +223,7 @@ public final class ClientSession implements SessionXaBranches.Owner {
     public void close(CloseDeadline deadline, boolean isConnectionClosing) throws JMSException {
         lock.lock();
         try {
-            if (!lock.hasFailed() && transport.sharedBranches().involves(branches)) {
+            if (!link.hasFailed() && transport.sharedBranches().involves(branches)) {
                 // The transaction manager still needs this session to complete its XA branches.
                 isCloseDeferred = true;
                 consumers().beginCloseAll();
@@ -231,7 +240,7 @@ public final class ClientSession implements SessionXaBranches.Owner {
         lock.lock();
         try {
             isEnded = true;
-            if (lock.hasFailed() || !lock.hasBeenOnLink()) {
+            if (link.hasFailed() || !opener.hasOpened()) {
                 requests.seal(null);
                 release();
             } else {
@@ -247,8 +256,8 @@ public final class ClientSession implements SessionXaBranches.Owner {
     public void failCallsAfterOutage() {
         lock.lock();
         try {
-            if (lock.isOutOfTime(transport.closeDeadline())) {
-                lock.close(CLOSED);
+            if (link.isOutOfTime(transport.closeDeadline())) {
+                link.close(CLOSED);
             }
         } finally {
             lock.unlock();
@@ -260,9 +269,9 @@ public final class ClientSession implements SessionXaBranches.Owner {
         lock.lock();
         try {
             isEnded = true;
-            if (lock.hasFailed()) {
+            if (link.hasFailed()) {
                 release();
-            } else if (!lock.hasBeenOnLink()) {
+            } else if (!opener.hasOpened()) {
                 // Otherwise a shard that is down would get every session of that time when it returns.
                 discard();
             } else {
@@ -270,7 +279,7 @@ public final class ClientSession implements SessionXaBranches.Owner {
                 endAtBroker(deadline, isConnectionClosing);
             }
             acknowledgements.close();
-            lock.close(CLOSED);
+            link.close(CLOSED);
         } finally {
             lock.unlock();
         }
@@ -283,7 +292,7 @@ public final class ClientSession implements SessionXaBranches.Owner {
 
     private void endAtBroker(CloseDeadline deadline, boolean isConnectionClosing) {
         RequestsAwaitingResponse.Request last = null;
-        if (!transaction.isEmpty() && (lock.isLinked() || !isConnectionClosing)) {
+        if (!transaction.isEmpty() && (link.allows(LinkCall.REQUEST_FRAME) || !isConnectionClosing)) {
             last = transactions.beginRecovery();
         }
         if (!isConnectionClosing) {
@@ -291,11 +300,9 @@ public final class ClientSession implements SessionXaBranches.Owner {
         }
         requests.seal(isConnectionClosing ? null : last);
         if (last != null) {
-            // While disconnected there is no need to wait: the response would change nothing.
-            RequestsAwaitingResponse.Request awaited = last;
-            lock.awaitAnswer(() -> awaited.isComplete() || !lock.isOnLink(), deadline, "sessionClose");
+            link.awaitClosed(last::isComplete, deadline, "sessionClose");
         }
-        if (isConnectionClosing || lock.hasFailed()) {
+        if (isConnectionClosing || link.hasFailed()) {
             release();
         }
     }

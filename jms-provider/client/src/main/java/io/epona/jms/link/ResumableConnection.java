@@ -6,6 +6,7 @@ import io.epona.jms.session.CloseDeadline;
 import io.epona.jms.session.ErrorCodeAndText;
 import io.epona.jms.session.FrameWriter;
 import io.epona.jms.session.OutgoingFrame;
+import io.epona.jms.session.SessionLink;
 import io.epona.jms.session.SessionLock;
 import io.epona.jms.xa.XaParticipantRegistry;
 import io.epona.jms.xa.XaSessionTransport;
@@ -179,18 +180,13 @@ public final class ResumableConnection implements XaSessionTransport {
      */
     public ClientSession addSession(boolean isTransacted, ClientSession sibling) {
         int number = routingTable.nextSession();
-        SessionLock lock = new SessionLock(
-                loop,
-                resources.platform(),
-                number,
-                uri.option(UriOption.REQUEST_TIMEOUT_MS),
-                sibling == null ? null : sibling.lock());
+        SessionLock lock = sibling == null ? new SessionLock(loop, resources.platform()) : sibling.lock();
         ClientSession session = new ClientSession(
                 this,
                 number,
                 uri,
                 writer,
-                lock,
+                new SessionLink(lock, uri.option(UriOption.REQUEST_TIMEOUT_MS)),
                 sibling == null ? newProducerId() : sibling.producerId(),
                 isTransacted);
         if (!EventLoops.execute(loop, () -> lifecycle.add(number, session))) {

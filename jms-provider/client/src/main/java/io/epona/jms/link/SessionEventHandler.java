@@ -3,8 +3,10 @@ package io.epona.jms.link;
 import io.epona.jms.receive.SessionRequestEncoder;
 import io.epona.jms.send.SendFlowControlWindow;
 import io.epona.jms.session.ErrorCodeAndText;
+import io.epona.jms.session.LinkState;
 import io.epona.jms.session.OutgoingFrame;
 import io.epona.jms.session.RequestsAwaitingResponse;
+import io.epona.jms.session.SessionLink;
 import io.epona.jms.session.SessionLock;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.UriOption;
@@ -15,6 +17,7 @@ final class SessionEventHandler {
     /** One part in this many of the request timeout is reserved for the response. */
     private static final int ANSWER_PART = 8;
 
+    private final SessionLink link;
     private final SessionLock lock;
     private final int openRequest;
     private final OutgoingFrame openFrame;
@@ -25,13 +28,14 @@ final class SessionEventHandler {
     SessionEventHandler(
             int sessionNumber,
             EponaUri uri,
-            SessionLock lock,
+            SessionLink link,
             int openRequest,
             long producerId,
             SendFlowControlWindow sends,
             RequestsAwaitingResponse requests,
             SessionOpener opener) {
-        this.lock = lock;
+        this.link = link;
+        this.lock = link.lock();
         this.openRequest = openRequest;
         this.openFrame = SessionRequestEncoder.openSession(
                 openRequest, sessionNumber, producerId, brokerSendTimeoutMs(uri), sends::earlierRunTo);
@@ -54,30 +58,30 @@ final class SessionEventHandler {
     /** Opens the session on a new link. */
     void onLink(boolean isSameRun) {
         locked(() -> {
-            if (!isDiscarded()) {
+            if (!isDiscarded() && !link.hasFailed()) {
                 opener.reopen(openFrame, isSameRun);
             }
         });
     }
 
-    /** See {@link SessionLock#onTransferProgress}. */
+    /** See {@link SessionLink#onTransferProgress}. */
     void onTransferProgress() {
-        lock.onTransferProgress();
+        link.onTransferProgress();
     }
 
     /** Whether the session was closed before any broker knew of it. */
     boolean isDiscarded() {
         lock.lock();
         try {
-            return requests.isSealed() && !lock.hasBeenOnLink();
+            return requests.isSealed() && !opener.hasOpened();
         } finally {
             lock.unlock();
         }
     }
 
-    /** See {@link SessionLock#setOverdue}. */
+    /** See {@link SessionLink#setOverdue}. */
     void onOverdue(String reason) {
-        locked(() -> lock.setOverdue(reason));
+        locked(() -> link.setOverdue(reason));
     }
 
     void onLinkLost() {
@@ -86,7 +90,7 @@ final class SessionEventHandler {
 
     /** The connection has failed permanently or is closed. */
     void onFailure(ErrorCodeAndText failure) {
-        locked(() -> lock.fail(failure));
+        locked(() -> link.fail(failure));
     }
 
     /**
@@ -96,7 +100,7 @@ final class SessionEventHandler {
     boolean isResumed() {
         lock.lock();
         try {
-            return lock.isLinked() || lock.hasFailed();
+            return link.state() == LinkState.UP || link.hasFailed();
         } finally {
             lock.unlock();
         }
@@ -115,7 +119,7 @@ final class SessionEventHandler {
         locked(() -> {
             requests.complete(request, rejection);
             if (request == openRequest && rejection != null) {
-                lock.fail(rejection);
+                link.fail(rejection);
             }
         });
     }

@@ -6,10 +6,11 @@ import io.epona.jms.receive.DeliveryLostInOutage;
 import io.epona.jms.send.LocalTransactionState;
 import io.epona.jms.send.SendFlowControlWindow;
 import io.epona.jms.session.FrameWriter;
+import io.epona.jms.session.LinkState;
 import io.epona.jms.session.OutgoingFrame;
 import io.epona.jms.session.RequestsAwaitingResponse;
+import io.epona.jms.session.SessionLink;
 import io.epona.jms.session.SessionLock;
-import io.epona.jms.session.SessionPhase;
 import io.epona.jms.xa.UnpreparedXaWork;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +21,7 @@ import java.util.List;
  */
 final class SessionOpener {
     private final FrameWriter writer;
+    private final SessionLink link;
     private final SessionLock lock;
     private final SendFlowControlWindow sends;
     private final ConsumerOpener consumers;
@@ -27,11 +29,12 @@ final class SessionOpener {
     private final RequestsAwaitingResponse requests;
     private final LocalTransactionState transaction;
     private final UnpreparedXaWork unprepared;
+    private boolean hasOpened;
     private boolean isSessionAnswered;
 
     SessionOpener(
             FrameWriter writer,
-            SessionLock lock,
+            SessionLink link,
             SendFlowControlWindow sends,
             ConsumerOpener consumers,
             AcknowledgementBatcher acknowledgements,
@@ -39,7 +42,8 @@ final class SessionOpener {
             LocalTransactionState transaction,
             UnpreparedXaWork unprepared) {
         this.writer = writer;
-        this.lock = lock;
+        this.link = link;
+        this.lock = link.lock();
         this.sends = sends;
         this.consumers = consumers;
         this.acknowledgements = acknowledgements;
@@ -49,12 +53,17 @@ final class SessionOpener {
         consumers.onEachAnswer(this::proceed);
     }
 
+    /** Whether a broker may know the session. */
+    boolean hasOpened() {
+        return hasOpened;
+    }
+
     void onLost() {
-        lock.moveTo(SessionPhase.UNLINKED);
+        link.moveTo(LinkState.DOWN);
         sends.onLost();
         consumers.onLost();
         unprepared.onLost();
-        lock.setReachable(false);
+        lock.signalArrival();
     }
 
     /**
@@ -63,9 +72,9 @@ final class SessionOpener {
      * @param isSameRun whether the broker is the same run that made the session's unacknowledged deliveries
      */
     void reopen(OutgoingFrame openSession, boolean isSameRun) {
-        lock.moveTo(SessionPhase.OPENING);
+        link.moveTo(LinkState.OPENING);
         isSessionAnswered = false;
-        lock.setReachable(true);
+        hasOpened = true;
         if (!isSameRun) {
             sends.onBrokerRestarted();
         }
@@ -81,7 +90,7 @@ final class SessionOpener {
     }
 
     private void proceed() {
-        if (lock.phase() == SessionPhase.OPENING && isSessionAnswered && consumers.isAnswered()) {
+        if (link.state() == LinkState.OPENING && isSessionAnswered && consumers.isAnswered()) {
             // A commit is resent only once it is known that the session still owns all the deliveries in it.
             List<DeliveryLostInOutage> refused = new ArrayList<>(consumers.takeLostDeliveries());
             refused.removeIf(unprepared::onRefused);
@@ -93,18 +102,16 @@ final class SessionOpener {
                 sends.prepareReplay();
             }
             unprepared.prepareReplay();
-            lock.moveTo(SessionPhase.REPLAYING);
+            link.moveTo(LinkState.REPLAYING);
             replay();
         }
     }
 
     /** Continues the replay from where the credit ran out. */
     void replay() {
-        if (lock.phase() == SessionPhase.REPLAYING && sends.replay() && unprepared.replay()) {
-            lock.moveTo(SessionPhase.LINKED);
+        if (link.state() == LinkState.REPLAYING && sends.replay() && unprepared.replay()) {
+            link.moveTo(LinkState.UP);
             requests.replay();
-            lock.signalResponse();
-            lock.signalArrival();
         }
     }
 }

@@ -6,11 +6,13 @@ import io.epona.jms.send.SendFlowControlWindow;
 import io.epona.jms.session.EncodedMessageSlice;
 import io.epona.jms.session.ErrorCodeAndText;
 import io.epona.jms.session.FrameWriter;
+import io.epona.jms.session.LinkAction;
+import io.epona.jms.session.LinkCall;
+import io.epona.jms.session.SessionLink;
 import io.epona.jms.session.SessionLock;
 import io.epona.jms.xa.SessionXaBranches;
 import io.epona.jms.xa.UnpreparedXaWork;
 import io.epona.protocol.EponaUri;
-import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.UriOption;
 import jakarta.jms.JMSException;
@@ -22,6 +24,7 @@ import jakarta.jms.JMSException;
 public final class SessionSender {
     private final EponaUri uri;
     private final FrameWriter writer;
+    private final SessionLink link;
     private final SessionLock lock;
     private final SessionXaBranches.Owner session;
     private final SessionTransport transport;
@@ -36,7 +39,7 @@ public final class SessionSender {
     SessionSender(
             EponaUri uri,
             FrameWriter writer,
-            SessionLock lock,
+            SessionLink link,
             SessionXaBranches.Owner session,
             SessionTransport transport,
             SendFlowControlWindow sends,
@@ -44,7 +47,8 @@ public final class SessionSender {
             SessionTransactionControl transactions) {
         this.uri = uri;
         this.writer = writer;
-        this.lock = lock;
+        this.link = link;
+        this.lock = link.lock();
         this.session = session;
         this.transport = transport;
         this.sends = sends;
@@ -118,7 +122,7 @@ public final class SessionSender {
             }
             return 0;
         } else if (isPersistent
-                || !lock.isLinked()
+                || !link.allows(LinkCall.SEND)
                 // A cluster rejects such a message until all its nodes are upgraded.
                 || message.length() > Protocol.MAX_MESSAGE_LENGTH
                 || sends.needsConfirmation(destination, transport.checksSends())) {
@@ -141,17 +145,17 @@ public final class SessionSender {
         }
     }
 
-    /** Whether the outcome of this sequence is known, or is given up because its shard is overdue. Lock held. */
+    /** Whether the outcome of this sequence is known, or is given up because no response is to be expected. Lock held. */
     public boolean isSettled(long sequence) {
         assert lock.isHeld();
-        return sends.log().isSettled(sequence) || lock.isOverdue();
+        return sends.log().isSettled(sequence) || link.action(LinkCall.EXCHANGE) == LinkAction.FAIL;
     }
 
     /** Returns and forgets the reason why this sequence was rejected; null if it was not. Lock held. */
     public JMSException takeRejection(long sequence) {
         assert lock.isHeld();
         if (sequence != 0 && !sends.log().isSettled(sequence)) {
-            return lock.overdue(ErrorCode.OUTCOME_UNKNOWN, "outcome of the send is unknown");
+            return link.failure(link.outcomeWait("outcome of the send is unknown"));
         }
         ErrorCodeAndText rejection = sends.log().takeRejection(sequence);
         return rejection == null ? null : rejection.toException();

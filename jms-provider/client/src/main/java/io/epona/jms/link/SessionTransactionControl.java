@@ -7,7 +7,9 @@ import io.epona.jms.receive.SessionReceiver;
 import io.epona.jms.send.LocalTransactionState;
 import io.epona.jms.send.SendFlowControlWindow;
 import io.epona.jms.session.ErrorCodeAndText;
+import io.epona.jms.session.LinkCall;
 import io.epona.jms.session.RequestsAwaitingResponse;
+import io.epona.jms.session.SessionLink;
 import io.epona.jms.session.SessionLock;
 import io.epona.jms.xa.SessionXaBranches;
 import io.epona.protocol.ErrorCode;
@@ -18,6 +20,7 @@ import jakarta.jms.JMSException;
  * Any thread; blocking methods take the session lock and wait through a reconnect.
  */
 public final class SessionTransactionControl {
+    private final SessionLink link;
     private final SessionLock lock;
     private final SessionXaBranches.Owner session;
     private final SendFlowControlWindow sends;
@@ -31,14 +34,15 @@ public final class SessionTransactionControl {
     private ErrorCodeAndText forgottenCommit;
 
     SessionTransactionControl(
-            SessionLock lock,
+            SessionLink link,
             SessionXaBranches.Owner session,
             SendFlowControlWindow sends,
             LocalTransactionState transaction,
             RequestsAwaitingResponse requests,
             SessionReceiver receiving,
             boolean isTransacted) {
-        this.lock = lock;
+        this.link = link;
+        this.lock = link.lock();
         this.session = session;
         this.sends = sends;
         this.transaction = transaction;
@@ -74,7 +78,7 @@ public final class SessionTransactionControl {
         if (!isRecovering()) {
             return false;
         }
-        lock.await(() -> !isRecovering(), lock.responseWait("recover"));
+        link.await(() -> !isRecovering(), link.responseWait("recover"));
         return true;
     }
 
@@ -117,7 +121,7 @@ public final class SessionTransactionControl {
         try {
             session.checkNotEnded();
             throwIfRejected(transaction.awaitSettled());
-            lock.await(this::canCommit, lock.responseWait(what));
+            link.await(this::canCommit, link.responseWait(what));
             // A close may have rolled the transaction back meanwhile, which leaves it empty but not committed.
             session.checkNotEnded();
             throwIfRejected(transaction.rollbackCause());
@@ -137,7 +141,7 @@ public final class SessionTransactionControl {
 
     /** An empty transaction needs no broker: listener containers commit one after each receive that times out. */
     private boolean canCommit() {
-        return lock.isLinked() && !isRecovering() || transaction.isEmpty() && !lock.isFailedOrClosed();
+        return link.allows(LinkCall.EXCHANGE) && !isRecovering() || transaction.isEmpty() && link.isAlive();
     }
 
     /** A rejected commit has had no effect; the broker still needs to be told that the transaction is over. */
@@ -167,7 +171,7 @@ public final class SessionTransactionControl {
         lock.lock();
         try {
             session.checkNotEnded();
-            lock.await(lock::isLinked, lock.responseWait("acknowledge"));
+            link.awaitUp("acknowledge");
             session.checkNotEnded();
             boolean isTaken = consumer.deliveries().takeLost(delivery.id());
             if (!isTaken && consumer.deliveries().acknowledgeAlone(delivery.id())) {
@@ -194,7 +198,7 @@ public final class SessionTransactionControl {
         forgottenCommit = null;
         return transaction.awaitSettled() != null
                 || transaction.hasRejectedCommit()
-                || (lock.isBypassed() ? hasWork() : !transaction.isEmpty())
+                || (link.isSkipped(LinkCall.SHARD_EXCHANGE) ? hasWork() : !transaction.isEmpty())
                 || receiving.hasLoaded();
     }
 
@@ -218,7 +222,7 @@ public final class SessionTransactionControl {
 
     /** Blocks until the broker has requeued the messages, unless it is an unreachable shard, which gets the request later. Lock held. */
     public void awaitRecovery(RequestsAwaitingResponse.Request request) throws JMSException {
-        lock.await(() -> request.isComplete() || lock.isBypassed(), lock.responseWait("recover"));
+        link.await(request::isComplete, link.requestWait(LinkCall.SHARD_EXCHANGE, "recover"));
         request.throwIfRejected();
     }
 

@@ -1,7 +1,8 @@
 package io.epona.jms.listener;
 
+import io.epona.jms.session.LinkCall;
+import io.epona.jms.session.SessionLink;
 import io.epona.jms.session.SessionLock;
-import io.epona.protocol.ErrorCode;
 import jakarta.jms.JMSException;
 import java.util.function.Supplier;
 
@@ -14,6 +15,7 @@ final class CompletionBacklog {
     private static final int SEND_OVERHEAD = 256;
 
     private final long limit;
+    private final SessionLink link;
     private final SessionLock lock;
     private final ListenerThreadPool threads;
     private final Supplier<Thread> listenerThread;
@@ -31,9 +33,10 @@ final class CompletionBacklog {
      * @param limit 0 for none
      * @param listenerThread supplies the thread of the running listener, with the lock held; null if there is none
      */
-    CompletionBacklog(int limit, SessionLock lock, ListenerThreadPool threads, Supplier<Thread> listenerThread) {
+    CompletionBacklog(int limit, SessionLink link, ListenerThreadPool threads, Supplier<Thread> listenerThread) {
         this.limit = limit == 0 ? Long.MAX_VALUE : limit;
-        this.lock = lock;
+        this.link = link;
+        this.lock = link.lock();
         this.threads = threads;
         this.listenerThread = listenerThread;
     }
@@ -83,12 +86,9 @@ final class CompletionBacklog {
         }
         lock.lock();
         try {
-            lock.await(
+            link.await(
                     () -> !isFull || wouldDeadlock(),
-                    new SessionLock.Wait(
-                            timeoutMs,
-                            ErrorCode.SEND_TIMED_OUT,
-                            null,
+                    SessionLink.Wait.ofSend(LinkCall.LOCAL_WAIT, timeoutMs,
                             () -> "earlier sends await their completion listeners: destination=" + destination
                                     + " completionBacklogBytes=" + limit));
         } finally {

@@ -2,6 +2,7 @@ package io.epona.jms.listener;
 
 import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.session.CloseDeadline;
+import io.epona.jms.session.SessionLink;
 import io.epona.jms.session.SessionLock;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.transport.ChunkedQueue;
@@ -14,6 +15,7 @@ import jakarta.jms.MessageProducer;
  * the session's monitor.
  */
 public final class CompletionListenerDispatcher {
+    private final SessionLink link;
     private final SessionLock lock;
     private final SerialListenerInvoker invoker;
     private final ChunkedQueue<AsyncSend> unreported = new ChunkedQueue<>();
@@ -25,10 +27,11 @@ public final class CompletionListenerDispatcher {
     private CompletionRun running;
 
     /** @param backlogLimit the bytes of messages that may await their listeners; 0 for no limit */
-    public CompletionListenerDispatcher(SessionLock lock, ListenerThreadPool threads, int backlogLimit) {
-        this.lock = lock;
+    public CompletionListenerDispatcher(SessionLink link, ListenerThreadPool threads, int backlogLimit) {
+        this.link = link;
+        this.lock = link.lock();
         invoker = new SerialListenerInvoker(lock, threads, this::next);
-        backlog = new CompletionBacklog(backlogLimit, lock, threads, invoker::thread);
+        backlog = new CompletionBacklog(backlogLimit, link, threads, invoker::thread);
     }
 
     /**
@@ -63,7 +66,7 @@ public final class CompletionListenerDispatcher {
     }
 
     private boolean isGivenUp() {
-        return lock.hasFailed() || addedCount - unreported.size() < givenUpCount;
+        return link.hasFailed() || addedCount - unreported.size() < givenUpCount;
     }
 
     private ListenerInvocation next() {
@@ -84,7 +87,7 @@ public final class CompletionListenerDispatcher {
     private JMSException unknown() {
         String text = "outcome of the send is unknown: ";
         try {
-            lock.checkAlive();
+            link.checkAlive();
             return JmsExceptionFactory.of(ErrorCode.OUTCOME_UNKNOWN, text + "closed before it was confirmed");
         } catch (JMSException e) {
             return JmsExceptionFactory.of(ErrorCode.OUTCOME_UNKNOWN, text + e.getMessage(), e);
@@ -148,7 +151,7 @@ public final class CompletionListenerDispatcher {
         lock.lock();
         try {
             long count = addedCount;
-            if (!lock.awaitArrival(() -> reportedCount() >= count, deadline, "sendCompletions")) {
+            if (!link.awaitArrival(() -> reportedCount() >= count, deadline, "sendCompletions")) {
                 giveUp(count);
                 lock.awaitArrival(() -> reportedCount() >= count);
             }
@@ -166,7 +169,7 @@ public final class CompletionListenerDispatcher {
     public void awaitAll(CloseDeadline deadline) {
         lock.lock();
         try {
-            lock.awaitArrival(() -> reportedCount() == addedCount, deadline, "sendCompletions");
+            link.awaitArrival(() -> reportedCount() == addedCount, deadline, "sendCompletions");
         } finally {
             lock.unlock();
         }

@@ -1,6 +1,7 @@
 package io.epona.jms.listener;
 
 import io.epona.jms.errors.JmsExceptionFactory;
+import io.epona.jms.session.SessionLink;
 import io.epona.jms.session.SessionLock;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.transport.ChunkedQueue;
@@ -13,6 +14,7 @@ import java.util.Set;
  * session's own listener, on an application server's thread. Guarded by the session's monitor.
  */
 public final class MessageListenerDispatcher {
+    private final SessionLink link;
     private final SessionLock lock;
     private final SerialListenerInvoker invoker;
     /** The consumers with a listener. */
@@ -27,8 +29,9 @@ public final class MessageListenerDispatcher {
     /** Whether the session is being closed. */
     private boolean isEnding;
 
-    public MessageListenerDispatcher(SessionLock lock, ListenerThreadPool threads) {
-        this.lock = lock;
+    public MessageListenerDispatcher(SessionLink link, ListenerThreadPool threads) {
+        this.link = link;
+        this.lock = link.lock();
         invoker = new SerialListenerInvoker(lock, threads, this::next);
     }
 
@@ -73,7 +76,7 @@ public final class MessageListenerDispatcher {
 
     /** A session calls one listener at a time. */
     private boolean mayCall() {
-        return serverThread == null && !isPaused && !lock.hasFailed();
+        return serverThread == null && !isPaused && !link.hasFailed();
     }
 
     private ListenerInvocation next() {

@@ -2,11 +2,14 @@ package io.epona.jms.receive;
 
 import io.epona.jms.session.CloseDeadline;
 import io.epona.jms.session.FrameWriter;
+import io.epona.jms.session.LinkCall;
+import io.epona.jms.session.SessionLink;
 import io.epona.jms.session.SessionLock;
 import io.epona.protocol.Protocol;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.Future;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -27,6 +30,7 @@ public final class AcknowledgementBatcher {
 
     private final int sessionNumber;
     private final FrameWriter writer;
+    private final SessionLink link;
     private final SessionLock lock;
     private final SessionConsumerSet consumers;
     private final ArrayDeque<Sent> unconfirmed = new ArrayDeque<>();
@@ -43,10 +47,11 @@ public final class AcknowledgementBatcher {
     private Future<?> confirmationTimer;
 
     public AcknowledgementBatcher(
-            int sessionNumber, FrameWriter writer, SessionLock lock, SessionConsumerSet consumers) {
+            int sessionNumber, FrameWriter writer, SessionLink link, SessionConsumerSet consumers) {
         this.sessionNumber = sessionNumber;
         this.writer = writer;
-        this.lock = lock;
+        this.link = link;
+        this.lock = link.lock();
         this.consumers = consumers;
     }
 
@@ -96,7 +101,7 @@ public final class AcknowledgementBatcher {
             unaskedDeliveries += range.to() - range.from() + 1;
             isAwaited |= range.consumer().isClosing();
         }
-        if (lock.isOnLink()) {
+        if (link.allows(LinkCall.CONSUMER_FRAME)) {
             write(sent);
             if (isAwaited
                     || lastSequence - requestedSequence >= CONFIRM_FRAMES
@@ -137,7 +142,7 @@ public final class AcknowledgementBatcher {
         if (lastSequence > requestedSequence) {
             requestedSequence = lastSequence;
             unaskedDeliveries = 0;
-            if (lock.isOnLink()) {
+            if (link.allows(LinkCall.CONSUMER_FRAME)) {
                 writeConfirmationRequest();
             }
         }
@@ -176,6 +181,8 @@ public final class AcknowledgementBatcher {
     public boolean awaitConfirmed(CloseDeadline deadline) {
         writeAndRequestConfirmation();
         long sequence = lastSequence;
-        return lock.awaitAnswer(() -> unconfirmed.isEmpty() || unconfirmed.peek().sequence > sequence, deadline);
+        BooleanSupplier isConfirmed = () -> unconfirmed.isEmpty() || unconfirmed.peek().sequence > sequence;
+        link.awaitResponse(LinkCall.EXCHANGE, isConfirmed, deadline);
+        return isConfirmed.getAsBoolean();
     }
 }

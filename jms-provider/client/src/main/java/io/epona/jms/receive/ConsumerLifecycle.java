@@ -1,10 +1,11 @@
 package io.epona.jms.receive;
 
+import io.epona.jms.session.LinkCall;
 import io.epona.jms.session.RequestsAwaitingResponse;
+import io.epona.jms.session.SessionLink;
 import io.epona.jms.session.SessionLock;
 import io.epona.protocol.EponaUri;
 import jakarta.jms.JMSException;
-import java.util.function.BooleanSupplier;
 
 /**
  * Opens and closes the consumers of a session, and removes closed ones once their deliveries are settled. Any thread; blocking
@@ -12,6 +13,7 @@ import java.util.function.BooleanSupplier;
  */
 public final class ConsumerLifecycle {
     private final EponaUri uri;
+    private final SessionLink link;
     private final SessionLock lock;
     private final SessionTransport transport;
     private final ConsumerFrameHandler handler;
@@ -22,7 +24,7 @@ public final class ConsumerLifecycle {
 
     ConsumerLifecycle(
             EponaUri uri,
-            SessionLock lock,
+            SessionLink link,
             SessionTransport transport,
             ConsumerFrameHandler handler,
             SessionConsumerSet consumers,
@@ -30,7 +32,8 @@ public final class ConsumerLifecycle {
             AcknowledgementBatcher acknowledgements,
             RequestsAwaitingResponse requests) {
         this.uri = uri;
-        this.lock = lock;
+        this.link = link;
+        this.lock = link.lock();
         this.transport = transport;
         this.handler = handler;
         this.consumers = consumers;
@@ -53,17 +56,16 @@ public final class ConsumerLifecycle {
         String what = "open consumer destination=" + spec.destination() + " subscription=" + spec.subscription();
         lock.lock();
         ClientConsumer consumer = create(spec);
-        BooleanSupplier isDeferred = () -> isDeferrable && lock.isBypassed();
+        LinkCall call = isDeferrable ? LinkCall.SHARD_EXCHANGE : LinkCall.EXCHANGE;
         try {
-            lock.await(
-                    () -> (lock.isLinked() || isDeferred.getAsBoolean()) && !requests.isSealed(),
-                    lock.responseWait(what));
+            link.await(
+                    () -> (link.allows(call) || link.isSkipped(call)) && !requests.isSealed(),
+                    link.responseWait(what));
             begin(consumer);
-            lock.await(
+            link.await(
                     () -> consumer.openRequest() != null
-                                    && consumer.openRequest().isComplete()
-                            || isDeferred.getAsBoolean(),
-                    lock.responseWait(what));
+                            && consumer.openRequest().isComplete(),
+                    link.requestWait(call, what));
             if (consumer.openRequest() != null) {
                 consumer.openRequest().throwIfRejected();
             }
@@ -95,7 +97,7 @@ public final class ConsumerLifecycle {
     private void begin(ClientConsumer consumer) {
         consumers.add(consumer);
         transport.add(consumer);
-        if (lock.isOnLink()) {
+        if (link.allows(LinkCall.CONSUMER_FRAME)) {
             opener.open(consumer);
         }
     }
@@ -103,7 +105,7 @@ public final class ConsumerLifecycle {
     /** Cleans up after a failed open: the application got an exception, but the broker may have opened the consumer. */
     private void abortOpen(ClientConsumer consumer) {
         RequestsAwaitingResponse.Request request = consumer.openRequest();
-        if (request != null && !lock.hasFailed()) {
+        if (request != null && !link.hasFailed()) {
             consumer.moveTo(ClientConsumer.State.CLOSING);
             if (request.rejection() == null) {
                 beginClose(consumer);
@@ -121,13 +123,13 @@ public final class ConsumerLifecycle {
     public void close(ClientConsumer consumer) {
         lock.lock();
         try {
-            if (!consumer.isClosing() && !lock.hasFailed() && !requests.isSealed()) {
+            if (!consumer.isClosing() && !link.hasFailed() && !requests.isSealed()) {
                 acknowledgements.writeAndRequestConfirmation();
                 beginEnd(consumer);
                 lock.signalArrival();
             }
-            lock.awaitAnswer(
-                    () -> consumer.state() == ClientConsumer.State.CLOSED || !lock.isOnLink(),
+            link.awaitClosed(
+                    () -> consumer.state() == ClientConsumer.State.CLOSED,
                     transport.closeDeadline(),
                     "consumerClose");
         } finally {

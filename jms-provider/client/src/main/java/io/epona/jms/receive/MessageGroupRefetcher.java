@@ -1,6 +1,8 @@
 package io.epona.jms.receive;
 
+import io.epona.jms.session.LinkCall;
 import io.epona.jms.session.RequestsAwaitingResponse;
+import io.epona.jms.session.SessionLink;
 import io.epona.jms.session.SessionLock;
 import jakarta.jms.JMSException;
 
@@ -9,6 +11,7 @@ import jakarta.jms.JMSException;
  * session lock.
  */
 final class MessageGroupRefetcher {
+    private final SessionLink link;
     private final SessionLock lock;
     private final SessionConsumerSet consumers;
     private final ConsumerFlowControl flow;
@@ -16,11 +19,12 @@ final class MessageGroupRefetcher {
     private final XaMessageGroupOrderGuard orderGuard;
 
     MessageGroupRefetcher(
-            SessionLock lock,
+            SessionLink link,
             SessionConsumerSet consumers,
             ConsumerFlowControl flow,
             RequestsAwaitingResponse requests) {
-        this.lock = lock;
+        this.link = link;
+        this.lock = link.lock();
         this.consumers = consumers;
         this.flow = flow;
         this.requests = requests;
@@ -64,9 +68,9 @@ final class MessageGroupRefetcher {
         if (!orderGuard.isDraining()) {
             return false;
         }
-        lock.awaitUninterruptibly(
-                () -> !orderGuard.isDraining() || !lock.isLinked() || lock.isFailedOrClosed(),
-                lock.responseWait("return prefetched messages"));
+        link.awaitUninterruptibly(
+                () -> !orderGuard.isDraining(),
+                link.requestWait(LinkCall.POLL, "return prefetched messages"));
         return true;
     }
 }

@@ -1,7 +1,9 @@
 package io.epona.jms.receive;
 
 import io.epona.jms.session.FrameWriter;
+import io.epona.jms.session.LinkCall;
 import io.epona.jms.session.RequestsAwaitingResponse;
+import io.epona.jms.session.SessionLink;
 import io.epona.jms.session.SessionLock;
 import io.epona.protocol.Protocol;
 import jakarta.jms.JMSException;
@@ -16,6 +18,7 @@ import java.util.function.Consumer;
  */
 public final class ServerSessionLoader {
     private final FrameWriter writer;
+    private final SessionLink link;
     private final SessionLock lock;
     private final SessionTransport transport;
     private final RequestsAwaitingResponse requests;
@@ -24,13 +27,14 @@ public final class ServerSessionLoader {
 
     public ServerSessionLoader(
             FrameWriter writer,
-            SessionLock lock,
+            SessionLink link,
             SessionTransport transport,
             RequestsAwaitingResponse requests,
             SessionReceiver receiving,
             ConsumerFlowControl flow) {
         this.writer = writer;
-        this.lock = lock;
+        this.link = link;
+        this.lock = link.lock();
         this.transport = transport;
         this.requests = requests;
         this.receiving = receiving;
@@ -40,7 +44,7 @@ public final class ServerSessionLoader {
     /** Whether there are messages to load now. Lock held. */
     public boolean isDue(ClientConsumer source) {
         assert lock.isHeld();
-        if (!lock.isLinked() || !flow.mayDeliver(source)) {
+        if (!link.allows(LinkCall.POLL) || !flow.mayDeliver(source)) {
             return false;
         } else if (!source.deliveries().hasPrefetched()) {
             source.prefetch().requestOne(source.number(), writer);
@@ -76,8 +80,8 @@ public final class ServerSessionLoader {
                     source, target.session(), number, Math.min(limit, Protocol.MAX_GROUP_COUNT));
             request.askWith(requests.begin(
                     id -> SessionRequestEncoder.load(id, request), () -> onAnswered(request, target, onLoaded)));
-            lock.awaitUninterruptibly(
-                    request.request()::isComplete, SessionLock.Wait.unlimited("load a server session"));
+            link.awaitUninterruptibly(
+                    request.request()::isComplete, SessionLink.Wait.unlimited("load a server session"));
             request.request().throwIfRejected();
             return !request.chosen().isEmpty();
         } finally {

@@ -3,7 +3,9 @@ package io.epona.jms.receive;
 import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.session.CloseDeadline;
 import io.epona.jms.session.FrameWriter;
+import io.epona.jms.session.LinkCall;
 import io.epona.jms.session.RequestsAwaitingResponse;
+import io.epona.jms.session.SessionLink;
 import io.epona.jms.session.SessionLock;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.ErrorCode;
@@ -27,6 +29,7 @@ public final class SessionReceiver implements ConsumerFrameHandler {
     private final int sessionNumber;
     private final EponaUri uri;
     private final FrameWriter writer;
+    private final SessionLink link;
     private final SessionLock lock;
     private final SessionTransport transport;
     private final SessionConsumerSet consumers;
@@ -44,7 +47,7 @@ public final class SessionReceiver implements ConsumerFrameHandler {
             int sessionNumber,
             EponaUri uri,
             FrameWriter writer,
-            SessionLock lock,
+            SessionLink link,
             SessionTransport transport,
             SessionConsumerSet consumers,
             ConsumerFlowControl flow,
@@ -54,17 +57,18 @@ public final class SessionReceiver implements ConsumerFrameHandler {
         this.sessionNumber = sessionNumber;
         this.uri = uri;
         this.writer = writer;
-        this.lock = lock;
+        this.link = link;
+        this.lock = link.lock();
         this.transport = transport;
         this.consumers = consumers;
         this.flow = flow;
         this.opener = opener;
         this.acknowledgements = acknowledgements;
         this.requests = requests;
-        this.refetch = new MessageGroupRefetcher(lock, consumers, flow, requests);
-        this.surplus = new SurplusReturner(writer, lock, consumers, flow, requests);
+        this.refetch = new MessageGroupRefetcher(link, consumers, flow, requests);
+        this.surplus = new SurplusReturner(writer, link, consumers, flow, requests);
         this.lifecycle =
-                new ConsumerLifecycle(uri, lock, transport, this, consumers, opener, acknowledgements, requests);
+                new ConsumerLifecycle(uri, link, transport, this, consumers, opener, acknowledgements, requests);
         this.rollbackHandler =
                 new ConsumerRollbackHandler(sessionNumber, lock, consumers, flow, acknowledgements, lifecycle);
     }
@@ -126,7 +130,7 @@ public final class SessionReceiver implements ConsumerFrameHandler {
      */
     public InboundDelivery next(ClientConsumer consumer, boolean mayFetch) throws JMSException {
         assert lock.isHeld();
-        lock.checkAlive();
+        link.checkAlive();
         if (consumer.failure() != null) {
             throw consumer.failure().toException();
         }
@@ -163,7 +167,7 @@ public final class SessionReceiver implements ConsumerFrameHandler {
         }
         if (!hasNotWaited && !consumer.prefetch().isNone()
                 || !flow.mayDeliver(consumer)
-                || !lock.isLinked()
+                || !link.allows(LinkCall.POLL)
                 || transport.protocolVersion() < Protocol.HOLD_VERSION) {
             return;
         }
@@ -178,7 +182,7 @@ public final class SessionReceiver implements ConsumerFrameHandler {
                     }
                 });
         CloseDeadline deadline = transport.closeDeadline();
-        if (lock.awaitAnswer(() -> request.isComplete() || !lock.isLinked() || lock.isFailedOrClosed(), deadline)) {
+        if (link.awaitResponse(LinkCall.POLL, request::isComplete, deadline)) {
             return;
         } else if (deadline.hasRequestTimedOut()) {
             // Such as a deposed leader, which still sends heartbeats: null would wrongly say that the queue is empty.
@@ -241,7 +245,7 @@ public final class SessionReceiver implements ConsumerFrameHandler {
      */
     public InboundDelivery nextLoaded(ClientConsumer loaded) throws JMSException {
         assert lock.isHeld();
-        lock.checkAlive();
+        link.checkAlive();
         return flow.mayDeliverLoaded(loaded) ? loaded.deliveries().deliverNext() : null;
     }
 
@@ -256,7 +260,7 @@ public final class SessionReceiver implements ConsumerFrameHandler {
     /** Whether the consumer or its session has failed permanently. Lock held. */
     public boolean hasFailed(ClientConsumer consumer) {
         assert lock.isHeld();
-        return consumer.failure() != null || lock.hasFailed();
+        return consumer.failure() != null || link.hasFailed();
     }
 
     private void replenish(ClientConsumer consumer) {

@@ -1,7 +1,9 @@
 package io.epona.jms.receive;
 
 import io.epona.jms.session.FrameWriter;
+import io.epona.jms.session.LinkCall;
 import io.epona.jms.session.RequestsAwaitingResponse;
+import io.epona.jms.session.SessionLink;
 import io.epona.jms.session.SessionLock;
 import jakarta.jms.JMSException;
 
@@ -11,6 +13,7 @@ import jakarta.jms.JMSException;
  */
 public final class SurplusReturner {
     private final FrameWriter writer;
+    private final SessionLink link;
     private final SessionLock lock;
     private final SessionConsumerSet consumers;
     private final ConsumerFlowControl flow;
@@ -18,19 +21,20 @@ public final class SurplusReturner {
 
     SurplusReturner(
             FrameWriter writer,
-            SessionLock lock,
+            SessionLink link,
             SessionConsumerSet consumers,
             ConsumerFlowControl flow,
             RequestsAwaitingResponse requests) {
         this.writer = writer;
-        this.lock = lock;
+        this.link = link;
+        this.lock = link.lock();
         this.consumers = consumers;
         this.flow = flow;
         this.requests = requests;
     }
 
     private boolean canFetch(ClientConsumer consumer) {
-        return consumer.prefetch().isOnDemand() && lock.isLinked() && flow.mayDeliver(consumer);
+        return consumer.prefetch().isOnDemand() && link.allows(LinkCall.POLL) && flow.mayDeliver(consumer);
     }
 
     /** Revokes the credit and returns what it has fetched, because the application has got a message from another shard. */
@@ -66,9 +70,9 @@ public final class SurplusReturner {
 
     /** Asks for a message. Waits for a return in progress first, which would revoke the credit or take the message away. */
     public void fetchNow(ClientConsumer consumer) throws JMSException {
-        lock.awaitUninterruptibly(
-                () -> consumer.surplus() != ClientConsumer.Surplus.RETURNING || !lock.isLinked(),
-                lock.responseWait("return a message"));
+        link.awaitUninterruptibly(
+                () -> consumer.surplus() != ClientConsumer.Surplus.RETURNING,
+                link.requestWait(LinkCall.POLL, "return a message"));
         if (canFetch(consumer)) {
             fetch(consumer);
         }

@@ -8,9 +8,11 @@ import io.epona.jms.receive.SessionRequestEncoder;
 import io.epona.jms.session.EncodedMessageSlice;
 import io.epona.jms.session.ErrorCodeAndText;
 import io.epona.jms.session.FrameWriter;
+import io.epona.jms.session.LinkAction;
+import io.epona.jms.session.LinkCall;
 import io.epona.jms.session.OutgoingFrame;
+import io.epona.jms.session.SessionLink;
 import io.epona.jms.session.SessionLock;
-import io.epona.jms.session.SessionPhase;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
@@ -37,6 +39,7 @@ public final class SendFlowControlWindow {
 
     private final int sessionNumber;
     private final FrameWriter writer;
+    private final SessionLink link;
     private final SessionLock lock;
     private final int sendTimeoutMs;
     private final UnconfirmedSendLog log;
@@ -62,10 +65,11 @@ public final class SendFlowControlWindow {
     /** The shortest time for which one of this session's brokers remembers a lost producer. */
     private long retentionMs = Long.MAX_VALUE;
 
-    public SendFlowControlWindow(int sessionNumber, EponaUri uri, FrameWriter writer, SessionLock lock) {
+    public SendFlowControlWindow(int sessionNumber, EponaUri uri, FrameWriter writer, SessionLink link) {
         this.sessionNumber = sessionNumber;
         this.writer = writer;
-        this.lock = lock;
+        this.link = link;
+        this.lock = link.lock();
         this.log = new UnconfirmedSendLog(
                 uri.option(UriOption.TRANSACTION_REPLAY_BYTES), new UnsettledSendClock(lock::nowNs));
         this.sendTimeoutMs = uri.option(UriOption.SEND_TIMEOUT_MS);
@@ -77,7 +81,7 @@ public final class SendFlowControlWindow {
 
     /** Whether the session is connected and has credit. */
     public boolean hasRoom() {
-        return creditBytes > 0 && lock.isLinked();
+        return creditBytes > 0 && link.allows(LinkCall.SEND);
     }
 
     /**
@@ -87,15 +91,9 @@ public final class SendFlowControlWindow {
      */
     public void awaitRoom(String destination, BooleanSupplier hasRoomHere) throws JMSException {
         assert lock.isHeld();
-        lock.await(
-                () -> hasRoom()
-                        || lock.isOverdue()
-                        || !lock.isLinked() && !lock.hasFailed() && hasRoomHere.getAsBoolean(),
-                new SessionLock.Wait(
-                        sendTimeoutMs, ErrorCode.SEND_TIMED_OUT, null, () -> "send destination=" + destination));
-        if (lock.isOverdue()) {
-            throw lock.overdue(ErrorCode.SEND_TIMED_OUT, "send destination=" + destination);
-        }
+        link.await(
+                () -> hasRoom() || link.action(LinkCall.SEND) == LinkAction.KEEP && hasRoomHere.getAsBoolean(),
+                SessionLink.Wait.ofSend(LinkCall.SEND, sendTimeoutMs, () -> "send destination=" + destination));
     }
 
     /**
@@ -149,7 +147,7 @@ public final class SendFlowControlWindow {
      */
     public long sendConfirmed(EncodedMessageSlice message, boolean isAwaited) {
         UnconfirmedSendOrCommit.Message sent = log.addSend(message);
-        if (lock.isLinked()) {
+        if (link.allows(LinkCall.ORDERED_FRAME)) {
             write(sent, isAwaited);
         } else {
             offlineBufferBytes -= message.length();
@@ -160,7 +158,7 @@ public final class SendFlowControlWindow {
 
     public void sendTransacted(EncodedMessageSlice message) {
         int place = log.addTransacted(message);
-        if (lock.isLinked()) {
+        if (link.allows(LinkCall.ORDERED_FRAME)) {
             writeTransacted(message, place);
         } else {
             sendLater(log.last());
@@ -169,7 +167,7 @@ public final class SendFlowControlWindow {
 
     /** Unsettled sends are replayed on the next link; if a replay is in progress, this one is appended to it. */
     private void sendLater(UnconfirmedSendOrCommit sent) {
-        if (lock.phase() == SessionPhase.REPLAYING) {
+        if (link.action(LinkCall.ORDERED_FRAME) == LinkAction.APPEND) {
             toReplay.add(sent);
         }
     }
@@ -201,7 +199,7 @@ public final class SendFlowControlWindow {
     /** Blocks until the outcome is known. Returns the rejection, to one caller only, or null on success. */
     public ErrorCodeAndText awaitOutcome(long sequence, String what) throws JMSException {
         if (!log.isSettled(sequence)) {
-            lock.await(() -> log.isSettled(sequence), lock.outcomeWait(what));
+            link.await(() -> log.isSettled(sequence), link.outcomeWait(what));
         }
         return log.takeRejection(sequence);
     }

@@ -13,8 +13,6 @@ import java.util.function.LongSupplier;
  * progress. Thread-safe.
  */
 public final class CloseDeadline {
-    private static final long NO_OUTAGE_LIMIT = Long.MAX_VALUE;
-
     private final ClientLoop loop;
     private final long startNs;
     private final AtomicLong restartNs;
@@ -29,11 +27,6 @@ public final class CloseDeadline {
         this.timeoutNs = timeoutNs;
         this.outageNs = outageNs;
         this.unresponsiveNs = unresponsiveNs;
-    }
-
-    /** A fixed timeout, regardless of the connection's state. */
-    static CloseDeadline ofMs(ClientLoop loop, long timeoutMs) {
-        return new CloseDeadline(loop, TimeUnit.MILLISECONDS.toNanos(timeoutMs), NO_OUTAGE_LIMIT, () -> 0);
     }
 
     /**
@@ -53,11 +46,9 @@ public final class CloseDeadline {
         return loop.nowNs() - restartNs.get() >= timeoutNs;
     }
 
-    /** Restarts the timeout at the given time, unless that is earlier or the timeout is fixed. */
+    /** Restarts the timeout at the given time, unless that is earlier. */
     CloseDeadline extend(long progressNs) {
-        if (outageNs != NO_OUTAGE_LIMIT) {
-            restartNs.updateAndGet(formerNs -> progressNs - formerNs > 0 ? progressNs : formerNs);
-        }
+        restartNs.updateAndGet(formerNs -> progressNs - formerNs > 0 ? progressNs : formerNs);
         return this;
     }
 
@@ -68,21 +59,21 @@ public final class CloseDeadline {
     /**
      * Returns the remaining time, not positive once it has passed.
      *
-     * @param isLinked whether there is a link now
+     * @param hasSocket whether the session is on a socket now
      * @param sinceNs when that last changed
      */
-    long remainingNs(boolean isLinked, long sinceNs) {
+    long remainingNs(boolean hasSocket, long sinceNs) {
         long nowNs = loop.nowNs();
         long remainingNs = timeoutNs - (nowNs - restartNs.get());
-        return isLinked ? remainingNs : Math.min(remainingNs, outageNs - (nowNs - sinceNs));
+        return hasSocket ? remainingNs : Math.min(remainingNs, outageNs - (nowNs - sinceNs));
     }
 
     /**
      * As {@link #remainingNs}, for a response that a working broker gives promptly. A frozen broker keeps its socket open, so
      * the link is lost only after three heartbeats. Not for sends, which a full destination may delay.
      */
-    long remainingForResponseNs(boolean isLinked, long sinceNs) {
-        long remainingNs = remainingNs(isLinked, sinceNs);
-        return isLinked ? Math.min(remainingNs, outageNs - unresponsiveNs.getAsLong()) : remainingNs;
+    long remainingForResponseNs(boolean hasSocket, long sinceNs) {
+        long remainingNs = remainingNs(hasSocket, sinceNs);
+        return hasSocket ? Math.min(remainingNs, outageNs - unresponsiveNs.getAsLong()) : remainingNs;
     }
 }

@@ -10,6 +10,7 @@ import java.util.function.IntSupplier;
 /** The requests of a session that await a response; they are resent after a reconnect. Guarded by the session lock. */
 public final class RequestsAwaitingResponse {
     private final FrameWriter writer;
+    private final SessionLink link;
     private final SessionLock lock;
     private final IntSupplier numbers;
     private final Map<Integer, Request> open = new LinkedHashMap<>();
@@ -18,9 +19,10 @@ public final class RequestsAwaitingResponse {
     private Request close;
 
     /** @param numbers supplies request numbers that are unique within the connection */
-    public RequestsAwaitingResponse(FrameWriter writer, SessionLock lock, IntSupplier numbers) {
+    public RequestsAwaitingResponse(FrameWriter writer, SessionLink link, IntSupplier numbers) {
         this.writer = writer;
-        this.lock = lock;
+        this.link = link;
+        this.lock = link.lock();
         this.numbers = numbers;
     }
 
@@ -103,7 +105,7 @@ public final class RequestsAwaitingResponse {
             return new Request(0, null, onAnswer);
         }
         Request request = add(frame, onAnswer);
-        if (lock.isLinked()) {
+        if (link.allows(LinkCall.REQUEST_FRAME)) {
             request.write(writer, isAwaited);
         }
         return request;
@@ -139,12 +141,12 @@ public final class RequestsAwaitingResponse {
 
     /** Blocks until the request has succeeded or was rejected. */
     public void await(Request request, String what) throws JMSException {
-        lock.await(request::isComplete, lock.responseWait(what));
+        link.await(request::isComplete, link.responseWait(what));
     }
 
     /** Like {@link #await}, but ignores interrupts. */
     public void awaitUninterruptibly(Request request, String what) throws JMSException {
-        lock.awaitUninterruptibly(request::isComplete, lock.responseWait(what));
+        link.awaitUninterruptibly(request::isComplete, link.responseWait(what));
     }
 
     /** Completes a request. A response to a request that is no longer pending is ignored. */

@@ -1,7 +1,7 @@
 /**
- * What all components of a session share: its lock, its phase on the current link, the frame writer and the pending
+ * What all components of a session share: its lock, its state on the link, the frame writer and the pending
  * requests. Not public API.
  *
- * <p>Start with {@link io.epona.jms.session.SessionLock}.
+ * <p>Start with {@link io.epona.jms.session.SessionLink}.
  */
 package io.epona.jms.session;

@@ -2,8 +2,8 @@ package io.epona.jms.shard;
 
 import io.epona.jms.destination.EponaDestination;
 import io.epona.jms.link.ClientSession;
-import io.epona.jms.session.SessionLock;
-import io.epona.protocol.ErrorCode;
+import io.epona.jms.session.LinkCall;
+import io.epona.jms.session.SessionLink;
 import io.epona.protocol.GroupHash;
 import io.epona.protocol.shard.ShardRule;
 import jakarta.jms.JMSException;
@@ -39,13 +39,10 @@ final class SendRouter {
         }
         int shard = shardOf(destination, group);
         if (shard == ShardRule.FENCED) {
-            shards.lock()
+            shards.link()
                     .await(
                             () -> shardOf(destination, group) != ShardRule.FENCED,
-                            new SessionLock.Wait(
-                                    timeoutMs,
-                                    ErrorCode.SEND_TIMED_OUT,
-                                    null,
+                            SessionLink.Wait.ofSend(LinkCall.LOCAL_WAIT, timeoutMs,
                                     () -> "key is moving to another shard, see epona shards status: destination="
                                             + destination.name()));
             return route(destination, group);
@@ -84,6 +81,6 @@ final class SendRouter {
     }
 
     private boolean isUsable(int shard) {
-        return shard != ShardRule.FENCED && shards.find(shard).lock().isOnLink();
+        return shard != ShardRule.FENCED && shards.find(shard).link().allows(LinkCall.IF_REACHABLE);
     }
 }

@@ -3,6 +3,7 @@ package io.epona.jms.shard;
 import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.link.ClientSession;
 import io.epona.jms.link.ResumableConnection;
+import io.epona.jms.session.SessionLink;
 import io.epona.jms.session.SessionLock;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
@@ -58,6 +59,11 @@ public final class SessionShards {
         return first.lock();
     }
 
+    /** The link to shard 0, which fails and closes with the session. */
+    SessionLink link() {
+        return first.link();
+    }
+
     boolean isTransacted() {
         return isTransacted;
     }
@@ -67,7 +73,7 @@ public final class SessionShards {
         return topology.map();
     }
 
-    /** Whether the link of a shard's session is established. Unlike the session's phase, that holds before it has been opened. */
+    /** Whether the link of a shard's session is established. Unlike the session's own state, that holds before it has been opened. */
     boolean isConnected(ClientSession session) {
         ResumableConnection link = topology.links().get(session.shard());
         return link != null && link.isConnected();
@@ -84,7 +90,7 @@ public final class SessionShards {
         List<ClientSession> removed =
                 all.stream().filter(session -> !sessions.contains(session)).toList();
         if (sessions.size() > 1) {
-            sessions.forEach(session -> session.lock().setSharded());
+            sessions.forEach(session -> session.link().setSharded());
         }
         topology = next;
         all = List.copyOf(sessions);

@@ -220,7 +220,7 @@ public final class ShardedConsumers {
         lock.lock();
         try {
             for (ClientSession session : shards.all()) {
-                session.lock().await(session.lock()::isLinked, session.lock().responseWait(what));
+                session.link().awaitUp(what);
             }
         } finally {
             lock.unlock();

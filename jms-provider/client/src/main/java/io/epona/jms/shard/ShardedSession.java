@@ -9,6 +9,7 @@ import io.epona.jms.link.SharedClientResources;
 import io.epona.jms.session.CloseDeadline;
 import io.epona.jms.session.EncodedMessageSlice;
 import io.epona.jms.session.ErrorCodeAndText;
+import io.epona.jms.session.SessionLink;
 import io.epona.jms.session.SessionLock;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.ErrorCode;
@@ -68,12 +69,12 @@ public final class ShardedSession {
             boolean isSettled = true;
             for (ClientSession session : removed) {
                 isSettled &= transactions.onRemoved(session);
-                session.lock().setRemoved(session.shard());
+                session.link().setRemoved(session.shard());
             }
             if (!isSettled) {
                 branches.onLostWork();
                 // Before the lock is released, or a commit could go on without the removed shard's part.
-                shards.all().forEach(session -> session.lock().fail(LOST_WORK));
+                shards.all().forEach(session -> session.link().fail(LOST_WORK));
             }
             return isSettled;
         } finally {
@@ -86,7 +87,7 @@ public final class ShardedSession {
             session.awaitOpen(() -> !shards.all().contains(session)
                     || shards.all().size() > 1
                             && !shards.isConnected(session)
-                            && !session.lock().hasFailed());
+                            && !session.link().hasFailed());
         }
     }
 
@@ -100,6 +101,11 @@ public final class ShardedSession {
     /** The lock that all shards share. */
     public SessionLock lock() {
         return lock;
+    }
+
+    /** See {@link SessionShards#link}. */
+    public SessionLink link() {
+        return shards.link();
     }
 
     public SessionShards shards() {

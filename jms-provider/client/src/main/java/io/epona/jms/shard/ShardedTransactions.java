@@ -5,6 +5,7 @@ import io.epona.jms.link.ClientSession;
 import io.epona.jms.link.SessionTransactionControl;
 import io.epona.jms.session.ClientPlatform;
 import io.epona.jms.session.ErrorCodeAndText;
+import io.epona.jms.session.LinkCall;
 import io.epona.jms.session.RequestsAwaitingResponse;
 import io.epona.jms.session.SessionLock;
 import io.epona.jms.xa.MultiShardBranch;
@@ -85,7 +86,7 @@ public final class ShardedTransactions {
             List<ClientSession> working = shards.all().size() == 1 ? shards.all() : awaitWorking();
             if (shards.map() != null) {
                 // Work on a removed shard has failed the session, and the other shards know nothing of that work.
-                lock.checkAlive();
+                shards.link().checkAlive();
             }
             if (forgottenCommit != null
                     && working.stream()
@@ -122,25 +123,24 @@ public final class ShardedTransactions {
 
     /** Returns the sessions that have work, once all are linked at the same time. Rolls back if they cannot commit. */
     private List<ClientSession> awaitWorking() throws JMSException {
-        lock.checkAlive();
+        shards.link().checkAlive();
         List<ClientSession> working = working();
         try {
             do {
                 for (ClientSession session : working) {
-                    session.lock()
-                            .await(session.lock()::isLinked, session.lock().responseWait("commit"));
+                    session.link().awaitUp("commit");
                     session.branches().requests().awaitEarlierCommits();
                 }
                 working = working();
             } while (!working.stream()
                     .allMatch(session ->
-                            session.lock().isLinked() || session.lock().isFailedOrClosed()));
+                            session.link().allows(LinkCall.EXCHANGE) || !session.link().isAlive()));
             for (ClientSession session : working) {
-                session.lock().checkAlive();
+                session.link().checkAlive();
             }
         } catch (JMSException e) {
             shards.checkOpen();
-            lock.checkAlive();
+            shards.link().checkAlive();
             throw rolledBack(rejected(e.getMessage()));
         }
         shards.checkOpen();

@@ -150,7 +150,7 @@ public final class ShardedXaBranches {
     private void checkStart(BranchXid xid, BranchStart kind) throws JMSException, XAException {
         lock.lock();
         try {
-            lock.checkAlive();
+            shards.link().checkAlive();
             BranchPlacements.Placement placement = placements.find(xid);
             if (current != null) {
                 throw XaResponse.failure(

@@ -5,9 +5,11 @@ import io.epona.jms.receive.SessionConsumerSet;
 import io.epona.jms.send.LocalTransactionState;
 import io.epona.jms.send.SendFlowControlWindow;
 import io.epona.jms.session.FrameWriter;
+import io.epona.jms.session.LinkAction;
+import io.epona.jms.session.LinkCall;
 import io.epona.jms.session.RequestsAwaitingResponse;
+import io.epona.jms.session.SessionLink;
 import io.epona.jms.session.SessionLock;
-import io.epona.jms.session.SessionPhase;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.Protocol;
@@ -33,6 +35,7 @@ public final class SessionXaBranches {
     private final XaParticipantRegistry participants;
     private final int sessionNumber;
     private final FrameWriter writer;
+    private final SessionLink link;
     private final SessionLock lock;
     private final Owner owner;
     private final XaSessionTransport transport;
@@ -84,7 +87,7 @@ public final class SessionXaBranches {
             int sessionNumber,
             EponaUri uri,
             FrameWriter writer,
-            SessionLock lock,
+            SessionLink link,
             Owner owner,
             XaSessionTransport transport,
             SendFlowControlWindow sends,
@@ -96,15 +99,16 @@ public final class SessionXaBranches {
         this.participants = transport.sharedBranches();
         this.sessionNumber = sessionNumber;
         this.writer = writer;
-        this.lock = lock;
+        this.link = link;
+        this.lock = link.lock();
         this.owner = owner;
         this.transport = transport;
         this.consumers = consumers;
         this.acknowledgements = acknowledgements;
         this.requests = requests;
         this.ended = new EndedXaBranchParts(consumers.orderGuard());
-        this.work = new UnpreparedXaWork(sessionNumber, uri, writer, lock, sends, ended);
-        this.ends = new XaEndRequestTracker(uri, writer, lock, requests);
+        this.work = new UnpreparedXaWork(sessionNumber, uri, writer, link, sends, ended);
+        this.ends = new XaEndRequestTracker(uri, writer, link, requests);
         this.requestSender = new XaRequestSender(sessionNumber, lock, owner, requests, ends, participants);
         this.areStartsEarly = uri.option(UriOption.EARLY_BRANCH_STARTS) == 1;
     }
@@ -139,7 +143,7 @@ public final class SessionXaBranches {
         lock.lock();
         try {
             checkStart(xid, kind);
-            lock.await(() -> lock.isLinked() && !owner.isRecovering(), lock.responseWait("start branch xid=" + xid));
+            link.await(() -> link.allows(LinkCall.EXCHANGE) && !owner.isRecovering(), link.responseWait("start branch xid=" + xid));
             // Messages consumed before the start belong to no branch.
             acknowledgements.write();
             boolean isEarly = mayBeEarly && registerEarly(xid, kind);
@@ -172,7 +176,7 @@ public final class SessionXaBranches {
     private boolean registerEarly(BranchXid xid, BranchStart kind) {
         if (!areStartsEarly
                 || rejected != null
-                || lock.isFailedOrClosed()
+                || !link.isAlive()
                 || transport.protocolVersion() < Protocol.EARLY_START_VERSION) {
             return false;
         }
@@ -187,7 +191,7 @@ public final class SessionXaBranches {
         try {
             requests.await(part.startRequest(), "start branch xid=" + part.xid());
             requestSender.takeResponse(part.startRequest()).check();
-            lock.checkAlive();
+            link.checkAlive();
             isGranted = true;
         } finally {
             if (!part.isStarted()) {
@@ -207,7 +211,7 @@ public final class SessionXaBranches {
         requests.complete(part.startRequest().number(), null);
         part.endWith(BranchEnd.FAIL, List.of(), part.startRequest());
         participants.onUnansweredJoin(part.xid());
-        if (!lock.isFailedOrClosed()) {
+        if (link.isAlive()) {
             writeEnd(part);
         }
     }
@@ -258,7 +262,7 @@ public final class SessionXaBranches {
                 isEarly = ends.isEarly(kind);
                 endCurrent(kind, isEarly);
             }
-            if (isEarly && lock.isLinked() && part.firstPart().isPresent()) {
+            if (isEarly && link.allows(LinkCall.ORDERED_FRAME) && part.firstPart().isPresent()) {
                 writer.writeDeferred(XaRequestEncoder.end(sessionNumber, part));
             } else {
                 writeEnd(part);
@@ -283,7 +287,7 @@ public final class SessionXaBranches {
      * has, and the prepare reports any error. Lock held, and the session is linked.
      */
     public void adoptLocalTransaction(BranchXid xid) {
-        assert lock.isHeld() && lock.isLinked();
+        assert lock.isHeld() && link.allows(LinkCall.EXCHANGE);
         SessionXaBranchPart part = new SessionXaBranchPart(
                 xid, ++lastPart, BranchStart.BEGIN, 0, FirstXaBranchPart.NONE, requests.addFrameless(() -> {}));
         work.setCurrent(part);
@@ -297,9 +301,9 @@ public final class SessionXaBranches {
     }
 
     private void writeEnd(SessionXaBranchPart part) {
-        if (lock.isLinked()) {
+        if (link.allows(LinkCall.ORDERED_FRAME)) {
             part.setEndLink(writer.writeAwaited(XaRequestEncoder.end(sessionNumber, part)));
-        } else if (lock.phase() == SessionPhase.REPLAYING) {
+        } else if (link.action(LinkCall.ORDERED_FRAME) == LinkAction.APPEND) {
             work.addEndToReplay(part);
         }
     }
@@ -353,11 +357,11 @@ public final class SessionXaBranches {
                 if (requester != writer) {
                     writer.flushDeferred();
                 }
-                lock.awaitUninterruptibly(
-                        () -> lock.isLinked() && ends.haveReachedBroker(parts, requester) || lock.hasFailed(),
-                        lock.responseWait("resume branch xid=" + xid));
+                link.awaitUninterruptibly(
+                        () -> link.allows(LinkCall.EXCHANGE) && ends.haveReachedBroker(parts, requester) || link.hasFailed(),
+                        link.responseWait("resume branch xid=" + xid));
             }
-            return lock.hasFailed() ? 0 : parts.size();
+            return link.hasFailed() ? 0 : parts.size();
         } finally {
             lock.unlock();
         }
@@ -387,7 +391,7 @@ public final class SessionXaBranches {
         try {
             checkNotAssociated(xid);
             drop(xid);
-            return lock.phase() == SessionPhase.REPLAYING;
+            return link.action(LinkCall.ORDERED_FRAME) == LinkAction.APPEND;
         } finally {
             lock.unlock();
         }
@@ -430,8 +434,7 @@ public final class SessionXaBranches {
     void awaitWhileLinked(RequestsAwaitingResponse.Request request) {
         lock.lock();
         try {
-            lock.awaitAnswer(
-                    () -> request.isComplete() || !lock.isLinked() || lock.isFailedOrClosed(),
+            link.awaitResponse(LinkCall.POLL, request::isComplete,
                     transport.closeDeadline());
         } finally {
             lock.unlock();
@@ -450,7 +453,7 @@ public final class SessionXaBranches {
     public boolean hasFailed() {
         lock.lock();
         try {
-            return lock.hasFailed();
+            return link.hasFailed();
         } finally {
             lock.unlock();
         }

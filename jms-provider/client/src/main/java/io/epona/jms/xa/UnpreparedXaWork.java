@@ -6,8 +6,10 @@ import io.epona.jms.send.ResendBufferArena;
 import io.epona.jms.send.SendFlowControlWindow;
 import io.epona.jms.session.EncodedMessageSlice;
 import io.epona.jms.session.FrameWriter;
+import io.epona.jms.session.LinkAction;
+import io.epona.jms.session.LinkCall;
+import io.epona.jms.session.SessionLink;
 import io.epona.jms.session.SessionLock;
-import io.epona.jms.session.SessionPhase;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.UriOption;
@@ -17,6 +19,7 @@ import io.epona.protocol.UriOption;
  * so that it can be replayed after a reconnect. Guarded by the session lock.
  */
 public final class UnpreparedXaWork {
+    private final SessionLink link;
     private final SessionLock lock;
     private final SendFlowControlWindow sends;
     private final EndedXaBranchParts ended;
@@ -31,10 +34,11 @@ public final class UnpreparedXaWork {
             int sessionNumber,
             EponaUri uri,
             FrameWriter writer,
-            SessionLock lock,
+            SessionLink link,
             SendFlowControlWindow sends,
             EndedXaBranchParts ended) {
-        this.lock = lock;
+        this.link = link;
+        this.lock = link.lock();
         this.sends = sends;
         this.ended = ended;
         this.resender = new XaBranchResender(sessionNumber, writer, sends);
@@ -75,9 +79,9 @@ public final class UnpreparedXaWork {
             current.sends().forEach(arena::release);
             current.sends().clear();
         }
-        if (lock.isLinked()) {
+        if (link.allows(LinkCall.ORDERED_FRAME)) {
             sends.writeTransacted(message, current.sendCount());
-        } else if (lock.phase() == SessionPhase.REPLAYING) {
+        } else if (link.action(LinkCall.ORDERED_FRAME) == LinkAction.APPEND) {
             resender.addLastSend(current);
         }
     }

@@ -2,7 +2,7 @@ package io.epona.jms.xa;
 
 import io.epona.jms.session.FrameWriter;
 import io.epona.jms.session.RequestsAwaitingResponse;
-import io.epona.jms.session.SessionLock;
+import io.epona.jms.session.SessionLink;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.UriOption;
 import io.epona.protocol.wire.BranchEnd;
@@ -17,22 +17,22 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class XaEndRequestTracker {
     private final FrameWriter writer;
-    private final SessionLock lock;
+    private final SessionLink link;
     private final RequestsAwaitingResponse requests;
     private final boolean areEarly;
     /** The request numbers of unanswered early ends. */
     private final Set<Integer> open = ConcurrentHashMap.newKeySet();
 
-    XaEndRequestTracker(EponaUri uri, FrameWriter writer, SessionLock lock, RequestsAwaitingResponse requests) {
+    XaEndRequestTracker(EponaUri uri, FrameWriter writer, SessionLink link, RequestsAwaitingResponse requests) {
         this.writer = writer;
-        this.lock = lock;
+        this.link = link;
         this.requests = requests;
         this.areEarly = uri.option(UriOption.EARLY_BRANCH_ENDS) == 1;
     }
 
     /** Whether an end of this kind need not wait for its response. */
     boolean isEarly(BranchEnd kind) {
-        return areEarly && kind == BranchEnd.SUCCESS && !lock.isFailedOrClosed();
+        return areEarly && kind == BranchEnd.SUCCESS && link.isAlive();
     }
 
     /** Registers an end request; the caller writes its frame. */

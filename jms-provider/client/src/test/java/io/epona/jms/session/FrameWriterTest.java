@@ -18,7 +18,7 @@ class FrameWriterTest implements FrameLink {
 
     private final ClientEventLoop loop = EventLoops.newClientLoop("test-writer");
     private final FrameWriter writer = new FrameWriter(loop);
-    private final SessionLock lock = new SessionLock(loop, new SystemClientPlatform(), 1, 0, null);
+    private final SessionLock lock = new SessionLock(loop, new SystemClientPlatform());
 
     @AfterEach
     void stop() {
