@@ -49,7 +49,7 @@ public final class ClientSession implements SessionXaBranches.Owner {
     private final LocalTransactionState transaction;
     private final ConsumerFlowControl flow;
     private final SessionReceiver receiving;
-    private final SessionTransactionControl transactions;
+    private final TransactionParticipant transactions;
     private final SessionSender sender;
     private final SessionXaBranches branches;
     private final RequestsAwaitingResponse.Request openRequest;
@@ -109,7 +109,7 @@ public final class ClientSession implements SessionXaBranches.Owner {
                 consumerOpening,
                 acknowledgements,
                 requests);
-        transactions = new SessionTransactionControl(link, this, sends, transaction, requests, receiving, isTransacted);
+        transactions = new TransactionParticipant(link, this, sends, transaction, requests, receiving, isTransacted);
         sender = new SessionSender(uri, writer, link, this, transport, sends, branches, transactions);
         browsing = new BrowseRequestSender(sessionNumber, uri, lock, requests);
         administration = new AdminRequestSender(lock, requests, transport);
@@ -131,7 +131,7 @@ public final class ClientSession implements SessionXaBranches.Owner {
         return sender;
     }
 
-    public SessionTransactionControl transactions() {
+    public TransactionParticipant transactions() {
         return transactions;
     }
 

@@ -30,7 +30,7 @@ public final class SessionSender {
     private final SessionTransport transport;
     private final SendFlowControlWindow sends;
 
-    private final SessionTransactionControl transactions;
+    private final TransactionParticipant transactions;
     private final UnpreparedXaWork branchWork;
     private final boolean isTransacted;
     private final boolean isCompressing;
@@ -44,7 +44,7 @@ public final class SessionSender {
             SessionTransport transport,
             SendFlowControlWindow sends,
             SessionXaBranches branches,
-            SessionTransactionControl transactions) {
+            TransactionParticipant transactions) {
         this.uri = uri;
         this.writer = writer;
         this.link = link;

@@ -11,17 +11,13 @@ import jakarta.jms.JMSException;
 import java.util.List;
 
 /**
- * The state of a session's local transaction: whether it is rollback-only, and the outcome of the last commit. Guarded
- * by the session lock.
+ * The work of a session's local transaction on one shard, and whether it is rollback-only. Guarded by the session lock.
  */
 public final class LocalTransactionState {
     private final SendFlowControlWindow sends;
     private final SessionConsumerSet consumers;
     private final ConsumerOpener opener;
     private ErrorCodeAndText rollbackCause;
-
-    /** The sequence of the commit whose outcome the application has not learned yet; 0 for none. */
-    private long unsettledCommit;
 
     private boolean hasRejectedCommit;
 
@@ -56,33 +52,34 @@ public final class LocalTransactionState {
         return sends.log().transactionCount() > 0;
     }
 
-    /** Whether there is a commit whose outcome the application has not learned. */
-    public boolean hasUnsettledCommit() {
-        return unsettledCommit != 0;
-    }
-
     /** Why the current transaction is rollback-only; null if it is not. */
     public ErrorCodeAndText rollbackCause() {
         return rollbackCause;
     }
 
-    public void commit() {
-        unsettledCommit = sends.commit(consumers);
+    /** Sends the commit. */
+    public Commit commit() {
+        return new Commit(sends.commit(consumers));
     }
 
-    /**
-     * Waits for the outcome of the last commit. After an interrupt or a timeout, the next call continues the wait.
-     *
-     * @return null if there was no commit or it succeeded, else why it failed
-     */
-    public ErrorCodeAndText awaitSettled() throws JMSException {
-        if (unsettledCommit == 0) {
-            return null;
+    /** A commit that was sent. */
+    public final class Commit {
+        private final long sequence;
+        private ErrorCodeAndText rejection;
+
+        private Commit(long sequence) {
+            this.sequence = sequence;
         }
-        ErrorCodeAndText rejection = sends.awaitOutcome(unsettledCommit, "commit");
-        unsettledCommit = 0;
-        hasRejectedCommit |= rejection != null;
-        return rejection;
+
+        /** Blocks until the broker has responded, and returns why it has failed, or null. Several threads may ask. */
+        public ErrorCodeAndText await() throws JMSException {
+            ErrorCodeAndText taken = sends.awaitOutcome(sequence, "commit");
+            if (taken != null) {
+                rejection = taken;
+                hasRejectedCommit = true;
+            }
+            return rejection;
+        }
     }
 
     /** Whether a commit was rejected since the last {@link #reset}. Its deliveries are still marked as acknowledged. */

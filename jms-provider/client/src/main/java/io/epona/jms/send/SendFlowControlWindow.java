@@ -33,7 +33,8 @@ public final class SendFlowControlWindow {
     /** How many destinations are remembered on a link. */
     private static final int KNOWN_LIMIT = 1_000;
 
-    private static final ErrorCodeAndText FORGOTTEN = new ErrorCodeAndText(
+    /** The rejection of a send or commit that the broker may have executed and forgotten. */
+    public static final ErrorCodeAndText FORGOTTEN = new ErrorCodeAndText(
             ErrorCode.OUTCOME_UNKNOWN,
             "outcome is unknown: the response was lost, and the broker no longer remembers it");
 

@@ -39,6 +39,11 @@ public final class SessionShards {
         return all;
     }
 
+    /** The number of shards. */
+    int count() {
+        return topology.links().size();
+    }
+
     /** The sessions on the shards that may have messages of a destination. */
     List<ClientSession> of(String destination) {
         return destination.startsWith(Protocol.TEMPORARY_PREFIX) ? List.of(first) : all;

@@ -1,7 +1,7 @@
 package io.epona.jms.shard;
 
 import io.epona.jms.link.ClientSession;
-import io.epona.jms.link.SessionTransactionControl;
+import io.epona.jms.link.TransactionParticipant;
 import io.epona.jms.receive.ClientConsumer;
 import io.epona.jms.receive.InboundDelivery;
 import io.epona.jms.receive.SessionReceiver;
@@ -28,7 +28,7 @@ public record ShardConsumer(ClientSession session, ClientConsumer consumer) {
         }
     }
 
-    /** See {@link SessionTransactionControl#acknowledgeOnly}. Takes the lock, and blocks. */
+    /** See {@link TransactionParticipant#acknowledgeOnly}. Takes the lock, and blocks. */
     public void acknowledgeOnly(InboundDelivery delivery) throws JMSException {
         session.transactions().acknowledgeOnly(consumer, delivery);
     }

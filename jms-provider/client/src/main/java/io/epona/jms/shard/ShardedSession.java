@@ -29,7 +29,7 @@ public final class ShardedSession {
     private final SessionLock lock;
     private final SendRouter router;
     private final ShardedConsumers consumers;
-    private final ShardedTransactions transactions;
+    private final CommitCoordinator transactions;
     private final ShardedXaBranches branches;
     private final Consumer<ShardedSession> onClosed;
 
@@ -50,7 +50,7 @@ public final class ShardedSession {
         this.lock = shards.lock();
         this.router = new SendRouter(shards, uri.option(UriOption.SEND_TIMEOUT_MS));
         this.consumers = new ShardedConsumers(shards);
-        this.transactions = new ShardedTransactions(shards, resources.platform());
+        this.transactions = new CommitCoordinator(shards, resources.platform());
         this.branches = new ShardedXaBranches(shards, resources);
         this.onClosed = onClosed;
     }
@@ -116,7 +116,7 @@ public final class ShardedSession {
         return consumers;
     }
 
-    public ShardedTransactions transactions() {
+    public CommitCoordinator transactions() {
         return transactions;
     }
 

@@ -88,6 +88,11 @@ public final class XaRequestSender {
         }
     }
 
+    /** Whether {@link #awaitEarlierCommits} would block. Lock held. */
+    public boolean hasEarlierCommits() {
+        return !uncommitted.isEmpty();
+    }
+
     /** Blocks until this shard has the session's earlier cross-shard commits, which a later transaction must not overtake. Lock held. */
     public void awaitEarlierCommits() throws JMSException {
         assert lock.isHeld();

@@ -16,10 +16,11 @@ import io.epona.protocol.ErrorCode;
 import jakarta.jms.JMSException;
 
 /**
- * Commits, rolls back and recovers a session. Explicit acknowledgements are here too, because they are sent as commits.
- * Any thread; blocking methods take the session lock and wait through a reconnect.
+ * One shard's part of a session's local transaction, which commits and rolls back when the session's coordinator says so. Single
+ * acknowledgements are here too, because they are sent as commits.
+ * Any thread; blocking methods wait through a reconnect.
  */
-public final class SessionTransactionControl {
+public final class TransactionParticipant {
     private final SessionLink link;
     private final SessionLock lock;
     private final SessionXaBranches.Owner session;
@@ -30,10 +31,7 @@ public final class SessionTransactionControl {
     private final boolean isTransacted;
     private final ConsumerRollbackHandler rollbackHandler;
 
-    /** Set while the application may still ask for the outcome of a commit that the broker has forgotten. */
-    private ErrorCodeAndText forgottenCommit;
-
-    SessionTransactionControl(
+    TransactionParticipant(
             SessionLink link,
             SessionXaBranches.Owner session,
             SendFlowControlWindow sends,
@@ -87,14 +85,9 @@ public final class SessionTransactionControl {
         return transaction.rollbackCause();
     }
 
-    /** Whether there is a commit whose outcome the application has not learned. Lock held. */
-    public boolean hasUnsettledCommit() {
-        return transaction.hasUnsettledCommit();
-    }
-
-    /** Waits for a commit whose caller was interrupted or timed out, and throws if it was rejected. Lock held. */
-    public void checkLastCommit() throws JMSException {
-        throwIfRejected(transaction.awaitSettled());
+    /** See {@link LocalTransactionState#hasRejectedCommit}. Lock held. */
+    public boolean hasRejectedCommit() {
+        return transaction.hasRejectedCommit();
     }
 
     /** The exception for a commit or acknowledgement that has had no effect. */
@@ -102,64 +95,33 @@ public final class SessionTransactionControl {
         return isTransacted ? LocalTransactionState.rolledBack(reason) : LocalTransactionState.lostToOtherConsumer();
     }
 
-    /** Returns and clears the error of the last commit if the broker has forgotten its outcome; else null. Lock held. */
-    public ErrorCodeAndText takeForgottenCommit() {
-        ErrorCodeAndText taken = forgottenCommit;
-        forgottenCommit = null;
-        return taken;
+    /** Whether {@link #beginCommit} may be called now. Lock held. */
+    public boolean canCommit() {
+        return link.allows(LinkCall.EXCHANGE) && !isRecovering();
+    }
+
+    /** Blocks until {@link #canCommit} holds. Lock held. */
+    public void awaitCanCommit() throws JMSException {
+        link.await(this::canCommit, link.responseWait(isTransacted ? "commit" : "acknowledge"));
+    }
+
+    /** Sends the commit of the current work. Lock held. */
+    public LocalTransactionState.Commit beginCommit() {
+        return transaction.commit();
     }
 
     /**
-     * Commits or, in a session that is not transacted, acknowledges everything delivered: atomically, and with an outcome that is known even
-     * after a reconnect. Blocks until it is durable. After an interrupt or a timeout, the next call on the session first waits for the outcome.
+     * Blocks until the broker has responded to a commit. Lock held.
      *
-     * @throws JMSException of {@link #rejected} if it has had no effect; the messages are then redelivered
+     * @return null if it is durable; otherwise the exception for the application, and a rollback must follow
      */
-    public void commit() throws JMSException {
-        String what = isTransacted ? "commit" : "acknowledge";
-        lock.lock();
-        try {
-            session.checkNotEnded();
-            throwIfRejected(transaction.awaitSettled());
-            link.await(this::canCommit, link.responseWait(what));
-            // A close may have rolled the transaction back meanwhile, which leaves it empty but not committed.
-            session.checkNotEnded();
-            throwIfRejected(transaction.rollbackCause());
-            if (!transaction.isEmpty()) {
-                forgottenCommit = null;
-                transaction.commit();
-                throwIfRejected(transaction.awaitSettled());
-                session.forgetSettled();
-            } else if (forgottenCommit != null) {
-                // A repeated commit asks for the outcome, and a normal return would claim success.
-                throw forgottenCommit.toException();
-            }
-        } finally {
-            lock.unlock();
+    public JMSException awaitCommit(LocalTransactionState.Commit commit) throws JMSException {
+        ErrorCodeAndText rejection = commit.await();
+        if (rejection == null) {
+            session.forgetSettled();
+            return null;
         }
-    }
-
-    /** An empty transaction needs no broker: listener containers commit one after each receive that times out. */
-    private boolean canCommit() {
-        return link.allows(LinkCall.EXCHANGE) && !isRecovering() || transaction.isEmpty() && link.isAlive();
-    }
-
-    /** A rejected commit has had no effect; the broker still needs to be told that the transaction is over. */
-    private void throwIfRejected(ErrorCodeAndText reason) throws JMSException {
-        if (reason == null) {
-            return;
-        }
-        boolean isForgotten = reason.code() == ErrorCode.OUTCOME_UNKNOWN;
-        forgottenCommit = isForgotten && isTransacted ? reason : null;
-        JMSException outcome = isForgotten ? reason.toException() : rejected(reason);
-        try {
-            recoverAll();
-        } catch (JMSException e) {
-            // After a timeout or an interrupt the application would commit again, and the empty transaction would
-            // succeed.
-            outcome.addSuppressed(e);
-        }
-        throw outcome;
+        return rejection.code() == ErrorCode.OUTCOME_UNKNOWN ? rejection.toException() : rejected(rejection);
     }
 
     /**
@@ -190,14 +152,9 @@ public final class SessionTransactionControl {
         }
     }
 
-    /**
-     * Waits for the outcome of the last commit, and returns whether a rollback has anything to undo. Lock held.
-     */
-    public boolean needsRecovery() throws JMSException {
-        session.checkNotEnded();
-        forgottenCommit = null;
-        return transaction.awaitSettled() != null
-                || transaction.hasRejectedCommit()
+    /** Whether a rollback has anything to undo. Lock held. */
+    public boolean needsRecovery() {
+        return transaction.hasRejectedCommit()
                 || (link.isSkipped(LinkCall.SHARD_EXCHANGE) ? hasWork() : !transaction.isEmpty())
                 || receiving.hasLoaded();
     }

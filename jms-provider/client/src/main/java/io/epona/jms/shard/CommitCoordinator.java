@@ -1,0 +1,331 @@
+package io.epona.jms.shard;
+
+import io.epona.jms.errors.JmsExceptionFactory;
+import io.epona.jms.link.ClientSession;
+import io.epona.jms.link.TransactionParticipant;
+import io.epona.jms.send.SendFlowControlWindow;
+import io.epona.jms.session.ClientPlatform;
+import io.epona.jms.session.ErrorCodeAndText;
+import io.epona.jms.session.RequestsAwaitingResponse;
+import io.epona.jms.session.SessionLink;
+import io.epona.jms.session.SessionLock;
+import io.epona.jms.xa.MultiShardBranch;
+import io.epona.jms.xa.SessionXaBranches;
+import io.epona.protocol.BranchXid;
+import io.epona.protocol.ErrorCode;
+import io.epona.protocol.XidFormat;
+import jakarta.jms.JMSException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.random.RandomGenerator;
+import javax.transaction.xa.XAException;
+
+/**
+ * Commits and rolls back the local transactions of a JMS session, and owns the {@linkplain CommitOutcome outcome} of the last one;
+ * {@code acknowledge()} is a commit too. Each shard is a {@link TransactionParticipant}, and a single broker is the only one. Work on
+ * one shard commits there directly. Work on several becomes a {@linkplain MultiShardBranch cross-shard transaction}. Any thread;
+ * methods block through a reconnect, and take the session lock themselves.
+ */
+public final class CommitCoordinator {
+    private final SessionShards shards;
+    private final SessionLock lock;
+    private final ClientPlatform platform;
+    /** Null until the first cross-shard transaction. */
+    private RandomGenerator random;
+
+    private CommitOutcome outcome = CommitOutcome.NONE;
+
+    CommitCoordinator(SessionShards shards, ClientPlatform platform) {
+        this.shards = shards;
+        this.lock = shards.lock();
+        this.platform = platform;
+    }
+
+    private void moveTo(CommitOutcome next) {
+        if (!outcome.permits(next)) {
+            throw new IllegalStateException("illegal commit outcome transition: from=" + outcome + " to=" + next);
+        }
+        if (outcome == CommitOutcome.RUNNING) {
+            lock.signalResponse();
+        }
+        outcome = next;
+    }
+
+    /** Lock held. */
+    void beforeSend() throws JMSException {
+        if (shards.isTransacted()) {
+            settleLastCommit();
+        }
+    }
+
+    /**
+     * Commits or, in a session that is not transacted, acknowledges everything delivered: atomically, and with an outcome that is known even
+     * after a reconnect. Blocks until it is durable. After an interrupt or a timeout, the next call on the session first waits for the outcome.
+     *
+     * @throws JMSException with {@link ErrorCode#TRANSACTION_ROLLED_BACK} or {@link ErrorCode#TAKEN_BY_OTHERS} if it has had no effect;
+     *     the messages are then redelivered
+     */
+    public void commit() throws JMSException {
+        lock.lock();
+        try {
+            shards.checkOpen();
+            List<ClientSession> working;
+            do {
+                settleLastCommit();
+                working = awaitWorking();
+            } while (!outcome.isSettled());
+            if (working.size() == 1) {
+                ClientSession only = working.get(0);
+                moveTo(new CommitOutcome.Pending(only, only.transactions().beginCommit()));
+                rollBackIfFailed(awaitOutcome());
+            } else if (!working.isEmpty()) {
+                moveTo(CommitOutcome.RUNNING);
+                rollBackIfFailed(decide(prepare(working)));
+            } else if (outcome instanceof CommitOutcome.Forgotten forgotten) {
+                // A repeated commit asks for the outcome, and a normal return would claim success.
+                throw forgotten.cause().toException();
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Waits for a commit whose caller was interrupted or timed out. If it has failed, so does the work done since. */
+    private void settleLastCommit() throws JMSException {
+        while (!outcome.isSettled()) {
+            rollBackIfFailed(awaitOutcome());
+        }
+    }
+
+    /**
+     * Blocks until the last commit is settled.
+     *
+     * @return why it has failed, or null
+     */
+    private JMSException awaitOutcome() throws JMSException {
+        if (outcome instanceof CommitOutcome.Pending pending) {
+            JMSException failure = pending.session().transactions().awaitCommit(pending.commit());
+            if (outcome == pending) {
+                settle(failure);
+            }
+            return failure;
+        } else if (outcome instanceof CommitOutcome.Undecided undecided) {
+            moveTo(CommitOutcome.RUNNING);
+            return decide(undecided.branch());
+        } else if (outcome instanceof CommitOutcome.Unknown unknown) {
+            throw unknown.cause().toException();
+        }
+        shards.link().await(() -> outcome != CommitOutcome.RUNNING, SessionLink.Wait.unlimited("commit"));
+        return null;
+    }
+
+    private void settle(JMSException failure) {
+        boolean isForgotten = failure != null && isUnknown(failure) && shards.isTransacted();
+        moveTo(isForgotten ? new CommitOutcome.Forgotten(SendFlowControlWindow.FORGOTTEN) : CommitOutcome.NONE);
+    }
+
+    private static boolean isUnknown(JMSException failure) {
+        return ErrorCode.OUTCOME_UNKNOWN.label().equals(failure.getErrorCode());
+    }
+
+    /**
+     * Returns the sessions that have work, once all can commit at the same time. An empty transaction needs no broker: listener
+     * containers commit one after each receive that times out.
+     */
+    private List<ClientSession> awaitWorking() throws JMSException {
+        List<ClientSession> working = working();
+        try {
+            while (!canCommit(working)) {
+                for (ClientSession session : working) {
+                    session.transactions().awaitCanCommit();
+                    session.branches().requests().awaitEarlierCommits();
+                }
+                working = working();
+            }
+        } catch (JMSException e) {
+            if (shards.count() == 1) {
+                throw e;
+            }
+            // The session can go on with the other shards, but not with this transaction.
+            checkUsable();
+            abort(rejected(e.getMessage()));
+        }
+        // A close may have rolled the transaction back meanwhile, and so may the removal of a shard.
+        checkUsable();
+        for (int i = 0; i < working.size(); i++) {
+            TransactionParticipant participant = working.get(i).transactions();
+            if (participant.rollbackCause() != null) {
+                abort(participant.rejected(participant.rollbackCause()));
+            }
+        }
+        return working;
+    }
+
+    private static boolean canCommit(List<ClientSession> working) {
+        for (int i = 0; i < working.size(); i++) {
+            ClientSession session = working.get(i);
+            if (!session.transactions().canCommit()
+                    || session.branches().requests().hasEarlierCommits()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private void checkUsable() throws JMSException {
+        shards.checkOpen();
+        shards.link().checkAlive();
+    }
+
+    private List<ClientSession> working() {
+        List<ClientSession> sessions = shards.all();
+        if (sessions.size() == 1) {
+            return sessions.get(0).transactions().hasWork() ? sessions : List.of();
+        }
+        return select(TransactionParticipant::hasWork);
+    }
+
+    private List<ClientSession> select(Predicate<TransactionParticipant> isSelected) {
+        return shards.all().stream()
+                .filter(session -> isSelected.test(session.transactions()))
+                .toList();
+    }
+
+    private MultiShardBranch prepare(List<ClientSession> working) throws JMSException {
+        random = random == null ? platform.newRandom() : random;
+        byte[] globalId = ByteBuffer.allocate(2 * Long.BYTES)
+                .putLong(shards.first().producerId())
+                .putLong(random.nextLong())
+                .array();
+        BranchXid xid = BranchXid.of(XidFormat.CROSS_SHARD.id(), globalId, new byte[0]);
+        SortedMap<Integer, SessionXaBranches> sessions = new TreeMap<>();
+        for (ClientSession session : working) {
+            session.branches().adoptLocalTransaction(xid);
+            sessions.put(session.shard(), session.branches());
+        }
+        MultiShardBranch branch = new MultiShardBranch(xid, sessions);
+        try {
+            branch.prepare();
+            return branch;
+        } catch (XAException e) {
+            moveTo(CommitOutcome.NONE);
+            throw rejected(e.getMessage());
+        }
+    }
+
+    /** Commits a prepared cross-shard transaction, and returns like {@link #awaitOutcome}. */
+    private JMSException decide(MultiShardBranch branch) throws JMSException {
+        JMSException failure = null;
+        try {
+            branch.commit();
+        } catch (XAException e) {
+            failure = e.errorCode == XAException.XA_HEURHAZ
+                    ? SendFlowControlWindow.FORGOTTEN.toException()
+                    : rejected(e.getMessage());
+        } catch (JMSException e) {
+            moveTo(new CommitOutcome.Undecided(branch));
+            if (shards.isClosing()) {
+                abandon();
+            }
+            throw isUnknown(e)
+                    ? e
+                    : JmsExceptionFactory.of(
+                            ErrorCode.OUTCOME_UNKNOWN, "outcome of the commit is unknown: " + e.getMessage(), e);
+        }
+        settle(failure);
+        return failure;
+    }
+
+    /**
+     * Notes that a shard was removed. Lock held.
+     *
+     * @return whether all work on it was settled
+     */
+    boolean onRemoved(ClientSession session) {
+        if (outcome instanceof CommitOutcome.Pending pending && pending.session() == session) {
+            moveTo(new CommitOutcome.Unknown(new ErrorCodeAndText(
+                    ErrorCode.OUTCOME_UNKNOWN,
+                    "outcome of the commit is unknown: shard was removed: shard=" + session.shard())));
+        }
+        return !(outcome instanceof CommitOutcome.Undecided || outcome instanceof CommitOutcome.Unknown)
+                && !session.transactions().hasWork();
+    }
+
+    /** Leaves an undecided transaction to the shards, because the session is closed. */
+    void abandon() {
+        lock.lock();
+        try {
+            if (outcome instanceof CommitOutcome.Undecided undecided) {
+                moveTo(CommitOutcome.NONE);
+                undecided.branch().forget(true);
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private JMSException rejected(String reason) {
+        return shards.first().transactions().rejected(new ErrorCodeAndText(ErrorCode.TRANSACTION_ROLLED_BACK, reason));
+    }
+
+    /** Ends a transaction that cannot commit, before anything was sent for its commit. */
+    private void abort(JMSException failure) throws JMSException {
+        dropForgotten();
+        rollBackIfFailed(failure);
+    }
+
+    private void dropForgotten() {
+        if (outcome instanceof CommitOutcome.Forgotten) {
+            moveTo(CommitOutcome.NONE);
+        }
+    }
+
+    /** Rolls back the current work on all shards, and throws the failure, unless it is null. */
+    private void rollBackIfFailed(JMSException failure) throws JMSException {
+        if (failure == null) {
+            return;
+        }
+        try {
+            rollBack(select(participant -> participant.hasWork() || participant.hasRejectedCommit()));
+        } catch (JMSException e) {
+            // After a timeout or an interrupt the application would commit again, and the empty transaction would succeed.
+            failure.addSuppressed(e);
+        }
+        throw failure;
+    }
+
+    /** Blocks until the reachable shards have requeued the unacknowledged messages and rolled back the transaction. */
+    public void recover() throws JMSException {
+        lock.lock();
+        try {
+            checkNotEnded();
+            while (!outcome.isSettled()) {
+                awaitOutcome();
+            }
+            dropForgotten();
+            checkNotEnded();
+            rollBack(select(TransactionParticipant::needsRecovery));
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void checkNotEnded() throws JMSException {
+        for (ClientSession session : shards.all()) {
+            session.checkNotEnded();
+        }
+    }
+
+    /** All shards begin before any is awaited: after a timeout, a commit must not find a part of the work. */
+    private static void rollBack(List<ClientSession> sessions) throws JMSException {
+        List<RequestsAwaitingResponse.Request> requests = sessions.stream()
+                .map(session -> session.transactions().beginRecovery())
+                .toList();
+        for (int i = 0; i < sessions.size(); i++) {
+            sessions.get(i).transactions().awaitRecovery(requests.get(i));
+        }
+    }
+}
