@@ -1,7 +1,7 @@
 package io.epona.jms;
 
 import io.epona.jms.shard.ShardedConnection;
-import io.epona.jms.shard.ShardedXaBranches;
+import io.epona.jms.shard.XaCoordinator;
 import io.epona.jms.xa.XaBranchInfo;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.ErrorCode;
@@ -26,7 +26,7 @@ final class EponaXAResource implements XAResource {
 
     private final JmsSessionState state;
     private final ShardedConnection connection;
-    private final ShardedXaBranches branches;
+    private final XaCoordinator branches;
     /** 0 for the broker's default. */
     private volatile int timeoutSeconds;
     /** The broker's default; 0 until it has been queried. */

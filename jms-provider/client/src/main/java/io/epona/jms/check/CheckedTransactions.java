@@ -7,7 +7,7 @@ import io.epona.jms.link.Credentials;
 import io.epona.jms.link.SharedClientResources;
 import io.epona.jms.shard.ShardedConnection;
 import io.epona.jms.shard.ShardedSession;
-import io.epona.jms.shard.ShardedXaBranches;
+import io.epona.jms.shard.XaCoordinator;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.EponaUri;
@@ -38,14 +38,14 @@ public final class CheckedTransactions implements AutoCloseable {
     private final CheckSettings settings;
     private final ShardedConnection link;
     /** Completes transactions, whichever session or process started them. */
-    private final ShardedXaBranches branches;
+    private final XaCoordinator branches;
 
     private final XAConnection connection;
     /** The pool of idle sessions; guarded by itself. */
     private final Deque<XASession> idle = new ArrayDeque<>();
 
     private CheckedTransactions(
-            CheckSettings settings, ShardedConnection link, ShardedXaBranches branches, XAConnection connection) {
+            CheckSettings settings, ShardedConnection link, XaCoordinator branches, XAConnection connection) {
         this.settings = settings;
         this.link = link;
         this.branches = branches;

@@ -36,8 +36,12 @@ final class ShardedBranchCompleter {
         if (placement == null) {
             return completeUnknown(verb, xid);
         }
+        if (verb == BranchVerb.ROLLBACK && !placement.isAssociated()) {
+            placement.seal();
+        }
         try {
             int result = complete(verb, placement);
+            placement.seal();
             if (verb != BranchVerb.PREPARE || result == XAResource.XA_RDONLY) {
                 resources
                         .placements()

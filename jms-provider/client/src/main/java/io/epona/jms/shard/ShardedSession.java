@@ -30,7 +30,7 @@ public final class ShardedSession {
     private final SendRouter router;
     private final ShardedConsumers consumers;
     private final CommitCoordinator transactions;
-    private final ShardedXaBranches branches;
+    private final XaCoordinator branches;
     private final Consumer<ShardedSession> onClosed;
 
     /**
@@ -51,7 +51,7 @@ public final class ShardedSession {
         this.router = new SendRouter(shards, uri.option(UriOption.SEND_TIMEOUT_MS));
         this.consumers = new ShardedConsumers(shards);
         this.transactions = new CommitCoordinator(shards, resources.platform());
-        this.branches = new ShardedXaBranches(shards, resources);
+        this.branches = new XaCoordinator(shards, resources);
         this.onClosed = onClosed;
     }
 
@@ -120,7 +120,7 @@ public final class ShardedSession {
         return transactions;
     }
 
-    public ShardedXaBranches branches() {
+    public XaCoordinator branches() {
         return branches;
     }
 

@@ -22,6 +22,7 @@ public final class BranchPlacements {
         private volatile String rollbackReason;
         private volatile boolean isPreparedAcrossShards;
         private volatile boolean isCommitRequested;
+        private volatile boolean isSealed;
         private volatile boolean isOver;
 
         private Placement(BranchXid xid) {
@@ -94,6 +95,16 @@ public final class BranchPlacements {
 
         public void onCommitRequested() {
             isCommitRequested = true;
+        }
+
+        /** Notes that the branch is prepared, or that its rollback has begun. */
+        public void seal() {
+            isSealed = true;
+        }
+
+        /** Whether its sessions can still resume or end their parts. */
+        public boolean isOpen() {
+            return !isSealed && !isOver;
         }
 
         public boolean isOver() {

@@ -20,15 +20,13 @@ import io.epona.protocol.wire.BranchVerb;
 import jakarta.jms.JMSException;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 
 /**
- * Associates a session with XA branches. Between {@link #start} and {@link #end}, its sends and receives belong to the
- * branch. Any thread; blocking methods are marked, and wait through an outage. Methods that end or complete a branch
+ * One shard's parts of a session's XA branches. The session's coordinator decides when a part starts and ends; between
+ * {@link #start} and {@link #end}, the sends and receives on this shard belong to the branch. Any thread; blocking methods are marked, and wait through an outage. Methods that end or complete a branch
  * also ignore interrupts: an interrupted thread typically rolls back, and nobody would retry that rollback.
  */
 public final class SessionXaBranches {
@@ -45,7 +43,6 @@ public final class SessionXaBranches {
     private final LocalTransactionState transaction;
     private final EndedXaBranchParts ended;
 
-    private final Set<BranchXid> suspended = new HashSet<>();
     private final XaEndRequestTracker ends;
     private final UnpreparedXaWork work;
     private final XaRequestSender requestSender;
@@ -132,7 +129,7 @@ public final class SessionXaBranches {
     }
 
     /**
-     * Associates the session with a branch. Blocks until the broker responds, unless the start is early: then the call
+     * Starts a part. Blocks until the broker responds, unless the start is early: then the call
      * that completes the branch reports a rejection.
      *
      * @param timeoutMs after which the broker rolls back a new branch unless it is prepared, 0 for the broker's default
@@ -166,7 +163,6 @@ public final class SessionXaBranches {
                 // The broker holds back the groups that earlier parts consumed from until it has this frame.
                 writer.writeAwaited(XaRequestEncoder.start(sessionNumber, part));
             }
-            suspended.remove(xid);
         } finally {
             lock.unlock();
         }
@@ -219,49 +215,28 @@ public final class SessionXaBranches {
     private void checkStart(BranchXid xid, BranchStart kind) throws XAException {
         if (work.current() != null) {
             throw XaResponse.failure(
-                    XAException.XAER_PROTO,
-                    "session is already associated with an XA branch: xid="
-                            + work.current().xid());
+                    XAException.XAER_PROTO, "another thread is starting a branch: xid=" + work.current().xid());
         } else if (kind == BranchStart.BEGIN && participants.firstPart(xid).isPresent()) {
             // The broker may not know that branch yet.
-            throw XaResponse.failure(XAException.XAER_DUPID, "branch exists: xid=" + xid);
+            throw XaResponse.duplicateBranch(xid);
         } else if (kind == BranchStart.JOIN && participants.of(xid).isEmpty()) {
-            // After a broker restart, neither process would notice that the other's part is missing.
-            throw XaResponse.failure(
-                    XAException.XAER_NOTA,
-                    "cannot join an XA branch that no session of this process has started: xid=" + xid);
-        } else if (kind == BranchStart.RESUME && !suspended.contains(xid)) {
-            int code = ended.of(xid).isEmpty() ? XAException.XAER_NOTA : XAException.XAER_PROTO;
-            throw XaResponse.failure(code, "branch is not suspended: xid=" + xid);
+            throw XaResponse.unknownJoin(xid);
         }
     }
 
     /**
-     * Suspends or ends the association with a branch. Blocks until the broker has all its work, unless the end is
+     * Ends the current part, if it is one of this branch. Blocks until the broker has all its work, unless the end is
      * early: then the call that completes the branch waits for that.
      */
     public void end(BranchXid xid, BranchEnd kind) throws JMSException, XAException {
         lock.lock();
         try {
-            boolean isEarly = false;
-            SessionXaBranchPart part = work.isActive() && work.current().xid().equals(xid) ? work.current() : null;
-            if (part == null) {
-                part = ended.last(xid);
-                if (kind == BranchEnd.SUSPEND) {
-                    throw XaResponse.failure(
-                            XAException.XAER_PROTO, "session is not associated with this XA branch: xid=" + xid);
-                }
-                suspended.remove(xid);
-                if (kind == BranchEnd.SUCCESS) {
-                    // The broker already has the work. WildFly ends a joined part twice: when its connection closes,
-                    // and at commit.
-                    return;
-                }
-                part.endWith(kind, part.ranges(), ends.begin(false));
-            } else {
-                isEarly = ends.isEarly(kind);
-                endCurrent(kind, isEarly);
+            if (!isActiveIn(xid)) {
+                return;
             }
+            SessionXaBranchPart part = work.current();
+            boolean isEarly = ends.isEarly(kind);
+            endCurrent(kind, isEarly);
             if (isEarly && link.allows(LinkCall.ORDERED_FRAME) && part.firstPart().isPresent()) {
                 writer.writeDeferred(XaRequestEncoder.end(sessionNumber, part));
             } else {
@@ -273,6 +248,22 @@ public final class SessionXaBranches {
         } finally {
             lock.unlock();
         }
+    }
+
+    private boolean isActiveIn(BranchXid xid) {
+        return work.isActive() && work.current().xid().equals(xid);
+    }
+
+    /** Fails the last part of a branch, also if that has ended. Blocks until the broker responds. Lock held. */
+    public void fail(BranchXid xid) throws JMSException, XAException {
+        if (isActiveIn(xid)) {
+            end(xid, BranchEnd.FAIL);
+            return;
+        }
+        SessionXaBranchPart part = ended.last(xid);
+        part.endWith(BranchEnd.FAIL, part.ranges(), ends.begin(false));
+        writeEnd(part);
+        awaitEnd(part);
     }
 
     private void endCurrent(BranchEnd kind, boolean isEarly) {
@@ -314,8 +305,6 @@ public final class SessionXaBranches {
         if (response.code() != XAResource.XA_OK || part.end() == BranchEnd.FAIL) {
             participants.addLostParts(part.xid(), ended.of(part.xid()).size());
             drop(part.xid());
-        } else if (part.end() == BranchEnd.SUSPEND) {
-            suspended.add(part.xid());
         }
         response.check();
     }
@@ -476,7 +465,6 @@ public final class SessionXaBranches {
     /** Forgets the branch's parts, which need no replay any more. Lock held. */
     private void drop(BranchXid xid) {
         assert lock.isHeld();
-        suspended.remove(xid);
         work.drop(xid);
         owner.forgetSettled();
     }

@@ -52,4 +52,16 @@ public record XaResponse(int code, String text) {
     public static XaResponse rolledBack(int code, String text) {
         return new XaResponse(code, ErrorCode.TRANSACTION_ROLLED_BACK.label() + " " + text);
     }
+
+    /** The error for the start of a branch whose Xid is in use. */
+    public static XAException duplicateBranch(BranchXid xid) {
+        return failure(XAException.XAER_DUPID, "branch exists: xid=" + xid);
+    }
+
+    /** The error for a join across processes. After a broker restart, neither would notice that the other's part is missing. */
+    public static XAException unknownJoin(BranchXid xid) {
+        return failure(
+                XAException.XAER_NOTA,
+                "cannot join an XA branch that no session of this process has started: xid=" + xid);
+    }
 }

@@ -18,40 +18,30 @@ import io.epona.protocol.wire.BranchVerb;
 import jakarta.jms.JMSException;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 
 /**
- * Associates a session with XA branches. A branch starts on a shard when it is first needed there: before a send, or at the end of an
+ * Starts and ends the XA branches of a JMS session, whose {@link XaAssociation} it owns; the shards only take part. A branch starts on a shard when it is first needed there: before a send, or at the end of an
  * association that has received from it. Without shards it starts at once. Any thread; methods block like those of {@link SessionXaBranches}.
  */
-public final class ShardedXaBranches {
+public final class XaCoordinator {
     private final SessionShards shards;
     private final SessionLock lock;
     private final BranchPlacements placements;
     private final ShardedBranchCompleter completer;
     private final EndedXaBranchGuard guard = new EndedXaBranchGuard();
-    /** The uncompleted branches that the session has taken part in. */
-    private final Map<BranchXid, BranchPlacements.Placement> known = new HashMap<>();
+    private final XaAssociation association = new XaAssociation();
 
-    private final Set<BranchXid> suspended = new HashSet<>();
-    private volatile BranchPlacements.Placement current;
     private long timeoutMs;
-    /** Whether the association has ended on only some shards. */
-    private boolean isEnding;
-
     private boolean hasWithheldDelivery;
     private WeakReference<XAResource> resource = new WeakReference<>(null);
 
-    ShardedXaBranches(SessionShards shards, SharedClientResources resources) {
+    XaCoordinator(SessionShards shards, SharedClientResources resources) {
         this.shards = shards;
         this.lock = shards.lock();
         this.placements = resources.placements();
@@ -66,7 +56,7 @@ public final class ShardedXaBranches {
 
     /** Whether the session is between a start and an end. */
     public boolean isAssociated() {
-        return current != null;
+        return association.current() != null;
     }
 
     /** See {@link EndedXaBranchGuard#check}. Lock held. */
@@ -81,8 +71,8 @@ public final class ShardedXaBranches {
 
     /** Whether a message may be delivered now; if not, the consumers are woken when it may. Lock held. */
     public boolean mayDeliver() {
-        hasWithheldDelivery |= isEnding;
-        return !isEnding;
+        hasWithheldDelivery |= association.isEnding();
+        return !association.isEnding();
     }
 
     /** A message listener of the session has returned. Lock held. */
@@ -120,82 +110,96 @@ public final class ShardedXaBranches {
     public void start(BranchXid xid, BranchStart kind, long branchTimeoutMs, boolean inListener)
             throws JMSException, XAException {
         boolean isSharded = shards.map() != null;
-        if (isSharded) {
-            checkStart(xid, kind);
-        } else {
-            shards.first().branches().start(xid, kind, branchTimeoutMs, true);
-        }
-        BranchPlacements.Placement found = kind == BranchStart.BEGIN ? null : placements.find(xid);
-        BranchPlacements.Placement placement = found == null ? placements.create(xid) : found;
-        if (!isSharded) {
-            placement.add(0);
-            placement.onUsed(0);
-        }
-        wakeIf(() -> {
-            known.values().removeIf(BranchPlacements.Placement::isOver);
-            known.put(xid, placement);
-            suspended.retainAll(known.keySet());
-            suspended.remove(xid);
-            placement.addAssociations(1);
-            current = placement;
-            timeoutMs = branchTimeoutMs;
-            return guard.onStarted(inListener);
-        });
-        if (isSharded && kind != BranchStart.BEGIN) {
-            // A shard holds back the groups that the branch has consumed from until a session is in it again.
-            enlistIf(session -> ShardSets.contains(placement.shards(), session.shard()));
-        }
-    }
-
-    private void checkStart(BranchXid xid, BranchStart kind) throws JMSException, XAException {
         lock.lock();
         try {
-            shards.link().checkAlive();
-            BranchPlacements.Placement placement = placements.find(xid);
-            if (current != null) {
-                throw XaResponse.failure(
-                        XAException.XAER_PROTO,
-                        "session is already associated with an XA branch: xid=" + current.xid());
-            } else if (kind == BranchStart.BEGIN && placement != null) {
-                throw XaResponse.failure(XAException.XAER_DUPID, "branch exists: xid=" + xid);
-            } else if (kind != BranchStart.BEGIN && placement == null) {
-                throw XaResponse.failure(
-                        XAException.XAER_NOTA, "no session of this process has started this XA branch: xid=" + xid);
-            } else if (kind == BranchStart.RESUME && !suspended.contains(xid)) {
-                throw XaResponse.failure(XAException.XAER_PROTO, "branch is not suspended: xid=" + xid);
-            }
+            association.beginStart(xid, kind);
         } finally {
             lock.unlock();
         }
+        BranchPlacements.Placement placement = null;
+        try {
+            placement = isSharded ? placeOnShards(xid, kind) : startAtOnce(xid, kind, branchTimeoutMs);
+        } finally {
+            finishStart(placement, branchTimeoutMs, inListener);
+        }
+        if (isSharded && kind != BranchStart.BEGIN) {
+            // A shard holds back the groups that the branch has consumed from until a session is in it again.
+            enlistOn(placement.shards());
+        }
+    }
+
+    private BranchPlacements.Placement startAtOnce(BranchXid xid, BranchStart kind, long branchTimeoutMs)
+            throws JMSException, XAException {
+        shards.first().branches().start(xid, kind, branchTimeoutMs, true);
+        BranchPlacements.Placement found = kind == BranchStart.BEGIN ? null : placements.find(xid);
+        BranchPlacements.Placement placement = found == null ? placements.create(xid) : found;
+        placement.add(0);
+        placement.onUsed(0);
+        return placement;
+    }
+
+    /** No shard is asked yet, so this responds as a broker would. */
+    private BranchPlacements.Placement placeOnShards(BranchXid xid, BranchStart kind) throws JMSException, XAException {
+        lock.lock();
+        try {
+            shards.link().checkAlive();
+        } finally {
+            lock.unlock();
+        }
+        BranchPlacements.Placement placement = placements.find(xid);
+        if (kind == BranchStart.BEGIN && placement != null) {
+            throw XaResponse.duplicateBranch(xid);
+        } else if (kind != BranchStart.BEGIN && placement == null) {
+            throw XaResponse.unknownJoin(xid);
+        }
+        return placement == null ? placements.create(xid) : placement;
+    }
+
+    /** @param placement null if the start has failed */
+    private void finishStart(BranchPlacements.Placement placement, long branchTimeoutMs, boolean inListener) {
+        wakeIf(() -> {
+            if (placement == null) {
+                association.onStartFailed();
+                return false;
+            }
+            association.onStarted(placement);
+            timeoutMs = branchTimeoutMs;
+            return guard.onStarted(inListener);
+        });
     }
 
     /** Starts the current branch, if there is one, on the shard of a send. Lock held. */
     void beforeSend(ClientSession session) throws JMSException {
         guard.check();
-        if (current != null && !isEnding) {
+        if (isAssociated() && !association.isEnding()) {
             enlist(session);
         }
     }
 
     /** Notes that a send stays on the shard that {@link #beforeSend} was given. Lock held. */
     void onRouted(ClientSession session) {
-        if (current != null) {
-            current.onUsed(session.shard());
+        if (isAssociated()) {
+            association.current().onUsed(session.shard());
         }
     }
 
     /** A shard was removed with messages that the session has received. Lock held. */
     void onLostWork() {
-        if (current != null) {
-            current.markRollbackOnly(ShardedSession.LOST_WORK.text());
+        if (isAssociated()) {
+            association.current().markRollbackOnly(ShardedSession.LOST_WORK.text());
         }
     }
 
     /** Has the branch take over what the session has received, which the close would requeue. */
     void beforeClose() {
-        if (current != null) {
+        if (isAssociated()) {
             enlistIf(session -> session.transactions().hasWork());
         }
+    }
+
+    private void enlistOn(int set) {
+        ShardSets.list(set).forEach(shards::find);
+        enlistIf(session -> ShardSets.contains(set, session.shard()));
     }
 
     /** A failure shows when the branch ends. Ignores interrupts, like the end of a branch. */
@@ -205,7 +209,7 @@ public final class ShardedXaBranches {
         try {
             for (ClientSession session : shards.all()) {
                 try {
-                    if (current != null && isNeeded.test(session)) {
+                    if (isAssociated() && isNeeded.test(session)) {
                         enlist(session);
                     }
                 } catch (JMSException e) {
@@ -222,8 +226,8 @@ public final class ShardedXaBranches {
 
     /** Any failure makes the branch rollback-only, except the removal of a shard that it has not used. Lock held. */
     private void enlist(ClientSession session) throws JMSException {
-        BranchPlacements.Placement placement = current;
-        boolean wasEnding = isEnding;
+        BranchPlacements.Placement placement = association.current();
+        boolean wasEnding = association.isEnding();
         if (session.transactions().hasWork()) {
             placement.onUsed(session.shard());
         }
@@ -243,7 +247,7 @@ public final class ShardedXaBranches {
                                 timeoutMs,
                                 false);
                 placement.add(session.shard());
-                if (current == placement && isEnding == wasEnding) {
+                if (association.current() == placement && association.isEnding() == wasEnding) {
                     return;
                 }
                 // Another thread has ended the association meanwhile, without this shard.
@@ -269,6 +273,8 @@ public final class ShardedXaBranches {
             endAgain(xid, kind);
             return;
         }
+        // After a timeout or an interrupt, the session's part may still be alive.
+        XaAssociation.Exit exit = XaAssociation.Exit.ENDED;
         try {
             if (shards.map() != null && kind == BranchEnd.FAIL) {
                 placement.markRollbackOnly("ended with TMFAIL");
@@ -276,12 +282,16 @@ public final class ShardedXaBranches {
                 enlistIf(session -> session.transactions().hasWork());
             }
             endOn(shards.all().iterator(), xid, placement.rollbackReason() == null ? kind : BranchEnd.FAIL);
+            if (kind != BranchEnd.FAIL && placement.rollbackReason() != null) {
+                XaResponse.rolledBack(XAException.XA_RBCOMMFAIL, placement.rollbackReason())
+                        .check();
+            }
+            exit = XaAssociation.Exit.of(kind);
+        } catch (XAException e) {
+            exit = XaAssociation.Exit.FAILED;
+            throw e;
         } finally {
-            finishEnd(placement, kind);
-        }
-        if (kind != BranchEnd.FAIL && placement.rollbackReason() != null) {
-            XaResponse.rolledBack(XAException.XA_RBCOMMFAIL, placement.rollbackReason())
-                    .check();
+            finishEnd(placement, exit);
         }
     }
 
@@ -289,18 +299,16 @@ public final class ShardedXaBranches {
     private BranchPlacements.Placement beginEnd(BranchXid xid, BranchEnd kind) {
         lock.lock();
         try {
-            if (current == null || isEnding || !current.xid().equals(xid)) {
+            if (!association.beginEnd(xid)) {
                 return null;
-            }
-            isEnding = true;
-            if (kind != BranchEnd.SUSPEND) {
+            } else if (kind != BranchEnd.SUSPEND) {
                 guard.onEnded(xid);
                 if (guard.isBlocked()) {
-                    current.whenCommitted(() -> wakeIf(() -> guard.onCommitted(xid)));
+                    association.current().whenCommitted(() -> wakeIf(() -> guard.onCommitted(xid)));
                 }
                 lock.signalArrival();
             }
-            return current;
+            return association.current();
         } finally {
             lock.unlock();
         }
@@ -311,9 +319,7 @@ public final class ShardedXaBranches {
             throws JMSException, XAException {
         ClientSession session = sessions.next();
         try {
-            if (isEnlisted(session)) {
-                session.branches().end(xid, kind);
-            }
+            session.branches().end(xid, kind);
         } catch (JMSException e) {
             // The prepare finds out whether the branch has lost work with that shard.
             if (!isRemoved(session)) {
@@ -330,52 +336,34 @@ public final class ShardedXaBranches {
         return !shards.all().contains(session);
     }
 
-    private boolean isEnlisted(ClientSession session) {
-        lock.lock();
-        try {
-            return session.branches().work().isActive();
-        } finally {
-            lock.unlock();
-        }
-    }
-
-    private void finishEnd(BranchPlacements.Placement placement, BranchEnd kind) {
+    private void finishEnd(BranchPlacements.Placement placement, XaAssociation.Exit exit) {
         wakeIf(() -> {
             if (placement.rollbackReason() != null) {
                 // No shard's branch has these messages, and they must not become part of the next transaction.
                 shards.all().stream()
                         .filter(session -> session.transactions().hasWork())
                         .forEach(session -> session.transactions().beginRecovery());
-            } else if (kind == BranchEnd.SUSPEND) {
-                suspended.add(placement.xid());
             }
-            current = null;
-            isEnding = false;
-            placement.addAssociations(-1);
+            association.onEnded(exit);
             boolean hadWithheld = hasWithheldDelivery;
             hasWithheldDelivery = false;
             return hadWithheld;
         });
     }
 
-    /** Ends a branch that is suspended, or has ended before. */
+    /** The broker already has the work. WildFly ends a joined part twice: when its connection closes, and at commit. */
     private void endAgain(BranchXid xid, BranchEnd kind) throws JMSException, XAException {
-        if (shards.map() == null) {
-            shards.first().branches().end(xid, kind);
-            return;
-        }
         lock.lock();
         try {
-            BranchPlacements.Placement placement = known.get(xid);
-            if (placement == null || placement.isOver()) {
-                throw XaResponse.failure(XAException.XAER_NOTA, "session has no part in this branch: xid=" + xid);
-            } else if (kind == BranchEnd.SUSPEND) {
-                throw XaResponse.failure(
-                        XAException.XAER_PROTO, "session is not associated with this XA branch: xid=" + xid);
-            } else if (kind == BranchEnd.FAIL) {
+            BranchPlacements.Placement placement = association.endAgain(xid, kind);
+            if (kind != BranchEnd.FAIL) {
+                return;
+            } else if (shards.map() == null) {
+                shards.first().branches().fail(xid);
+            } else {
                 placement.markRollbackOnly("ended with TMFAIL");
             }
-            suspended.remove(xid);
+            association.onFailed(placement);
         } finally {
             lock.unlock();
         }
@@ -383,6 +371,11 @@ public final class ShardedXaBranches {
 
     /** See {@link SessionXaBranches#complete}. */
     public int complete(BranchVerb verb, BranchXid xid) throws JMSException, XAException {
+        BranchPlacements.Placement current = association.current();
+        if (current != null && current.xid().equals(xid) && !hasFailed()) {
+            throw XaResponse.failure(
+                    XAException.XAER_PROTO, "a session is still associated with the XA branch: xid=" + xid);
+        }
         return completer.complete(verb, xid);
     }
 
