@@ -133,7 +133,9 @@ public final class XaRequestExecutor {
             BrokerConnection connection, BrokerSession session, long request, XaCompleteRequest requested) {
         BranchVerb verb = requested.verb();
         BranchXid xid = requested.xid();
-        XaBranchResult answer = authorizeAndComplete(connection, requested);
+        XaBranchResult answer = verb == BranchVerb.ROLLBACK && XaBranchAssociations.isAssociated(session, xid)
+                ? XaBranchResult.protocol("a session is still associated with the branch: xid=" + xid)
+                : authorizeAndComplete(connection, requested);
         if (requested.shards() != 0) {
             if (verb == BranchVerb.PREPARE) {
                 int generation = connection.generation();

@@ -23,8 +23,6 @@ import javax.transaction.xa.XAResource;
 final class ShardedBranchCompleter {
     private final SessionShards shards;
     private final SharedClientResources resources;
-    /** The last branch whose failure has rolled it back, perhaps in the background. Some managers then roll back too. */
-    private volatile BranchXid rolledBack;
 
     ShardedBranchCompleter(SessionShards shards, SharedClientResources resources) {
         this.shards = shards;
@@ -56,17 +54,12 @@ final class ShardedBranchCompleter {
             if (e.errorCode > XAException.XA_RETRY || e.errorCode == XAException.XAER_NOTA) {
                 resources.placements().remove(placement, e.errorCode == XAException.XA_HEURCOM);
             }
-            if (shards.map() != null
-                    && (e.errorCode >= XAException.XA_RBBASE || e.errorCode == XAException.XAER_NOTA)) {
-                rolledBack = xid;
-            }
             throw e;
         }
     }
 
     private int completeUnknown(BranchVerb verb, BranchXid xid) throws JMSException, XAException {
-        boolean isRepeatedRollback = verb == BranchVerb.ROLLBACK && xid.equals(rolledBack);
-        if (shards.all().size() == 1 && !isRepeatedRollback) {
+        if (shards.count() == 1) {
             return shards.first().branches().complete(verb, xid);
         } else if (verb == BranchVerb.PREPARE) {
             throw XaResponse.failure(
@@ -74,13 +67,9 @@ final class ShardedBranchCompleter {
                     "only a process that takes part in a branch can prepare it on shards: xid=" + xid);
         }
         int all = ShardSets.of(shards.all().stream().map(ClientSession::shard).toList());
-        MultiShardBranch branch = new MultiShardBranch(xid, sessionsOn(all, xid, true));
-        if (isRepeatedRollback) {
-            branch.repeatRollback();
-        } else {
-            // A one-phase commit would commit each shard's work by itself. The other kind only repeats an outcome.
-            branch.decide(verb == BranchVerb.COMMIT_ONE_PHASE ? BranchVerb.COMMIT : verb);
-        }
+        // A one-phase commit would commit each shard's work by itself. The other kind only repeats an outcome.
+        new MultiShardBranch(xid, sessionsOn(all, xid, true))
+                .decide(verb == BranchVerb.COMMIT_ONE_PHASE ? BranchVerb.COMMIT : verb);
         return XAResource.XA_OK;
     }
 

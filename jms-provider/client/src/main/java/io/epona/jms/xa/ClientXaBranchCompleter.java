@@ -2,7 +2,6 @@ package io.epona.jms.xa;
 
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.BranchXid;
-import io.epona.protocol.ErrorCode;
 import io.epona.protocol.wire.BranchVerb;
 import jakarta.jms.JMSException;
 import java.util.ArrayList;
@@ -153,6 +152,7 @@ final class ClientXaBranchCompleter {
     }
 
     private XaResponse rollBack() throws JMSException, XAException {
+        // An early start may still be on its way too, and would create the branch after its rollback.
         for (SessionXaBranches each : participants) {
             if (each.ends().hasOpen()) {
                 each.awaitParts(xid, null);
@@ -168,13 +168,6 @@ final class ClientXaBranchCompleter {
         XaResponse response = null;
         for (SessionXaBranches each : speakers.isEmpty() ? List.of(branches) : speakers) {
             response = each.requests().request(BranchVerb.ROLLBACK, xid, 0, shards);
-        }
-        if (response.code() == XAException.XAER_PROTO && xaParticipantRegistry.hasUnansweredJoin(xid)) {
-            // The caller has made no mistake, and a transaction manager retries after this code.
-            return new XaResponse(
-                    XAException.XAER_RMFAIL,
-                    ErrorCode.OUTCOME_UNKNOWN.label() + " a session whose join has failed is still associated: xid="
-                            + xid);
         }
         return response.code() == XAException.XAER_NOTA && !participants.isEmpty() ? queryOutcome(response) : response;
     }

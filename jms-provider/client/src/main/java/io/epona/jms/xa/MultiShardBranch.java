@@ -136,25 +136,12 @@ public final class MultiShardBranch {
 
     /** Passes a decision on to all shards, even if some fail, and reports their results as one. */
     public void decide(BranchVerb verb) throws XAException {
-        decide(verb, false);
-    }
-
-    /**
-     * Repeats {@link #rollBack()} and waits. This may overtake the end of another session, so that a shard finds it still
-     * associated. The branch is not prepared there, and that session's own rollback follows its end.
-     */
-    public void repeatRollback() throws XAException {
-        decide(BranchVerb.ROLLBACK, true);
-    }
-
-    private void decide(BranchVerb verb, boolean mayOvertakeEnd) throws XAException {
         List<XaResponse> responses = new ArrayList<>();
         for (SessionXaBranches each : sessions.values()) {
             try {
                 responses.add(new XaResponse(each.complete(verb, xid), ""));
             } catch (XAException e) {
-                boolean hasOvertaken = mayOvertakeEnd && e.errorCode == XAException.XAER_PROTO;
-                responses.add(hasOvertaken ? XaResponse.OK : new XaResponse(e.errorCode, e.getMessage()));
+                responses.add(new XaResponse(e.errorCode, e.getMessage()));
             } catch (JMSException e) {
                 responses.add(new XaResponse(XAException.XAER_RMFAIL, e.getMessage()));
             }

@@ -201,12 +201,11 @@ public final class SessionXaBranches {
         participants.add(part.xid(), this);
     }
 
-    /** Ends a part whose start was interrupted or has timed out, since its association would block the rollback. */
+    /** Ends a part whose start was interrupted or has timed out, since the broker may yet associate the session. */
     private void failUnanswered(SessionXaBranchPart part) {
         // Nobody waits for either response, so one completed request serves as both.
         requests.complete(part.startRequest().number(), null);
         part.endWith(BranchEnd.FAIL, List.of(), part.startRequest());
-        participants.onUnansweredJoin(part.xid());
         if (link.isAlive()) {
             writeEnd(part);
         }
@@ -300,7 +299,7 @@ public final class SessionXaBranches {
     }
 
     private void awaitEnd(SessionXaBranchPart part) throws JMSException, XAException {
-        ends.await(part);
+        requests.awaitUninterruptibly(part.endRequest(), "end branch xid=" + part.xid());
         XaResponse response = requestSender.takeResponse(part.endRequest());
         if (response.code() != XAResource.XA_OK || part.end() == BranchEnd.FAIL) {
             participants.addLostParts(part.xid(), ended.of(part.xid()).size());

@@ -26,7 +26,6 @@ public final class XaParticipantRegistry {
         private int lostParts;
         private FirstXaBranchPart firstPart = FirstXaBranchPart.NONE;
         private boolean isCompleting;
-        private boolean hasUnansweredJoin;
     }
 
     synchronized void add(BranchXid xid, SessionXaBranches session) {
@@ -93,19 +92,6 @@ public final class XaParticipantRegistry {
     synchronized boolean wasRequested(BranchXid xid, BranchVerb verb) {
         Members members = branches.get(xid);
         return members != null && members.requested.contains(verb);
-    }
-
-    /** Notes that a join was interrupted or has timed out. The broker may count its session as associated until its end arrives. */
-    synchronized void onUnansweredJoin(BranchXid xid) {
-        Members members = branches.get(xid);
-        if (members != null) {
-            members.hasUnansweredJoin = true;
-        }
-    }
-
-    synchronized boolean hasUnansweredJoin(BranchXid xid) {
-        Members members = branches.get(xid);
-        return members != null && members.hasUnansweredJoin;
     }
 
     /** Notes parts that will not be replayed, so that the rest of their branch cannot commit without them. */

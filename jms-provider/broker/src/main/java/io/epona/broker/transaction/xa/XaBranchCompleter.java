@@ -334,10 +334,12 @@ public final class XaBranchCompleter {
     }
 
     private XaBranchResult rollBack(XaBranch branch) {
-        if (branch.hasAssociatedSession()) {
-            return XaBranchResult.protocol("a session is still associated with the branch: xid=" + branch.xid());
+        if (branch.is(XaBranch.XaBranchState.ACTIVE) && branch.hasAssociatedSession()) {
+            // Sessions have their own sockets, so this can overtake an end. That end then requeues its deliveries.
+            reject(branch, XAException.XA_RBROLLBACK, "rolled back before a session had ended its part");
+        } else {
+            undo(branch, BranchOutcome.ROLLED_BACK);
         }
-        undo(branch, BranchOutcome.ROLLED_BACK);
         return XaBranchResult.OK;
     }
 
