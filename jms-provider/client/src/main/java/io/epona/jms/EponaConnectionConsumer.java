@@ -161,8 +161,7 @@ final class EponaConnectionConsumer implements ConnectionConsumer {
     private boolean load(JmsSessionState target, ServerSession server) throws JMSException {
         try {
             ServerSessionLoader loader = due.session().loader();
-            ClientSession into =
-                    target.protocolSession().shards().find(due.session().shard());
+            ClientSession into = target.protocolSession().awaitPartOn(due.session().shard());
             return into != null
                     && loader.isDueNow(due.consumer())
                     && loader.load(

@@ -90,10 +90,7 @@ final class ServerSessionRunner {
             Thread.currentThread().interrupt();
             throw JmsExceptionFactory.of(ErrorCode.INTERRUPTED, "interrupted while running the session", e);
         } finally {
-            session.protocolSession()
-                    .shards()
-                    .all()
-                    .forEach(each -> each.receiving().endBatch());
+            session.protocolSession().flushAcknowledgements();
             lock.unlock();
         }
     }

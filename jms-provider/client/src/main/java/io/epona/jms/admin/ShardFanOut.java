@@ -62,7 +62,7 @@ final class ShardFanOut {
     }
 
     boolean isSingle() {
-        return session.shards().all().size() == 1;
+        return session.shards().count() == 1;
     }
 
     boolean isReachable(int shard) {
@@ -70,13 +70,13 @@ final class ShardFanOut {
     }
 
     /** The shard that the URI has led to, or shard 0 if that has been removed. */
-    AdminRequests entry() {
-        ClientSession entry = session.shards().find(connection.entryShard());
+    AdminRequests entry() throws JMSException {
+        ClientSession entry = session.shards().on(connection.entryShard());
         return new AdminRequests(entry == null ? session.shards().first() : entry);
     }
 
     AdminRequests on(int shard) throws JMSException {
-        ClientSession found = session.shards().find(shard);
+        ClientSession found = session.shards().on(shard);
         if (found == null) {
             throw JmsExceptionFactory.of(ErrorCode.ILLEGAL_STATE, "no such shard: shard=" + shard);
         }

@@ -212,6 +212,11 @@ public final class ClientSession implements SessionXaBranches.Owner {
         }
     }
 
+    /** Whether the broker has never opened the session, and the application has no work in it. Lock held. */
+    public boolean isRefused() {
+        return openRequest.rejection() != null && !transactions.hasWork() && !consumers().hasConsumers();
+    }
+
     /**
      * Closes the session. Blocks until the broker has confirmed all acknowledgements and rolled back uncommitted or
      * unacknowledged work, and releases all calls that are blocked on the session. Requests that did not reach the

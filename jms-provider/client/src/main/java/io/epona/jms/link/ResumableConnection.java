@@ -195,6 +195,11 @@ public final class ResumableConnection implements XaSessionTransport {
         return session;
     }
 
+    /** See {@link FrameWriter#messageLimit}. */
+    public int messageLimit() {
+        return writer.messageLimit();
+    }
+
     /** Tells the shard that no later send is routed by an earlier map. Does nothing while disconnected. */
     public void confirmMap(long version) {
         writer.write(ConnectionFrameEncoder.shardMapApplied(version));

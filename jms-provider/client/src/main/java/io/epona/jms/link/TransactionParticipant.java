@@ -105,6 +105,13 @@ public final class TransactionParticipant {
         link.await(this::canCommit, link.responseWait(isTransacted ? "commit" : "acknowledge"));
     }
 
+    /** Waits for a rollback that has yet to requeue deliveries, because its caller was interrupted or timed out. Lock held. */
+    public void awaitRequeue() throws JMSException {
+        if (!transaction.isEmpty()) {
+            awaitPendingRecovery();
+        }
+    }
+
     /** Sends the commit of the current work. Lock held. */
     public LocalTransactionState.Commit beginCommit() {
         return transaction.commit();

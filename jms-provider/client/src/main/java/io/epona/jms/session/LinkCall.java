@@ -28,8 +28,8 @@ public enum LinkCall {
     CONSUMER_FRAME(KEEP, KEEP, GO, GO, GO, KEEP, KEEP),
     /** A poll for messages, or another call that is only worth making, and waiting for, while the link is up. */
     POLL(SKIP, SKIP, SKIP, SKIP, GO, SKIP, SKIP),
-    /** The wait for the response to a close, or the choice of a shard for a message that may go to any. */
-    IF_REACHABLE(SKIP, SKIP, GO, GO, GO, SKIP, SKIP),
+    /** The wait for the response to a close, which changes nothing while the link is down. */
+    CLOSE(SKIP, SKIP, GO, GO, GO, SKIP, SKIP),
     /** A wait that this broker's outage does not end, as for completion listeners or another shard. */
     LOCAL_WAIT(WAIT, WAIT, WAIT, WAIT, GO, FAIL, FAIL);
 

@@ -16,7 +16,8 @@ public final class SessionLink {
     private final SessionLock lock;
     private final int requestTimeoutMs;
 
-    private LinkState state = LinkState.DOWN;
+    /** Volatile for {@link #state}. */
+    private volatile LinkState state = LinkState.DOWN;
     /** Why the link is overdue, has failed or was removed; null in the other states. */
     private ErrorCodeAndText cause;
     /** The error for waits after the session was closed. The link goes on, since the broker has yet to learn of the close. */
@@ -59,7 +60,7 @@ public final class SessionLink {
         return lock;
     }
 
-    /** For the code that changes it. All other code asks for its {@link #action}. */
+    /** For the code that changes it; a call asks for its {@link #action} instead. Any thread. */
     public LinkState state() {
         return state;
     }
@@ -268,7 +269,7 @@ public final class SessionLink {
      * @param what names the awaited event in the log
      */
     public void awaitClosed(BooleanSupplier isDone, CloseDeadline deadline, String what) {
-        if (!awaitResponse(LinkCall.IF_REACHABLE, () -> isDone.getAsBoolean() || closure != null, deadline)) {
+        if (!awaitResponse(LinkCall.CLOSE, () -> isDone.getAsBoolean() || closure != null, deadline)) {
             WaitTimeouts.warn(what, deadline.elapsedMs());
         }
     }

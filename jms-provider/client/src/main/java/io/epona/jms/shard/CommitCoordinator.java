@@ -136,6 +136,9 @@ public final class CommitCoordinator {
      * containers commit one after each receive that times out.
      */
     private List<ClientSession> awaitWorking() throws JMSException {
+        if (shards.count() == 1) {
+            shards.first().transactions().awaitRequeue();
+        }
         List<ClientSession> working = working();
         try {
             while (!canCommit(working)) {
@@ -181,7 +184,7 @@ public final class CommitCoordinator {
     }
 
     private List<ClientSession> working() {
-        List<ClientSession> sessions = shards.all();
+        List<ClientSession> sessions = shards.opened();
         if (sessions.size() == 1) {
             return sessions.get(0).transactions().hasWork() ? sessions : List.of();
         }
@@ -189,7 +192,7 @@ public final class CommitCoordinator {
     }
 
     private List<ClientSession> select(Predicate<TransactionParticipant> isSelected) {
-        return shards.all().stream()
+        return shards.opened().stream()
                 .filter(session -> isSelected.test(session.transactions()))
                 .toList();
     }
@@ -314,7 +317,7 @@ public final class CommitCoordinator {
     }
 
     private void checkNotEnded() throws JMSException {
-        for (ClientSession session : shards.all()) {
+        for (ClientSession session : shards.opened()) {
             session.checkNotEnded();
         }
     }

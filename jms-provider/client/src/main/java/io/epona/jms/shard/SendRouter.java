@@ -47,7 +47,7 @@ final class SendRouter {
                                             + destination.name()));
             return route(destination, group);
         }
-        return shards.find(shard);
+        return shards.on(shard);
     }
 
     private int shardOf(EponaDestination destination, String group) {
@@ -63,10 +63,7 @@ final class SendRouter {
     /** A transaction stays on one shard if it can, since its commit is then cheaper. */
     private int unorderedSlot(ShardRule rule) {
         int shard = rule.route(unorderedSlot);
-        if (isUsable(shard)
-                && (remainingCount-- > 0
-                        || shards.isTransacted()
-                                && shards.find(shard).transactions().hasWork())) {
+        if (isUsable(shard) && (remainingCount-- > 0 || shards.isTransacted() && hasWork(shard))) {
             return unorderedSlot;
         }
         remainingCount = RUN_LENGTH;
@@ -81,6 +78,11 @@ final class SendRouter {
     }
 
     private boolean isUsable(int shard) {
-        return shard != ShardRule.FENCED && shards.find(shard).link().allows(LinkCall.IF_REACHABLE);
+        return shard != ShardRule.FENCED && shards.isConnected(shard);
+    }
+
+    private boolean hasWork(int shard) {
+        ClientSession session = shards.find(shard);
+        return session != null && session.transactions().hasWork();
     }
 }

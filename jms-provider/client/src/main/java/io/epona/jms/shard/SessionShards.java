@@ -3,55 +3,84 @@ package io.epona.jms.shard;
 import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.link.ClientSession;
 import io.epona.jms.link.ResumableConnection;
+import io.epona.jms.session.LinkState;
 import io.epona.jms.session.SessionLink;
 import io.epona.jms.session.SessionLock;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.shard.ShardMap;
 import jakarta.jms.JMSException;
-import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** A JMS session's protocol sessions, one for each shard, which share one lock. Guarded by it, except for reading. */
+/**
+ * A JMS session's parts on the shards, which share one lock. The part on shard 0 is opened at once, and any other when it is first
+ * needed, so that a session neither waits for a shard that it does not use nor costs it anything. Any thread.
+ */
 public final class SessionShards {
     private final ClientSession first;
+    private final SessionLock lock;
     private final boolean isTransacted;
+
+    // Written with the lock held
     private volatile Topology topology;
-    private volatile List<ClientSession> all;
-    private boolean isClosing;
+    private volatile List<ResumableConnection> links;
+    private volatile List<ClientSession> opened;
+    private volatile boolean isClosing;
 
     SessionShards(ResumableConnection firstLink, boolean isTransacted) {
         this.isTransacted = isTransacted;
         this.first = firstLink.addSession(isTransacted, null);
+        this.lock = first.lock();
         this.topology = new Topology(null, new TreeMap<>(Map.of(0, firstLink)));
-        this.all = List.of(first);
+        this.links = List.of(firstLink);
+        this.opened = List.of(first);
     }
 
-    /** The session on shard 0, which is never removed. */
+    /** The part on shard 0, which is never removed. */
     public ClientSession first() {
         return first;
     }
 
-    /** The sessions in the order of their shards. */
-    public List<ClientSession> all() {
-        return all;
+    /** The parts that exist, in the order of their shards. The others can have no work. */
+    List<ClientSession> opened() {
+        return opened;
+    }
+
+    /** Returns the parts on all shards in their order, and opens the missing ones without waiting. */
+    public List<ClientSession> all() throws JMSException {
+        lock.lock();
+        try {
+            for (int shard : topology.links().keySet()) {
+                on(shard);
+            }
+            return opened;
+        } finally {
+            lock.unlock();
+        }
     }
 
     /** The number of shards. */
-    int count() {
-        return topology.links().size();
+    public int count() {
+        return links.size();
     }
 
-    /** The sessions on the shards that may have messages of a destination. */
-    List<ClientSession> of(String destination) {
-        return destination.startsWith(Protocol.TEMPORARY_PREFIX) ? List.of(first) : all;
+    boolean contains(int shard) {
+        return topology.links().containsKey(shard);
     }
 
-    /** The session on a shard; null if the map has no such shard. */
-    public ClientSession find(int shard) {
-        List<ClientSession> sessions = all;
+    /** Like {@link #all}, for the shards that may have messages of a destination. */
+    List<ClientSession> of(String destination) throws JMSException {
+        return destination.startsWith(Protocol.TEMPORARY_PREFIX) ? List.of(first) : all();
+    }
+
+    /** The part on a shard; null if it has not been opened. */
+    ClientSession find(int shard) {
+        List<ClientSession> sessions = opened;
         for (int i = 0; i < sessions.size(); i++) {
             if (sessions.get(i).shard() == shard) {
                 return sessions.get(i);
@@ -60,8 +89,43 @@ public final class SessionShards {
         return null;
     }
 
+    /**
+     * Returns the part on a shard, and opens it without waiting if it is missing. One that the shard has refused to open, as for lack of
+     * memory, is tried again.
+     *
+     * @return null if the map has no such shard
+     * @throws JMSException if the part is missing, and the session is closed
+     */
+    public ClientSession on(int shard) throws JMSException {
+        lock.lock();
+        try {
+            ClientSession found = find(shard);
+            if (found != null && (found == first || !found.isRefused()) || !contains(shard)) {
+                return found;
+            }
+            checkOpen();
+            if (found != null) {
+                found.discard();
+            }
+            ClientSession added = topology.links().get(shard).addSession(isTransacted, first);
+            added.receiving().setStarted(first.receiving().isStarted());
+            added.link().setSharded();
+            opened = Stream.concat(opened.stream().filter(each -> each != found), Stream.of(added))
+                    .sorted(Comparator.comparingInt(ClientSession::shard))
+                    .toList();
+            return added;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Whether the part's shard has left the map. */
+    boolean isRemoved(ClientSession session) {
+        return session.link().state() == LinkState.REMOVED;
+    }
+
     SessionLock lock() {
-        return first.lock();
+        return lock;
     }
 
     /** The link to shard 0, which fails and closes with the session. */
@@ -78,37 +142,44 @@ public final class SessionShards {
         return topology.map();
     }
 
-    /** Whether the link of a shard's session is established. Unlike the session's own state, that holds before it has been opened. */
-    boolean isConnected(ClientSession session) {
-        ResumableConnection link = topology.links().get(session.shard());
+    /** Whether the connection has a link to the shard, whether or not the session has a part there. */
+    boolean isConnected(int shard) {
+        ResumableConnection link = topology.links().get(shard);
         return link != null && link.isConnected();
     }
 
-    /** Adds and removes sessions to match a topology, and returns the removed ones. */
+    boolean isAnyConnected() {
+        return links.stream().anyMatch(ResumableConnection::isConnected);
+    }
+
+    /** The highest message limit of all shards. */
+    int messageLimit() {
+        List<ResumableConnection> current = links;
+        int limit = 0;
+        for (int i = 0; i < current.size(); i++) {
+            limit = Math.max(limit, current.get(i).messageLimit());
+        }
+        return limit;
+    }
+
+    /** Follows a topology, and returns the parts whose shards it no longer has. Lock held. */
     List<ClientSession> apply(Topology next) {
         if (isClosing || next == topology) {
             return List.of();
         }
-        List<ClientSession> sessions = new ArrayList<>();
-        next.links()
-                .forEach((shard, link) -> sessions.add(topology.links().get(shard) == link ? find(shard) : add(link)));
-        List<ClientSession> removed =
-                all.stream().filter(session -> !sessions.contains(session)).toList();
-        if (sessions.size() > 1) {
-            sessions.forEach(session -> session.link().setSharded());
+        Map<Boolean, List<ClientSession>> byKept = opened.stream()
+                .collect(Collectors.partitioningBy(session ->
+                        next.links().get(session.shard()) == topology.links().get(session.shard())));
+        if (next.links().size() > 1) {
+            first.link().setSharded();
         }
         topology = next;
-        all = List.copyOf(sessions);
-        return removed;
+        links = List.copyOf(next.links().values());
+        opened = List.copyOf(byKept.get(true));
+        return byKept.get(false);
     }
 
-    private ClientSession add(ResumableConnection link) {
-        ClientSession added = link.addSession(isTransacted, first);
-        added.receiving().setStarted(first.receiving().isStarted());
-        return added;
-    }
-
-    /** From now on the sessions are closed one by one, and what is left of a transaction must not commit. */
+    /** From now on the parts are closed one by one, and what is left of a transaction must not commit. Lock held. */
     void beginClose() {
         isClosing = true;
     }

@@ -80,7 +80,9 @@ final class ShardedBranchCompleter {
         }
         boolean isFirstPhase = verb == BranchVerb.PREPARE || verb == BranchVerb.COMMIT_ONE_PHASE;
         if (isFirstPhase && !placement.isAssociated() && placement.rollbackReason() == null) {
-            ShardSets.list(placement.unused()).forEach(shard -> leaveUnused(placement, shard));
+            for (int shard : ShardSets.list(placement.unused())) {
+                leaveUnused(placement, shard);
+            }
         }
         SortedMap<Integer, SessionXaBranches> sessions =
                 sessionsOn(placement.shards(), xid, !isFirstPhase && !placement.isPreparedAcrossShards());
@@ -119,7 +121,7 @@ final class ShardedBranchCompleter {
     }
 
     /** Completes the branch as read-only on a shard where it has no work. A drain does not wait for that, so the shard may be gone. */
-    private void leaveUnused(BranchPlacements.Placement placement, int shard) {
+    private void leaveUnused(BranchPlacements.Placement placement, int shard) throws JMSException {
         SessionXaBranches session =
                 sessionsOn(ShardSets.of(shard), placement.xid(), false).get(shard);
         try {
@@ -128,7 +130,7 @@ final class ShardedBranchCompleter {
                 return;
             }
         } catch (JMSException | XAException e) {
-            if (shards.find(shard) != null) {
+            if (shards.contains(shard)) {
                 placement.markRollbackOnly(e.getMessage() + " shard=" + shard);
                 return;
             }
@@ -181,12 +183,13 @@ final class ShardedBranchCompleter {
      *
      * @param isDecision whether it is for a manager's decision, which must not depend on the connections that did the work
      */
-    private SortedMap<Integer, SessionXaBranches> sessionsOn(int set, BranchXid xid, boolean isDecision) {
+    private SortedMap<Integer, SessionXaBranches> sessionsOn(int set, BranchXid xid, boolean isDecision) throws JMSException {
         SortedMap<Integer, SessionXaBranches> sessions = new TreeMap<>();
         for (int shard : ShardSets.list(set)) {
             List<SessionXaBranches> participants = resources.participants(shard).of(xid);
-            ClientSession own = shards.find(shard);
-            if (own != null && (isDecision || participants.isEmpty() || participants.contains(own.branches()))) {
+            boolean needsOwn = participants.isEmpty() || isDecision && !shards.isClosing();
+            ClientSession own = needsOwn ? shards.on(shard) : shards.find(shard);
+            if (own != null && (needsOwn || participants.contains(own.branches()))) {
                 sessions.put(shard, own.branches());
             } else if (!participants.isEmpty()) {
                 sessions.put(shard, participants.get(0));

@@ -280,7 +280,7 @@ public final class ShardedConnection {
         }
     }
 
-    /** Blocks until the reachable shards have opened the session. The handshake must be complete. */
+    /** Blocks like {@link ShardedSession#awaitOpen}. The handshake must be complete. */
     public ShardedSession openSession(boolean isTransacted) throws JMSException {
         ShardedSession session =
                 new ShardedSession(topology.links().get(0), isTransacted, target.uri(), resources, sessions::remove);

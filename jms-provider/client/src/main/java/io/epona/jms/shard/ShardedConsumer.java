@@ -43,7 +43,7 @@ public final class ShardedConsumer {
     }
 
     /** Attaches to new shards without waiting, and drops those that were removed. A new shard has no history. */
-    void follow(SessionShards shards) {
+    void follow(SessionShards shards) throws JMSException {
         List<ClientSession> sessions = shards.of(spec.destination());
         attached = attached.stream()
                 .filter(each -> sessions.contains(each.session()))

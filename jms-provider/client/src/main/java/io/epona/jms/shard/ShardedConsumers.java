@@ -36,8 +36,13 @@ public final class ShardedConsumers {
 
     /** Has the open consumers follow a change of the shards. Lock held. */
     void follow() {
-        if (!shards.isClosing()) {
-            open.forEach(consumer -> consumer.follow(shards));
+        try {
+            for (ShardedConsumer consumer : open) {
+                consumer.follow(shards);
+            }
+        } catch (JMSException closed) {
+            // A closed session follows nothing.
+            return;
         }
     }
 
@@ -52,7 +57,7 @@ public final class ShardedConsumers {
         try {
             boolean isDeferrable = spec.options().isDurable()
                     ? checkDurable(spec, clientId)
-                    : shards.all().stream().anyMatch(shards::isConnected);
+                    : shards.isAnyConnected();
             for (ClientSession session = nextOrRegister(consumer, spec);
                     session != null;
                     session = nextOrRegister(consumer, spec)) {
@@ -112,12 +117,12 @@ public final class ShardedConsumers {
         }
     }
 
-    private ClientSession homeOf(String destination, boolean isQueue) {
+    private ClientSession homeOf(String destination, boolean isQueue) throws JMSException {
         lock.lock();
         try {
             return shards.map() == null
                     ? shards.first()
-                    : shards.find(shards.map().ruleFor(destination, isQueue).home());
+                    : shards.on(shards.map().ruleFor(destination, isQueue).home());
         } finally {
             lock.unlock();
         }
@@ -127,7 +132,7 @@ public final class ShardedConsumers {
      * The next shard to attach to, counting any that was added meanwhile; null once there is none and the consumer is registered. The
      * destination's home comes first, since it may reject a destination that the others would create.
      */
-    private ClientSession nextOrRegister(ShardedConsumer consumer, ConsumerDestinationSpec spec) {
+    private ClientSession nextOrRegister(ShardedConsumer consumer, ConsumerDestinationSpec spec) throws JMSException {
         lock.lock();
         try {
             int home = shards.map() == null ? 0 : ruleOf(spec).home();
@@ -171,10 +176,10 @@ public final class ShardedConsumers {
         lock.lock();
         try {
             // A new session is not on its link yet, although that is established.
-            session.awaitOpen(() -> !shards.isConnected(session));
+            session.awaitOpen(() -> !shards.isConnected(session.shard()));
             consumer.attach(session, session.consumers().open(spec, isDeferrable));
         } catch (JMSException e) {
-            if (shards.all().contains(session)) {
+            if (!shards.isRemoved(session)) {
                 throw e;
             }
         } finally {
@@ -195,7 +200,7 @@ public final class ShardedConsumers {
 
     /** Deletes a durable subscription from every shard that has it. All must be reachable. */
     public void unsubscribe(String clientId, String subscription) throws JMSException {
-        if (shards.all().size() > 1) {
+        if (shards.count() > 1) {
             checkIdle(clientId, subscription);
         }
         JMSException missing = null;

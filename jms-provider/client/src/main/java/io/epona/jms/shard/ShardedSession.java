@@ -6,6 +6,7 @@ import io.epona.jms.link.ClientSession;
 import io.epona.jms.link.ResumableConnection;
 import io.epona.jms.link.SessionSender;
 import io.epona.jms.link.SharedClientResources;
+import io.epona.jms.receive.SessionReceiver;
 import io.epona.jms.session.CloseDeadline;
 import io.epona.jms.session.EncodedMessageSlice;
 import io.epona.jms.session.ErrorCodeAndText;
@@ -64,17 +65,17 @@ public final class ShardedSession {
         lock.lock();
         try {
             List<ClientSession> removed = shards.apply(topology.get());
-            consumers.follow();
             lock.signalResponse();
             boolean isSettled = true;
             for (ClientSession session : removed) {
                 isSettled &= transactions.onRemoved(session);
                 session.link().setRemoved(session.shard());
             }
+            consumers.follow();
             if (!isSettled) {
                 branches.onLostWork();
                 // Before the lock is released, or a commit could go on without the removed shard's part.
-                shards.all().forEach(session -> session.link().fail(LOST_WORK));
+                shards.opened().forEach(session -> session.link().fail(LOST_WORK));
             }
             return isSettled;
         } finally {
@@ -82,19 +83,15 @@ public final class ShardedSession {
         }
     }
 
+    /** Blocks until shard 0 has opened the session, unless it is unreachable and there are others. */
     void awaitOpen() throws JMSException {
-        for (ClientSession session : shards.all()) {
-            session.awaitOpen(() -> !shards.all().contains(session)
-                    || shards.all().size() > 1
-                            && !shards.isConnected(session)
-                            && !session.link().hasFailed());
-        }
+        shards.first().awaitOpen(() -> shards.count() > 1 && !shards.isConnected(0) && !link().hasFailed());
     }
 
     /** Ends a session that could not be opened. */
     void discard() {
         beginClose();
-        shards.all().forEach(ClientSession::discard);
+        shards.opened().forEach(ClientSession::discard);
         onClosed.accept(this);
     }
 
@@ -124,14 +121,18 @@ public final class ShardedSession {
         return branches;
     }
 
+    /** Returns the part on a shard once that has opened it, or is unreachable; null if the map has no such shard. */
+    public ClientSession awaitPartOn(int shard) throws JMSException {
+        ClientSession session = shards.on(shard);
+        if (session != null) {
+            session.awaitOpen(() -> !shards.isConnected(shard));
+        }
+        return session;
+    }
+
     /** The highest message limit of all shards. */
     public int messageLimit() {
-        List<ClientSession> sessions = shards.all();
-        int limit = 0;
-        for (int i = 0; i < sessions.size(); i++) {
-            limit = Math.max(limit, sessions.get(i).sender().messageLimit());
-        }
-        return limit;
+        return shards.messageLimit();
     }
 
     /**
@@ -161,7 +162,7 @@ public final class ShardedSession {
                 session.sender().awaitRoom(message, isAwaited, destination);
             } catch (JMSException e) {
                 // Nothing was sent, so another shard takes the message if this one was removed meanwhile.
-                if (shards.all().contains(session)
+                if (!shards.isRemoved(session)
                         || ErrorCode.INTERRUPTED.label().equals(e.getErrorCode())) {
                     throw e;
                 }
@@ -175,11 +176,16 @@ public final class ShardedSession {
         }
     }
 
+    /** See {@link SessionReceiver#endBatch}. Lock held. */
+    public void flushAcknowledgements() {
+        shards.opened().forEach(session -> session.receiving().endBatch());
+    }
+
     /** Starts or stops delivery to the application. */
     public void setStarted(boolean isStarted) {
         lock.lock();
         try {
-            shards.all().forEach(session -> session.receiving().setStarted(isStarted));
+            shards.opened().forEach(session -> session.receiving().setStarted(isStarted));
         } finally {
             lock.unlock();
         }
@@ -202,7 +208,7 @@ public final class ShardedSession {
 
     /** See {@link ClientSession#failCallsAfterOutage}. */
     public void failCallsAfterOutage() {
-        shards.all().forEach(ClientSession::failCallsAfterOutage);
+        shards.opened().forEach(ClientSession::failCallsAfterOutage);
     }
 
     private void beginClose() {
@@ -220,7 +226,7 @@ public final class ShardedSession {
         transactions.abandon();
         branches.beforeClose();
         JMSException failure = null;
-        for (ClientSession session : shards.all()) {
+        for (ClientSession session : shards.opened()) {
             try {
                 // A deadline watches whether its own shard responds.
                 session.close(session == shards.first() ? deadline : session.closeDeadline(), isConnectionClosing);

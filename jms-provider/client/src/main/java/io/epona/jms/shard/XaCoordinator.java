@@ -89,7 +89,7 @@ public final class XaCoordinator {
         lock.lock();
         try {
             if (isUnblocked.getAsBoolean()) {
-                shards.all().forEach(session -> session.receiving().wakeConsumers());
+                shards.opened().forEach(session -> session.receiving().wakeConsumers());
             }
         } finally {
             lock.unlock();
@@ -151,6 +151,8 @@ public final class XaCoordinator {
             throw XaResponse.duplicateBranch(xid);
         } else if (kind != BranchStart.BEGIN && placement == null) {
             throw XaResponse.unknownJoin(xid);
+        } else if (placement != null && !placement.isOpen()) {
+            throw XaResponse.failure(XAException.XAER_PROTO, "branch is prepared or being rolled back: xid=" + xid);
         }
         return placement == null ? placements.create(xid) : placement;
     }
@@ -198,7 +200,14 @@ public final class XaCoordinator {
     }
 
     private void enlistOn(int set) {
-        ShardSets.list(set).forEach(shards::find);
+        try {
+            for (int shard : ShardSets.list(set)) {
+                shards.on(shard);
+            }
+        } catch (JMSException closed) {
+            // The session can add no work to the branch any more.
+            return;
+        }
         enlistIf(session -> ShardSets.contains(set, session.shard()));
     }
 
@@ -207,7 +216,7 @@ public final class XaCoordinator {
         boolean wasInterrupted = Thread.interrupted();
         lock.lock();
         try {
-            for (ClientSession session : shards.all()) {
+            for (ClientSession session : shards.opened()) {
                 try {
                     if (isAssociated() && isNeeded.test(session)) {
                         enlist(session);
@@ -255,7 +264,7 @@ public final class XaCoordinator {
                 session.branches().end(placement.xid(), BranchEnd.FAIL);
             }
         } catch (JMSException | XAException e) {
-            if (isRemoved(session) && !placement.isUsed(session.shard())) {
+            if (shards.isRemoved(session) && !placement.isUsed(session.shard())) {
                 return;
             }
             placement.markRollbackOnly(
@@ -281,7 +290,7 @@ public final class XaCoordinator {
             } else if (shards.map() != null) {
                 enlistIf(session -> session.transactions().hasWork());
             }
-            endOn(shards.all().iterator(), xid, placement.rollbackReason() == null ? kind : BranchEnd.FAIL);
+            endOn(shards.opened().iterator(), xid, placement.rollbackReason() == null ? kind : BranchEnd.FAIL);
             if (kind != BranchEnd.FAIL && placement.rollbackReason() != null) {
                 XaResponse.rolledBack(XAException.XA_RBCOMMFAIL, placement.rollbackReason())
                         .check();
@@ -322,7 +331,7 @@ public final class XaCoordinator {
             session.branches().end(xid, kind);
         } catch (JMSException e) {
             // The prepare finds out whether the branch has lost work with that shard.
-            if (!isRemoved(session)) {
+            if (!shards.isRemoved(session)) {
                 throw e;
             }
         } finally {
@@ -332,15 +341,11 @@ public final class XaCoordinator {
         }
     }
 
-    private boolean isRemoved(ClientSession session) {
-        return !shards.all().contains(session);
-    }
-
     private void finishEnd(BranchPlacements.Placement placement, XaAssociation.Exit exit) {
         wakeIf(() -> {
             if (placement.rollbackReason() != null) {
                 // No shard's branch has these messages, and they must not become part of the next transaction.
-                shards.all().stream()
+                shards.opened().stream()
                         .filter(session -> session.transactions().hasWork())
                         .forEach(session -> session.transactions().beginRecovery());
             }
@@ -372,7 +377,7 @@ public final class XaCoordinator {
     /** See {@link SessionXaBranches#complete}. */
     public int complete(BranchVerb verb, BranchXid xid) throws JMSException, XAException {
         BranchPlacements.Placement current = association.current();
-        if (current != null && current.xid().equals(xid) && !hasFailed()) {
+        if (verb == BranchVerb.ROLLBACK && current != null && current.xid().equals(xid) && !hasFailed()) {
             throw XaResponse.failure(
                     XAException.XAER_PROTO, "a session is still associated with the XA branch: xid=" + xid);
         }
@@ -390,11 +395,13 @@ public final class XaCoordinator {
 
     /** See {@link SessionXaBranches#queryDefaultTimeoutMs}. */
     public long queryDefaultTimeoutMs() throws JMSException, XAException {
-        return shards.all().stream()
-                .filter(shards::isConnected)
-                .findFirst()
-                .orElse(shards.first())
-                .branches()
-                .queryDefaultTimeoutMs();
+        if (!shards.isConnected(0)) {
+            for (ClientSession session : shards.all()) {
+                if (shards.isConnected(session.shard())) {
+                    return session.branches().queryDefaultTimeoutMs();
+                }
+            }
+        }
+        return shards.first().branches().queryDefaultTimeoutMs();
     }
 }

@@ -30,7 +30,7 @@ class SessionLinkTest {
             REQUEST_FRAME   KEEP  KEEP     KEEP     KEEP       GO  KEEP    KEEP
             CONSUMER_FRAME  KEEP  KEEP     GO       GO         GO  KEEP    KEEP
             POLL            SKIP  SKIP     SKIP     SKIP       GO  SKIP    SKIP
-            IF_REACHABLE    SKIP  SKIP     GO       GO         GO  SKIP    SKIP
+            CLOSE           SKIP  SKIP     GO       GO         GO  SKIP    SKIP
             LOCAL_WAIT      WAIT  WAIT     WAIT     WAIT       GO  FAIL    FAIL
             """;
 

@@ -121,7 +121,7 @@ final class BrokerImportTarget implements MessageImportTarget {
 
     /** Nobody can tell afterwards which messages an earlier broker has dropped, so this is fatal even for messages only. */
     private void checkDuplicateIds(ExportFileSurvey survey, BrokerDefinitions current, PrintWriter err)
-            throws InvalidImportException, IOException {
+            throws InvalidImportException, IOException, JMSException {
         boolean keepsAll =
                 session.shards().all().stream().allMatch(shard -> shard.protocolVersion() >= Protocol.IMPORT_VERSION);
         long count = keepsAll ? 0 : OnlineImportDifferences.countDuplicateIds(survey, current);

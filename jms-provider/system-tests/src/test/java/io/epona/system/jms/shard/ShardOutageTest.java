@@ -64,6 +64,30 @@ class ShardOutageTest extends ShardedJmsTest {
     }
 
     @Test
+    void shouldOpenASessionOnAShardOnlyOnceItIsUsed() throws Exception {
+        Session session = connect(uri(0)).createSession(Session.SESSION_TRANSACTED);
+        long before = sessionsOn(1);
+        Session other = connect(uri(0)).createSession();
+        send(other, LOCAL, null, "m");
+        send(session, LOCAL, null, "m");
+        session.commit();
+        assertEquals(before, sessionsOn(1));
+
+        send(other, REMOTE, null, "m");
+        send(session, REMOTE, null, "m");
+        session.commit();
+
+        assertEquals(before + 2, sessionsOn(1));
+        assertEquals(List.of(2L, 2L), backlogs());
+    }
+
+    private long sessionsOn(int shard) throws JMSException {
+        List<Long> sessions = new ArrayList<>();
+        admin.shards().forEachRow(shard, "connections", "", row -> sessions.add((Long) row.get("sessions")));
+        return sessions.stream().mapToLong(Long::longValue).sum();
+    }
+
+    @Test
     void shouldRollBackATransactionWhoseShardStaysDown() throws Exception {
         Session session = connect(uri(0) + SHORT_OUTAGE).createSession(Session.SESSION_TRANSACTED);
         send(session, LOCAL, null, "undone");

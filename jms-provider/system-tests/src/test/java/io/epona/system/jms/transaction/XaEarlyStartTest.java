@@ -297,13 +297,18 @@ class XaEarlyStartTest extends XaTest {
     }
 
     @Test
-    void shouldNotLetARollbackOvertakeAnEndThatHasTimedOut() throws Exception {
+    void shouldUndoAPartWhoseEndARollbackHasOvertaken() throws Exception {
         XASession bean = open();
         XASession slow =
                 open(new EponaXAConnectionFactory(proxy.uri() + "?connectionsPerSocket=1&requestTimeoutMs=1000"));
         sendIn(bean, XAResource.TMNOFLAGS, "begun");
         browse(bean, "out");
+        send(other, "in", "taken");
         slow.getXAResource().start(xid, XAResource.TMJOIN);
+        try (MessageConsumer consumer = slow.createConsumer(slow.createQueue("in"))) {
+            assertEquals(List.of("taken"), receive(consumer, 1));
+        }
+        send(slow, "out", "joined");
         CompletableFuture<Void> release = new CompletableFuture<>();
         proxy.rule((isToBroker, template, frame) -> {
             if (template == EndBranchDecoder.TEMPLATE_ID) {
@@ -314,17 +319,17 @@ class XaEarlyStartTest extends XaTest {
         try {
             assertCode(XAException.XAER_RMFAIL, () -> slow.getXAResource().end(xid, XAResource.TMSUCCESS));
 
-            assertCode(XAException.XAER_RMFAIL, () -> bean.getXAResource().rollback(xid));
+            bean.getXAResource().rollback(xid);
         } finally {
             release.complete(null);
         }
 
-        bean.getXAResource().rollback(xid);
+        assertEquals(List.of("taken"), receive(other.createConsumer(other.createQueue("in")), 1));
         assertEquals(List.of(), browse(other, "out"));
     }
 
     @Test
-    void shouldLetARollbackBeRetriedAfterAJoinHasTimedOut() throws Exception {
+    void shouldRollBackAfterAJoinHasTimedOut() throws Exception {
         XASession bean = open(new EponaXAConnectionFactory(uri()));
         XASession slow =
                 open(new EponaXAConnectionFactory(proxy.uri() + "?connectionsPerSocket=1&requestTimeoutMs=1000"));
@@ -344,15 +349,14 @@ class XaEarlyStartTest extends XaTest {
             assertCode(XAException.XAER_RMFAIL, () -> slow.getXAResource().start(xid, XAResource.TMJOIN));
             isJoined.get(TIMEOUT_MS, TimeUnit.MILLISECONDS);
 
-            assertCode(XAException.XAER_RMFAIL, () -> bean.getXAResource().rollback(xid));
+            bean.getXAResource().rollback(xid);
         } finally {
             release.complete(null);
         }
 
         // This round trip follows the end.
-        browse(slow, "out");
-        bean.getXAResource().rollback(xid);
-        assertEquals(List.of(), browse(other, "out"));
+        assertEquals(List.of(), browse(slow, "out"));
+        assertCode(XAException.XA_RBROLLBACK, () -> other.getXAResource().commit(xid, true));
     }
 
     @Test
