@@ -1,5 +1,6 @@
 package io.epona.jms;
 
+import io.epona.jms.facade.ClasspathConflictDetector;
 import javax.net.ssl.SSLContext;
 
 /**

@@ -1,6 +1,11 @@
 package io.epona.jms;
 
 import io.epona.jms.errors.JmsExceptionFactory;
+import io.epona.jms.facade.ConnectionGroup;
+import io.epona.jms.facade.EponaConnection;
+import io.epona.jms.facade.EponaXAConnection;
+import io.epona.jms.facade.MessagingDomain;
+import io.epona.jms.facade.UncheckedJmsCalls;
 import io.epona.jms.link.BrokerUriAndCredentials;
 import io.epona.jms.link.Credentials;
 import io.epona.jms.message.DeserializationFilter;
@@ -168,19 +173,15 @@ public final class EponaConnectionFactory extends ConnectionFactoryBean
     }
 
     private EponaConnection open(Credentials ofUser, MessagingDomain domain) throws JMSException {
-        EponaConnection connection = new EponaConnection(target(ofUser), effectiveRuntime(), domain);
-        connection.register();
-        return connection;
+        return connections().open(target(ofUser), domain);
     }
 
     EponaXAConnection openXa(Credentials ofUser, MessagingDomain domain) throws JMSException {
-        EponaXAConnection connection = new EponaXAConnection(target(ofUser), effectiveRuntime(), domain);
-        connection.register();
-        return connection;
+        return connections().openXa(target(ofUser), domain);
     }
 
-    private EponaRuntime effectiveRuntime() {
-        return runtime == null ? EponaRuntime.SHARED : runtime;
+    private ConnectionGroup connections() {
+        return runtime == null ? ConnectionGroup.SHARED : runtime.connections();
     }
 
     private BrokerUriAndCredentials target(Credentials ofUser) throws JMSException {
@@ -266,17 +267,12 @@ public final class EponaConnectionFactory extends ConnectionFactoryBean
 
     @Override
     public JMSContext createContext(String userName, String password, int sessionMode) {
-        return context(() -> open(Credentials.of(userName, password), MessagingDomain.ANY), sessionMode);
+        return ConnectionGroup.context(() -> open(Credentials.of(userName, password), MessagingDomain.ANY), sessionMode);
     }
 
     @Override
     public JMSContext createContext(int sessionMode) {
-        return context(() -> open(MessagingDomain.ANY), sessionMode);
-    }
-
-    private static JMSContext context(UncheckedJmsCalls.Call<EponaConnection> opening, int sessionMode) {
-        EponaContext.requireMode(sessionMode);
-        return new EponaContext(new SharedJmsContextConnection(UncheckedJmsCalls.get(opening)), sessionMode);
+        return ConnectionGroup.context(() -> open(MessagingDomain.ANY), sessionMode);
     }
 
     @Override

@@ -1,7 +1,10 @@
 package io.epona.jms;
 
-import io.epona.jms.destination.EponaTopic;
 import io.epona.jms.errors.JmsExceptionFactory;
+import io.epona.jms.facade.DestinationValidator;
+import io.epona.jms.facade.EponaConnection;
+import io.epona.jms.facade.EponaSession;
+import io.epona.jms.facade.SessionModeValidator;
 import io.epona.protocol.ErrorCode;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
@@ -15,7 +18,7 @@ public final class EponaJms {
      * acknowledges only that message, in any order, and returns once the acknowledgement is durable. Unacknowledged
      * messages are redelivered after {@code recover} and when the session is closed.
      */
-    public static final int INDIVIDUAL_ACKNOWLEDGE = 101;
+    public static final int INDIVIDUAL_ACKNOWLEDGE = SessionModeValidator.INDIVIDUAL_ACKNOWLEDGE;
 
     private EponaJms() {}
 
@@ -28,10 +31,7 @@ public final class EponaJms {
      * @throws jakarta.jms.InvalidDestinationException if the topic is another provider's, or the position is invalid
      */
     public static Topic beginningAt(Topic topic, String point) throws JMSException {
-        if (DestinationValidator.require(topic) instanceof EponaTopic own) {
-            return DestinationValidator.named(point, own::from);
-        }
-        throw JmsExceptionFactory.of(ErrorCode.INVALID_DESTINATION, "destination is not a topic: destination=" + topic);
+        return DestinationValidator.withStartPosition(topic, point);
     }
 
     /**
@@ -44,7 +44,7 @@ public final class EponaJms {
      */
     public static boolean isConnected(Connection connection) {
         if (connection instanceof EponaConnection own) {
-            return own.link().isConnected();
+            return own.isConnected();
         }
         throw new IllegalArgumentException(
                 "connection is a wrapper or another provider's: create it with an Epona factory: connection="
@@ -66,7 +66,7 @@ public final class EponaJms {
         }
         try (Session session = connection.createSession()) {
             if (session instanceof EponaSession own) {
-                return own.state().protocolSession().isStored(messageId);
+                return own.isStored(messageId);
             }
         }
         throw JmsExceptionFactory.of(

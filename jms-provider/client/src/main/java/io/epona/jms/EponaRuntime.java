@@ -1,17 +1,9 @@
 package io.epona.jms;
 
-import io.epona.jms.errors.JmsExceptionFactory;
+import io.epona.jms.facade.ConnectionGroup;
 import io.epona.jms.link.SharedClientResources;
-import io.epona.jms.listener.ListenerThreadPool;
-import io.epona.jms.migration.ForeignSyntaxCheck;
 import io.epona.jms.session.ClientPlatform;
-import io.epona.protocol.EponaUri;
-import io.epona.protocol.ErrorCode;
 import jakarta.jms.JMSException;
-import java.util.LinkedHashSet;
-import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The resources that connections share: the event loop thread, the listener threads and the registry of XA branches.
@@ -30,14 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * <p>Thread-safe.
  */
 public final class EponaRuntime implements AutoCloseable {
-    /** The default runtime of all factories. */
-    static final EponaRuntime SHARED = new EponaRuntime(SharedClientResources.SHARED);
-
-    private final SharedClientResources client;
-    private final ListenerThreadPool threads;
-    private final Set<EponaConnection> connections = new LinkedHashSet<>();
-    private final Set<String> foreignSyntaxWarnings = ConcurrentHashMap.newKeySet();
-    private boolean isClosed;
+    private final ConnectionGroup connections;
 
     /** Creates a separate runtime. */
     public EponaRuntime() {
@@ -45,39 +30,11 @@ public final class EponaRuntime implements AutoCloseable {
     }
 
     EponaRuntime(SharedClientResources client) {
-        this.client = client;
-        this.threads = new ListenerThreadPool(client.platform());
+        this.connections = new ConnectionGroup(client);
     }
 
-    SharedClientResources client() {
-        return client;
-    }
-
-    ListenerThreadPool threads() {
-        return threads;
-    }
-
-    ForeignSyntaxCheck foreignSyntaxCheck(EponaUri uri) {
-        return new ForeignSyntaxCheck(uri, foreignSyntaxWarnings);
-    }
-
-    synchronized void add(EponaConnection connection) throws JMSException {
-        if (isClosed) {
-            throw JmsExceptionFactory.of(ErrorCode.CLOSED, "the runtime of this factory is closed");
-        }
-        if (this != SHARED) {
-            // The default runtime is never closed, so it would retain connections that an application leaks.
-            connections.add(connection);
-        }
-    }
-
-    synchronized void remove(EponaConnection connection) {
-        connections.remove(connection);
-    }
-
-    private synchronized List<EponaConnection> end() {
-        isClosed = true;
-        return List.copyOf(connections);
+    ConnectionGroup connections() {
+        return connections;
     }
 
     /**
@@ -88,16 +45,6 @@ public final class EponaRuntime implements AutoCloseable {
      */
     @Override
     public void close() throws JMSException {
-        JMSException failure = null;
-        for (EponaConnection connection : end()) {
-            try {
-                connection.abandon();
-            } catch (JMSException e) {
-                failure = e;
-            }
-        }
-        if (failure != null) {
-            throw failure;
-        }
+        connections.close();
     }
 }

@@ -1,5 +1,9 @@
 package io.epona.jms;
 
+import io.epona.jms.facade.EponaConnection;
+import io.epona.jms.facade.EponaXAContext;
+import io.epona.jms.facade.MessagingDomain;
+import io.epona.jms.facade.UncheckedJmsCalls;
 import io.epona.jms.link.Credentials;
 import io.epona.protocol.EponaUri;
 import jakarta.jms.Connection;
@@ -220,7 +224,13 @@ public final class EponaXAConnectionFactory extends ConnectionFactoryBean
     }
 
     private static PoolableXAContext context(Connection connection) {
-        return new EponaXAContext(new SharedJmsContextConnection((EponaConnection) connection));
+        return new PoolableContext((EponaConnection) connection);
+    }
+
+    private static final class PoolableContext extends EponaXAContext implements PoolableXAContext {
+        PoolableContext(EponaConnection connection) {
+            super(connection);
+        }
     }
 
     @Override

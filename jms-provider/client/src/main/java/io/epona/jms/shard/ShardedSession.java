@@ -181,6 +181,21 @@ public final class ShardedSession {
         shards.opened().forEach(session -> session.receiving().endBatch());
     }
 
+    /** Identifies the session's sends to brokers. */
+    public long producerId() {
+        return shards.first().producerId();
+    }
+
+    /** Whether delivery to the application is started. Lock held. */
+    public boolean isStarted() {
+        return shards.first().receiving().isStarted();
+    }
+
+    /** The send path to shard 0, whose options apply to all shards. */
+    public SessionSender firstSender() {
+        return shards.first().sender();
+    }
+
     /** Starts or stops delivery to the application. */
     public void setStarted(boolean isStarted) {
         lock.lock();

@@ -1,0 +1,148 @@
+package io.epona.jms.facade;
+
+import io.epona.buffer.NioBuffer;
+import io.epona.jms.destination.EponaDestination;
+import io.epona.jms.errors.JmsExceptionFactory;
+import io.epona.jms.link.SessionSender;
+import io.epona.jms.listener.AsyncSend;
+import io.epona.jms.listener.CompletionListenerDispatcher;
+import io.epona.jms.message.EponaMessage;
+import io.epona.jms.message.ForeignMessageCopier;
+import io.epona.jms.message.JmsMessageEncoder;
+import io.epona.jms.message.MessageIdGenerator;
+import io.epona.jms.migration.ForeignSyntaxCheck;
+import io.epona.jms.session.EncodedMessageSlice;
+import io.epona.jms.shard.ShardedSession;
+import io.epona.protocol.ErrorCode;
+import jakarta.jms.CompletionListener;
+import jakarta.jms.JMSException;
+import jakarta.jms.Message;
+import jakarta.jms.MessageProducer;
+import java.util.concurrent.locks.ReentrantLock;
+
+/**
+ * Sends the JMS messages of a session: sets the headers, encodes, and then waits for the broker or registers a
+ * completion listener. A lock serializes the application's thread and completion listeners that send.
+ */
+final class JmsMessageSender {
+    private static final int INITIAL_LENGTH = 4 * 1024;
+    /** A buffer that grew beyond this is not kept. */
+    private static final int KEPT_LENGTH = 1024 * 1024;
+
+    private final ReentrantLock lock = new ReentrantLock();
+    private final ShardedSession session;
+    /** That of shard 0, for the options that all share. */
+    private final SessionSender first;
+
+    private final CompletionListenerDispatcher completions;
+    private final ForeignSyntaxCheck foreignSyntax;
+    private final MessageIdGenerator ids;
+    private JmsMessageEncoder encoder = new JmsMessageEncoder();
+    private NioBuffer buffer = NioBuffer.growable(INITIAL_LENGTH);
+
+    JmsMessageSender(
+            ShardedSession session, CompletionListenerDispatcher completions, ForeignSyntaxCheck foreignSyntax) {
+        this.foreignSyntax = foreignSyntax;
+        this.session = session;
+        this.first = session.firstSender();
+        this.completions = completions;
+        this.ids = new MessageIdGenerator(session.producerId());
+    }
+
+    /**
+     * Sends a message. Without a listener, the broker has confirmed a persistent message on return.
+     *
+     * @param listener null for a synchronous send
+     */
+    void send(
+            MessageProducer producer,
+            EponaDestination destination,
+            Message message,
+            SendOptions options,
+            CompletionListener listener)
+            throws JMSException {
+        if (message == null) {
+            throw JmsExceptionFactory.of(
+                    ErrorCode.INVALID_MESSAGE, "message is null: destination=" + destination.name());
+        }
+        DestinationValidator.requireSendable(destination);
+        if (listener != null) {
+            completions.awaitRoom(first.timeoutMs(), destination.name());
+        }
+        ShardedSession.Sent sent;
+        lock.lock();
+        try {
+            EponaMessage own = message instanceof EponaMessage m ? m : ForeignMessageCopier.copyOf(message);
+            foreignSyntax.check(own);
+            setHeaders(own, destination, options);
+            EncodedMessageSlice encoded = encode(own);
+            EncodedMessageSlice written = first.isCompressing() ? encoded.compressed() : encoded;
+            if (own != message) {
+                // Before the send: the other provider's setters may throw, and a caller that retries must make no
+                // copies.
+                ForeignMessageCopier.copySendHeaders(own, message);
+            }
+            String group = own.groupId();
+            session.lock().lock();
+            try {
+                sent = session.send(written, options.isPersistent(), listener == null, destination, group);
+                if (listener != null) {
+                    completions.add(new AsyncSend(
+                            sent.sequence(), message, encoded.length(), listener, sent.sender(), producer));
+                }
+            } finally {
+                session.lock().unlock();
+            }
+        } finally {
+            if (buffer.capacity() > KEPT_LENGTH) {
+                replaceBuffer();
+            }
+            lock.unlock();
+        }
+        if (listener == null && sent.sequence() != 0) {
+            sent.sender().awaitSent(sent.sequence(), destination.name());
+        }
+    }
+
+    /** Frees the buffer of a closed session, unless a send is still under way. */
+    void releaseBuffer() {
+        if (lock.tryLock()) {
+            try {
+                replaceBuffer();
+            } finally {
+                lock.unlock();
+            }
+        }
+    }
+
+    private void replaceBuffer() {
+        buffer = NioBuffer.growable(INITIAL_LENGTH);
+        // Its flyweights refer to the old buffer.
+        encoder = new JmsMessageEncoder();
+    }
+
+    private void setHeaders(EponaMessage message, EponaDestination destination, SendOptions options) {
+        long nowMs = WallClock.nowMs();
+        message.setJMSDestination(destination);
+        message.setJMSDeliveryMode(options.deliveryMode());
+        message.setJMSPriority(options.priority());
+        message.setJMSTimestamp(options.isTimestampDisabled() ? 0 : nowMs);
+        message.setJMSDeliveryTime(later(nowMs, options.deliveryDelayMs()));
+        message.setDelayed(options.deliveryDelayMs() != 0);
+        message.setJMSExpiration(options.timeToLiveMs() == 0 ? 0 : later(nowMs, options.timeToLiveMs()));
+        if (options.isMessageIdDisabled()) {
+            message.setJMSMessageID(null);
+        } else {
+            ids.assignTo(message);
+        }
+    }
+
+    private static long later(long nowMs, long durationMs) {
+        return durationMs > Long.MAX_VALUE - nowMs ? Long.MAX_VALUE : nowMs + durationMs;
+    }
+
+    private EncodedMessageSlice encode(EponaMessage message) throws JMSException {
+        int length = encoder.encode(message, buffer, 0, session.messageLimit());
+        return new EncodedMessageSlice(buffer.byteArray(), buffer.wrapAdjustment(), length);
+    }
+}
