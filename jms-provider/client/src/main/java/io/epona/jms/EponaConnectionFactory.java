@@ -267,7 +267,8 @@ public final class EponaConnectionFactory extends ConnectionFactoryBean
 
     @Override
     public JMSContext createContext(String userName, String password, int sessionMode) {
-        return ConnectionGroup.context(() -> open(Credentials.of(userName, password), MessagingDomain.ANY), sessionMode);
+        return ConnectionGroup.context(
+                () -> open(Credentials.of(userName, password), MessagingDomain.ANY), sessionMode);
     }
 
     @Override

@@ -65,10 +65,8 @@ final class EponaConnectionConsumer implements ConnectionConsumer {
 
     /** Starts the thread, which loads messages while the connection is started. */
     void start() {
-        Thread thread = new Thread(
-                this::run,
-                "epona-connection-consumer-"
-                        + Long.toHexString(protocolSession.producerId()));
+        Thread thread =
+                new Thread(this::run, "epona-connection-consumer-" + Long.toHexString(protocolSession.producerId()));
         thread.setDaemon(true);
         thread.start();
     }
@@ -161,7 +159,8 @@ final class EponaConnectionConsumer implements ConnectionConsumer {
     private boolean load(JmsSessionState target, ServerSession server) throws JMSException {
         try {
             ServerSessionLoader loader = due.session().loader();
-            ClientSession into = target.protocolSession().awaitPartOn(due.session().shard());
+            ClientSession into =
+                    target.protocolSession().awaitPartOn(due.session().shard());
             return into != null
                     && loader.isDueNow(due.consumer())
                     && loader.load(

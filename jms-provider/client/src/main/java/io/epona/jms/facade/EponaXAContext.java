@@ -44,8 +44,7 @@ public non-sealed class EponaXAContext extends EponaContext implements XAJMSCont
 
     /** See {@link XaCoordinator#forgetEndedBranch}. */
     public void forgetEndedBranch() {
-        UncheckedJmsCalls.run(
-                () -> session().state().xa().forgetEndedBranch());
+        UncheckedJmsCalls.run(() -> session().state().xa().forgetEndedBranch());
     }
 
     @Override

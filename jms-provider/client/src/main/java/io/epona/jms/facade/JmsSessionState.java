@@ -172,7 +172,9 @@ final class JmsSessionState {
             message.markFirstInGroup();
         }
         message.acknowledgeWith(
-                mode == SessionModeValidator.INDIVIDUAL_ACKNOWLEDGE ? () -> acknowledge(consumer, delivery) : acknowledger);
+                mode == SessionModeValidator.INDIVIDUAL_ACKNOWLEDGE
+                        ? () -> acknowledge(consumer, delivery)
+                        : acknowledger);
         return message;
     }
 

@@ -113,10 +113,10 @@ final class ServerSessionRunner {
     private void deliverNext() throws JMSException, InterruptedException {
         session.xa().checkBranchNotEnded();
         ShardConsumer load = loads.peek();
-        InboundDelivery delivery = session.dispatcher().isPaused()
-                        || !session.xa().mayDeliver()
-                ? null
-                : load.session().receiving().nextLoaded(load.consumer());
+        InboundDelivery delivery =
+                session.dispatcher().isPaused() || !session.xa().mayDeliver()
+                        ? null
+                        : load.session().receiving().nextLoaded(load.consumer());
         if (delivery == null) {
             lock.awaitArrival();
             return;

@@ -214,7 +214,9 @@ public final class ClientSession implements SessionXaBranches.Owner {
 
     /** Whether the broker has never opened the session, and the application has no work in it. Lock held. */
     public boolean isRefused() {
-        return openRequest.rejection() != null && !transactions.hasWork() && !consumers().hasConsumers();
+        return openRequest.rejection() != null
+                && !transactions.hasWork()
+                && !consumers().hasConsumers();
     }
 
     /**

@@ -88,7 +88,9 @@ final class CompletionBacklog {
         try {
             link.await(
                     () -> !isFull || wouldDeadlock(),
-                    SessionLink.Wait.ofSend(LinkCall.LOCAL_WAIT, timeoutMs,
+                    SessionLink.Wait.ofSend(
+                            LinkCall.LOCAL_WAIT,
+                            timeoutMs,
                             () -> "earlier sends await their completion listeners: destination=" + destination
                                     + " completionBacklogBytes=" + limit));
         } finally {

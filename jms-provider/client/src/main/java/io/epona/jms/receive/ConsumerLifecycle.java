@@ -59,8 +59,7 @@ public final class ConsumerLifecycle {
         LinkCall call = isDeferrable ? LinkCall.SHARD_EXCHANGE : LinkCall.EXCHANGE;
         try {
             link.await(
-                    () -> (link.allows(call) || link.isSkipped(call)) && !requests.isSealed(),
-                    link.responseWait(what));
+                    () -> (link.allows(call) || link.isSkipped(call)) && !requests.isSealed(), link.responseWait(what));
             begin(consumer);
             link.await(
                     () -> consumer.openRequest() != null
@@ -129,9 +128,7 @@ public final class ConsumerLifecycle {
                 lock.signalArrival();
             }
             link.awaitClosed(
-                    () -> consumer.state() == ClientConsumer.State.CLOSED,
-                    transport.closeDeadline(),
-                    "consumerClose");
+                    () -> consumer.state() == ClientConsumer.State.CLOSED, transport.closeDeadline(), "consumerClose");
         } finally {
             lock.unlock();
         }

@@ -69,8 +69,7 @@ final class MessageGroupRefetcher {
             return false;
         }
         link.awaitUninterruptibly(
-                () -> !orderGuard.isDraining(),
-                link.requestWait(LinkCall.POLL, "return prefetched messages"));
+                () -> !orderGuard.isDraining(), link.requestWait(LinkCall.POLL, "return prefetched messages"));
         return true;
     }
 }

@@ -294,7 +294,8 @@ public final class CommitCoordinator {
         try {
             rollBack(select(participant -> participant.hasWork() || participant.hasRejectedCommit()));
         } catch (JMSException e) {
-            // After a timeout or an interrupt the application would commit again, and the empty transaction would succeed.
+            // After a timeout or an interrupt the application would commit again, and the empty transaction would
+            // succeed.
             failure.addSuppressed(e);
         }
         throw failure;

@@ -42,7 +42,9 @@ final class SendRouter {
             shards.link()
                     .await(
                             () -> shardOf(destination, group) != ShardRule.FENCED,
-                            SessionLink.Wait.ofSend(LinkCall.LOCAL_WAIT, timeoutMs,
+                            SessionLink.Wait.ofSend(
+                                    LinkCall.LOCAL_WAIT,
+                                    timeoutMs,
                                     () -> "key is moving to another shard, see epona shards status: destination="
                                             + destination.name()));
             return route(destination, group);

@@ -183,7 +183,8 @@ final class ShardedBranchCompleter {
      *
      * @param isDecision whether it is for a manager's decision, which must not depend on the connections that did the work
      */
-    private SortedMap<Integer, SessionXaBranches> sessionsOn(int set, BranchXid xid, boolean isDecision) throws JMSException {
+    private SortedMap<Integer, SessionXaBranches> sessionsOn(int set, BranchXid xid, boolean isDecision)
+            throws JMSException {
         SortedMap<Integer, SessionXaBranches> sessions = new TreeMap<>();
         for (int shard : ShardSets.list(set)) {
             List<SessionXaBranches> participants = resources.participants(shard).of(xid);

@@ -55,9 +55,7 @@ public final class ShardedConsumers {
         ShardedConsumer consumer = new ShardedConsumer(spec);
         boolean isOpen = false;
         try {
-            boolean isDeferrable = spec.options().isDurable()
-                    ? checkDurable(spec, clientId)
-                    : shards.isAnyConnected();
+            boolean isDeferrable = spec.options().isDurable() ? checkDurable(spec, clientId) : shards.isAnyConnected();
             for (ClientSession session = nextOrRegister(consumer, spec);
                     session != null;
                     session = nextOrRegister(consumer, spec)) {

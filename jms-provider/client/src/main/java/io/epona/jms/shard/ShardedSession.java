@@ -162,8 +162,7 @@ public final class ShardedSession {
                 session.sender().awaitRoom(message, isAwaited, destination);
             } catch (JMSException e) {
                 // Nothing was sent, so another shard takes the message if this one was removed meanwhile.
-                if (!shards.isRemoved(session)
-                        || ErrorCode.INTERRUPTED.label().equals(e.getErrorCode())) {
+                if (!shards.isRemoved(session) || ErrorCode.INTERRUPTED.label().equals(e.getErrorCode())) {
                     throw e;
                 }
             }

@@ -140,7 +140,9 @@ public final class SessionXaBranches {
         lock.lock();
         try {
             checkStart(xid, kind);
-            link.await(() -> link.allows(LinkCall.EXCHANGE) && !owner.isRecovering(), link.responseWait("start branch xid=" + xid));
+            link.await(
+                    () -> link.allows(LinkCall.EXCHANGE) && !owner.isRecovering(),
+                    link.responseWait("start branch xid=" + xid));
             // Messages consumed before the start belong to no branch.
             acknowledgements.write();
             boolean isEarly = mayBeEarly && registerEarly(xid, kind);
@@ -214,7 +216,8 @@ public final class SessionXaBranches {
     private void checkStart(BranchXid xid, BranchStart kind) throws XAException {
         if (work.current() != null) {
             throw XaResponse.failure(
-                    XAException.XAER_PROTO, "another thread is starting a branch: xid=" + work.current().xid());
+                    XAException.XAER_PROTO,
+                    "another thread is starting a branch: xid=" + work.current().xid());
         } else if (kind == BranchStart.BEGIN && participants.firstPart(xid).isPresent()) {
             // The broker may not know that branch yet.
             throw XaResponse.duplicateBranch(xid);
@@ -236,7 +239,9 @@ public final class SessionXaBranches {
             SessionXaBranchPart part = work.current();
             boolean isEarly = ends.isEarly(kind);
             endCurrent(kind, isEarly);
-            if (isEarly && link.allows(LinkCall.ORDERED_FRAME) && part.firstPart().isPresent()) {
+            if (isEarly
+                    && link.allows(LinkCall.ORDERED_FRAME)
+                    && part.firstPart().isPresent()) {
                 writer.writeDeferred(XaRequestEncoder.end(sessionNumber, part));
             } else {
                 writeEnd(part);
@@ -346,7 +351,8 @@ public final class SessionXaBranches {
                     writer.flushDeferred();
                 }
                 link.awaitUninterruptibly(
-                        () -> link.allows(LinkCall.EXCHANGE) && ends.haveReachedBroker(parts, requester) || link.hasFailed(),
+                        () -> link.allows(LinkCall.EXCHANGE) && ends.haveReachedBroker(parts, requester)
+                                || link.hasFailed(),
                         link.responseWait("resume branch xid=" + xid));
             }
             return link.hasFailed() ? 0 : parts.size();
@@ -422,8 +428,7 @@ public final class SessionXaBranches {
     void awaitWhileLinked(RequestsAwaitingResponse.Request request) {
         lock.lock();
         try {
-            link.awaitResponse(LinkCall.POLL, request::isComplete,
-                    transport.closeDeadline());
+            link.awaitResponse(LinkCall.POLL, request::isComplete, transport.closeDeadline());
         } finally {
             lock.unlock();
         }
