@@ -4,9 +4,6 @@ import io.epona.bridge.provider.MessageFeed;
 import io.epona.bridge.provider.Provider;
 import io.epona.bridge.provider.ProviderSession;
 import jakarta.jms.JMSException;
-import jakarta.jms.Queue;
-import jakarta.jms.Session;
-import java.util.Enumeration;
 import java.util.OptionalLong;
 
 /**

@@ -1,9 +1,9 @@
 package io.epona.bridge.flow;
 
 import io.epona.bridge.provider.MessageFeed;
-import io.epona.bridge.provider.UndeliverableMessageException;
 import io.epona.bridge.provider.ProviderSession;
 import io.epona.bridge.provider.Secrets;
+import io.epona.bridge.provider.UndeliverableMessageException;
 import io.epona.logging.AsyncLogger;
 import jakarta.jms.InvalidSelectorException;
 import jakarta.jms.JMSException;
@@ -112,7 +112,8 @@ public final class Flow {
             } catch (JMSException | XAException | RuntimeException | LinkageError e) {
                 if (limit.onFailed()) {
                     throw new MessageStaysException(
-                            "it cannot be received, or cannot be parked in " + ends.parked() + ": " + describe(e), false);
+                            "it cannot be received, or cannot be parked in " + ends.parked() + ": " + describe(e),
+                            false);
                 }
                 onFailure("", e);
             }

@@ -1,7 +1,7 @@
 package io.epona.bridge.flow;
 
-import io.epona.bridge.provider.AmqpSections;
 import io.epona.bridge.flow.MessageBody.Kind;
+import io.epona.bridge.provider.AmqpSections;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageFormatException;

@@ -1,14 +1,11 @@
 package io.epona.bridge.flow;
 
 import io.epona.bridge.provider.MessageFeed;
-import io.epona.bridge.provider.UndeliverableMessageException;
 import io.epona.bridge.provider.ProviderSession;
+import io.epona.bridge.provider.UndeliverableMessageException;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageFormatException;
-import jakarta.jms.Queue;
-import jakarta.jms.Session;
-import java.util.Enumeration;
 
 /**
  * What a flow would do with the messages that its source queue has now. Taking it changes neither broker.

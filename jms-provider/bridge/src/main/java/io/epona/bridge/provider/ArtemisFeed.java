@@ -2,14 +2,14 @@ package io.epona.bridge.provider;
 
 import static io.epona.bridge.provider.Reflection.call;
 
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.Objects;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.QueueBrowser;
 import jakarta.jms.Session;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
 /** Receives through Artemis's core API, because its JMS consumer fails the whole transaction at a body that it cannot decode. */
 final class ArtemisFeed implements MessageFeed {
@@ -73,7 +73,9 @@ final class ArtemisFeed implements MessageFeed {
 
     private Object browse() throws JMSException {
         Object core = call(consumer, "receiveImmediate");
-        for (int skips = 0; core == null && skips < Math.min(MAX_SKIPS_IN_A_ROW, queueLength - receivedCount); skips++) {
+        for (int skips = 0;
+                core == null && skips < Math.min(MAX_SKIPS_IN_A_ROW, queueLength - receivedCount);
+                skips++) {
             core = call(consumer, "receiveImmediate");
         }
         receivedCount++;

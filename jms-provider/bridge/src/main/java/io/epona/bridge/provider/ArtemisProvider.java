@@ -1,22 +1,22 @@
 package io.epona.bridge.provider;
 
-import jakarta.jms.Destination;
-import jakarta.jms.MessageProducer;
-import jakarta.jms.Topic;
-import java.util.Optional;
-import java.util.stream.Collectors;
 import jakarta.jms.Connection;
 import jakarta.jms.DeliveryMode;
+import jakarta.jms.Destination;
 import jakarta.jms.JMSException;
 import jakarta.jms.JMSSecurityException;
 import jakarta.jms.Message;
+import jakarta.jms.MessageProducer;
 import jakarta.jms.ObjectMessage;
 import jakarta.jms.Queue;
 import jakarta.jms.Session;
+import jakarta.jms.Topic;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The client of Apache Artemis. */
@@ -114,7 +114,12 @@ record ArtemisProvider(ForeignClient client) implements ForeignProvider {
 
     /** As a JSON string. */
     private static String quoted(String text) {
-        return '"' + JSON_SPECIAL.matcher(text).replaceAll(match -> "\\\\u%04x".formatted((int) match.group().charAt(0))) + '"';
+        return '"'
+                + JSON_SPECIAL
+                        .matcher(text)
+                        .replaceAll(match ->
+                                "\\\\u%04x".formatted((int) match.group().charAt(0)))
+                + '"';
     }
 
     @Override

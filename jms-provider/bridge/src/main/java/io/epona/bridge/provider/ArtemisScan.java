@@ -2,8 +2,8 @@ package io.epona.bridge.provider;
 
 import static io.epona.bridge.provider.Reflection.call;
 
-import java.time.Clock;
 import jakarta.jms.JMSException;
+import java.time.Clock;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
@@ -65,7 +65,8 @@ record ArtemisScan(ArtemisProvider provider, String queue, String filter) {
         LongStream.Builder ids = LongStream.builder();
         long startNs = System.nanoTime();
         try (ProviderSession connection = provider.connect(false, null)) {
-            Object browser = call(call(connection.session(), "getCoreSession"), "createConsumer", queue, candidates, true);
+            Object browser =
+                    call(call(connection.session(), "getCoreSession"), "createConsumer", queue, candidates, true);
             Object core = null;
             for (long i = 0; i < expectedCount || core != null; i++) {
                 core = call(browser, "receiveImmediate");

@@ -1,11 +1,11 @@
 package io.epona.bridge.provider;
 
-import jakarta.jms.MapMessage;
-import jakarta.jms.MessageFormatException;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
+import jakarta.jms.MapMessage;
 import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
+import jakarta.jms.MessageFormatException;
 import jakarta.jms.ObjectMessage;
 import jakarta.jms.Queue;
 import jakarta.jms.Session;
@@ -108,8 +108,9 @@ record ClassicProvider(ForeignClient client) implements ForeignProvider {
     public void changeProperties(Message message, Map<String, String> changes) throws JMSException {
         Reflection.call(message, "setReadOnlyProperties", false);
         // Any change has the client encode all properties again.
-        for (Map.Entry<String, Object> correction :
-                ClassicStrings.corrections(Reflection.call(message, "getProperties")).entrySet()) {
+        for (Map.Entry<String, Object> correction : ClassicStrings.corrections(
+                        Reflection.call(message, "getProperties"))
+                .entrySet()) {
             message.setObjectProperty(correction.getKey(), correction.getValue());
         }
         for (Map.Entry<String, String> change : changes.entrySet()) {

@@ -1,8 +1,8 @@
 package io.epona.bridge.provider;
 
-import jakarta.jms.MessageConsumer;
 import jakarta.jms.Destination;
 import jakarta.jms.JMSException;
+import jakarta.jms.MessageConsumer;
 import jakarta.jms.Queue;
 import jakarta.jms.Session;
 import jakarta.jms.Topic;

@@ -1,8 +1,5 @@
 package io.epona.bridge.provider;
 
-import jakarta.jms.Message;
-import jakarta.jms.Session;
-import io.epona.jms.message.EponaMessage;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.EponaRuntime;
 import io.epona.jms.EponaXAConnectionFactory;
@@ -11,6 +8,7 @@ import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.link.BrokerUriAndCredentials;
 import io.epona.jms.link.Credentials;
 import io.epona.jms.link.SharedClientResources;
+import io.epona.jms.message.EponaMessage;
 import io.epona.jms.message.EponaObjectMessage;
 import io.epona.jms.shard.ShardedConnection;
 import io.epona.protocol.EponaUri;
@@ -19,7 +17,9 @@ import jakarta.jms.Connection;
 import jakarta.jms.InvalidDestinationException;
 import jakarta.jms.JMSException;
 import jakarta.jms.JMSSecurityException;
+import jakarta.jms.Message;
 import jakarta.jms.ObjectMessage;
+import jakarta.jms.Session;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

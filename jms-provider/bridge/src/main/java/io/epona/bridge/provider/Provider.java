@@ -1,15 +1,15 @@
 package io.epona.bridge.provider;
 
-import jakarta.jms.MapMessage;
 import jakarta.jms.Destination;
+import jakarta.jms.JMSException;
+import jakarta.jms.MapMessage;
+import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
-import jakarta.jms.MessageProducer;
 import jakarta.jms.MessageFormatException;
+import jakarta.jms.MessageProducer;
+import jakarta.jms.ObjectMessage;
 import jakarta.jms.Queue;
 import jakarta.jms.Session;
-import jakarta.jms.JMSException;
-import jakarta.jms.Message;
-import jakarta.jms.ObjectMessage;
 import java.util.Enumeration;
 import java.util.LinkedHashMap;
 import java.util.List;

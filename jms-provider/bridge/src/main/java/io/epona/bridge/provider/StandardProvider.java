@@ -1,8 +1,8 @@
 package io.epona.bridge.provider;
 
-import jakarta.jms.Message;
 import io.epona.jms.message.EponaObjectMessage;
 import jakarta.jms.JMSException;
+import jakarta.jms.Message;
 import jakarta.jms.MessageFormatException;
 import jakarta.jms.ObjectMessage;
 
@@ -10,7 +10,8 @@ import jakarta.jms.ObjectMessage;
 record StandardProvider(ForeignClient client) implements ForeignProvider {
     @Override
     public byte[] untypedBody(Message message) throws JMSException {
-        if (hasBody(message) || JavaxAdapter.unwrap(message).getClass().getSimpleName().endsWith("BlobMessage")) {
+        if (hasBody(message)
+                || JavaxAdapter.unwrap(message).getClass().getSimpleName().endsWith("BlobMessage")) {
             throw new MessageFormatException("body has none of the types of JMS");
         }
         return null;

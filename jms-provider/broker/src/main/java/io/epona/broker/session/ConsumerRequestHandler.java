@@ -69,7 +69,13 @@ public final class ConsumerRequestHandler {
      * @param from the start position if a subscription is created, see {@link Beginning#position}
      */
     public record ConsumerKind(
-            boolean isTopic, boolean isDurable, boolean isShared, boolean isNoLocal, boolean mayReplace, boolean isAutoDelete, long from) {}
+            boolean isTopic,
+            boolean isDurable,
+            boolean isShared,
+            boolean isNoLocal,
+            boolean mayReplace,
+            boolean isAutoDelete,
+            long from) {}
 
     /**
      * The options that affect dispatch to a consumer.

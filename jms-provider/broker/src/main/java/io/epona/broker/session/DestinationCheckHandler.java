@@ -68,7 +68,8 @@ public final class DestinationCheckHandler implements DestinationListener {
         cachedNames.set(name.hashCode() & HASH_MASK);
         Topic topic = destinations.findTopic(name);
         if (!isQueue && addresses.isGuessed(name)) {
-            // Only the topic's existence gives the name its kind. If it were deleted while its subscribers are away, the
+            // Only the topic's existence gives the name its kind. If it were deleted while its subscribers are away,
+            // the
             // next send would create a queue.
             destinations.changeOrigin(topic.number(), DestinationOrigin.DECLARED);
         }

@@ -35,12 +35,21 @@ public record DestinationSettings(boolean isAutoCreated, List<Rule> rules) {
                 Retention retention,
                 Tracking tracking,
                 DuplicateDetection duplicateDetection) {
-            this(pattern, policy, limits, retention, tracking, duplicateDetection, Addressing.DEFAULT, AutoDeletion.DEFAULT);
+            this(
+                    pattern,
+                    policy,
+                    limits,
+                    retention,
+                    tracking,
+                    duplicateDetection,
+                    Addressing.DEFAULT,
+                    AutoDeletion.DEFAULT);
         }
 
         /** Returns a copy with this addressing. */
         public Rule with(Addressing newAddressing) {
-            return new Rule(pattern, policy, limits, retention, tracking, duplicateDetection, newAddressing, autoDeletion);
+            return new Rule(
+                    pattern, policy, limits, retention, tracking, duplicateDetection, newAddressing, autoDeletion);
         }
 
         /** Returns a copy with this auto-deletion. */

@@ -233,7 +233,8 @@ public final class PermissionRules {
             }
             boolean creates = rule.rights().contains(Permission.CREATE);
             if (!rule.isAllowing()) {
-                // The denial is harmless if its roles can use the destination only by earlier rules, and may create it by those.
+                // The denial is harmless if its roles can use the destination only by earlier rules, and may create it
+                // by those.
                 mayBeDenied |= creates && !(rule.rights().containsAll(uses) && covers(creators, users));
             } else if (creates && !mayBeDenied) {
                 creators.addAll(rule.roles());
@@ -248,7 +249,8 @@ public final class PermissionRules {
     }
 
     private boolean administersBroker(String role) {
-        return decide(Set.of(role), Permission.ADMINISTER, PermissionScope.BROKER).isAllowed();
+        return decide(Set.of(role), Permission.ADMINISTER, PermissionScope.BROKER)
+                .isAllowed();
     }
 
     private static boolean covers(Set<String> roles, Set<String> others) {

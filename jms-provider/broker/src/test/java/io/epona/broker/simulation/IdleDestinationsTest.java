@@ -40,12 +40,20 @@ class IdleDestinationsTest {
 
     private static ModelMessage message(ModelDestinationName destination, long deliveryTimeMs) {
         return new ModelMessage(
-                "m", destination, true, 4, 0, deliveryTimeMs, ModelMessageProperties.NONE, new SeededTestMessageBody(1, 10));
+                "m",
+                destination,
+                true,
+                4,
+                0,
+                deliveryTimeMs,
+                ModelMessageProperties.NONE,
+                new SeededTestMessageBody(1, 10));
     }
 
     /** Leaves the destination empty. */
     private void use(ModelDestinationName destination) {
-        assertTrue(clients.send(SESSION, List.of(message(destination, 0))).get(0).isAccepted());
+        assertTrue(
+                clients.send(SESSION, List.of(message(destination, 0))).get(0).isAccepted());
         if (!destination.isTopic()) {
             admin.purge(destination, ModelSelector.ALL, Integer.MAX_VALUE);
         }

@@ -50,7 +50,8 @@ public final class ForeignSyntaxCheck {
 
     /** Checks a destination that the application sends to, consumes from or browses. */
     public void check(EponaDestination destination) throws JMSException {
-        ForeignDestinationSyntax syntax = isAllowed ? null : ForeignDestinationSyntax.of(destination.name(), destination.isQueue());
+        ForeignDestinationSyntax syntax =
+                isAllowed ? null : ForeignDestinationSyntax.of(destination.name(), destination.isQueue());
         if (syntax != null && isReported(destination.toString())) {
             report(ErrorCode.INVALID_DESTINATION, syntax.problem(destination.toString()), syntax.remedy());
         }

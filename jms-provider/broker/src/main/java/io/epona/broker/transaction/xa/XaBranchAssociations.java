@@ -333,7 +333,9 @@ public final class XaBranchAssociations {
     /** Whether the session has started a part of this branch, and not ended it. */
     public static boolean isAssociated(XaParticipantSession session, BranchXid xid) {
         XaAssociation association = session.association();
-        return association != null && !association.isRepetition() && association.xid().equals(xid);
+        return association != null
+                && !association.isRepetition()
+                && association.xid().equals(xid);
     }
 
     /** Ends a session's association with its branch. */
