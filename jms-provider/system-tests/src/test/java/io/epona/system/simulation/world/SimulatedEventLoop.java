@@ -34,6 +34,7 @@ final class SimulatedEventLoop extends AbstractScheduledEventExecutor implements
     private final Set<SimulatedChannel> ready = new LinkedHashSet<>();
     private final FrameBufferPool frameMemory = new FrameBufferPool();
     private final Ticker ticker = new VirtualTicker();
+    private Runnable beforeDiscard = tasks::clear;
     private long armedNs = NOT_ARMED;
     private boolean isTurnDue;
     private boolean isInTurn;
@@ -202,9 +203,14 @@ final class SimulatedEventLoop extends AbstractScheduledEventExecutor implements
     private void discard() {
         process.kill();
         if (!isShutdown) {
-            tasks.clear();
+            beforeDiscard.run();
             end();
         }
+    }
+
+    /** Has this task run, instead of the queued ones being dropped. Those of links within the JVM own buffers. */
+    void beforeDiscard(Runnable task) {
+        beforeDiscard = task;
     }
 
     @Override

@@ -33,11 +33,11 @@ public final class SimulatedGateways implements GatewayPlatform {
     private final long heapBudget;
     private final int messageSize;
     private final RandomGenerator random;
-    private final List<SimulatedEventLoop> loops = new ArrayList<>();
     /** By the client's address. */
     private final Map<String, AcceptedSocket> accepted = new HashMap<>();
 
     private SimulatedProcess process;
+    private List<SimulatedEventLoop> loops;
     private SimulatedGatewayHost host;
     private boolean isStopping;
 
@@ -62,11 +62,28 @@ public final class SimulatedGateways implements GatewayPlatform {
     void start(SimulatedProcess started, int node, Transports.Endpoint core, Supplier<Users> users) {
         process = started;
         isStopping = false;
-        loops.clear();
+        loops = new ArrayList<>();
+        List<FrameLink> links = new ArrayList<>();
         Transports.Endpoint watched = new Transports.Endpoint(
-                core.loop(), link -> new WatchedLink(link, core.listeners().apply(link)), core.budgets());
+                core.loop(),
+                link -> {
+                    links.add(link);
+                    return new WatchedLink(started, link, core.listeners().apply(link));
+                },
+                core.budgets());
         host = new SimulatedGatewayHost(this, watched, users, heapBudget, messageSize, ports.size());
         ports.forEach((protocol, port) -> host.start(protocol, port + node));
+        freeAtDiscard((SimulatedEventLoop) core.loop(), links, loops, host);
+    }
+
+    /** Closes the links and gateways of a killed process when the run ends, which frees their pooled buffers. */
+    private static void freeAtDiscard(
+            SimulatedEventLoop core, List<FrameLink> links, List<SimulatedEventLoop> loops, SimulatedGatewayHost host) {
+        core.beforeDiscard(() -> {
+            loops.forEach(SimulatedEventLoop::runTasksAtOnce);
+            host.close();
+            links.forEach(FrameLink::close);
+        });
     }
 
     /** Shuts down gracefully, in the order of a real broker. */
@@ -127,10 +144,12 @@ public final class SimulatedGateways implements GatewayPlatform {
 
     /** Notes when the core opens and closes its connection for a gateway's client. */
     private final class WatchedLink implements FrameListener {
+        private final SimulatedProcess broker;
         private final AcceptedSocket side;
         private final FrameListener core;
 
-        WatchedLink(FrameLink link, FrameListener core) {
+        WatchedLink(SimulatedProcess broker, FrameLink link, FrameListener core) {
+            this.broker = broker;
             this.side = accepted.get(link.remoteAddress());
             this.core = core;
             side.onLinked();
@@ -138,7 +157,9 @@ public final class SimulatedGateways implements GatewayPlatform {
 
         @Override
         public void onFrame(DirectBuffer buffer, int offset, int length) {
-            core.onFrame(buffer, offset, length);
+            if (broker.isAlive()) {
+                core.onFrame(buffer, offset, length);
+            }
         }
 
         @Override
