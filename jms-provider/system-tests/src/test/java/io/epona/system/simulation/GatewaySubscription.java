@@ -42,8 +42,7 @@ final class GatewaySubscription {
         this.source = source;
         this.mode = mode;
         this.isTransacted = isTransacted;
-        // A client may read on after an error has ended its connection.
-        reader = history.newReader(source.origin(), connection.session(), isExclusive, true);
+        reader = history.newGatewayReader(source.origin(), connection.session(), isExclusive);
     }
 
     void open(int prefetch) throws IOException {

@@ -8,6 +8,7 @@ public final class History {
     private final List<Work> works = new ArrayList<>();
     private final List<SentMessage> messages = new ArrayList<>();
     private final List<Receipt> receipts = new ArrayList<>();
+    private final List<Long> failureSteps = new ArrayList<>();
     private int sessionCount;
     private long step;
 
@@ -17,7 +18,12 @@ public final class History {
     }
 
     public Reader newReader(String source, int session, boolean isExclusive, boolean mayBeStale) {
-        return new Reader(source, session, ++step, isExclusive, mayBeStale);
+        return new Reader(source, session, ++step, isExclusive, mayBeStale, false);
+    }
+
+    /** It may always be stale, since its client reads on after an error has ended the connection. */
+    public Reader newGatewayReader(String source, int session, boolean isExclusive) {
+        return new Reader(source, session, ++step, isExclusive, true, true);
     }
 
     public Work begin(int session, boolean isAtomic) {
@@ -59,11 +65,12 @@ public final class History {
     }
 
     public void onBrokerFailure(Failure failure) {
+        failureSteps.add(++step);
         messages.forEach(message -> message.isAtRisk |= message.survives.compareTo(failure) < 0);
     }
 
     /** Returns the violations of the guarantees. Call once, when all sources have been drained. */
     public List<String> violations() {
-        return new HistoryChecker(works, messages, receipts).run();
+        return new HistoryChecker(works, messages, receipts, failureSteps).run();
     }
 }

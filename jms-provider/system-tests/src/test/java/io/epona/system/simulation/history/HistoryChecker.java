@@ -10,15 +10,17 @@ final class HistoryChecker {
     private final List<Work> works;
     private final List<SentMessage> messages;
     private final List<Receipt> receipts;
+    private final List<Long> failureSteps;
     /** What has really happened to each work, as far as the history shows. */
     private final Map<Work, Outcome> effects = new HashMap<>();
 
     private final List<String> violations = new ArrayList<>();
 
-    HistoryChecker(List<Work> works, List<SentMessage> messages, List<Receipt> receipts) {
+    HistoryChecker(List<Work> works, List<SentMessage> messages, List<Receipt> receipts, List<Long> failureSteps) {
         this.works = works;
         this.messages = messages;
         this.receipts = receipts;
+        this.failureSteps = failureSteps;
     }
 
     List<String> run() {
@@ -104,9 +106,18 @@ final class HistoryChecker {
         List<Receipt> unmarked = message.receiptsFrom(source).stream()
                 .filter(receipt -> !receipt.isMarked())
                 .toList();
-        if (unmarked.size() > 1 && !message.isAtRisk) {
-            report("redelivered without a mark, first to " + unmarked.get(0).work(), unmarked.get(1));
+        for (int i = 1; i < unmarked.size() && !message.isAtRisk; i++) {
+            if (!mayHaveLostCount(unmarked.get(i - 1), unmarked.get(i))) {
+                Work first = unmarked.get(i - 1).work();
+                report("redelivered without a mark, first to " + first, unmarked.get(i));
+            }
         }
+    }
+
+    /** The count of a JMS client's rollback has no fsync of its own, and that client resumes without the message. */
+    private boolean mayHaveLostCount(Receipt first, Receipt second) {
+        return !first.reader().isOfGateway()
+                && failureSteps.stream().anyMatch(step -> first.step() < step && step < second.step());
     }
 
     /** A consumer that is cut off does not know that its prefetched messages have gone to others. */

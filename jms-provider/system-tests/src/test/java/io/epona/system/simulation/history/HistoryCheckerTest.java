@@ -170,13 +170,14 @@ class HistoryCheckerTest {
     }
 
     @Test
-    void shouldFindARedeliveryWithoutAMark() {
+    void shouldFindARedeliveryWithoutAMarkAlsoAfterACrash() {
         int id = send(Outcome.CONFIRMED);
         for (Outcome outcome : List.of(Outcome.REJECTED, Outcome.CONFIRMED)) {
-            Reader reader = reader(QUEUE, false);
+            Reader reader = history.newGatewayReader(QUEUE, history.newSession(), false);
             Work work = history.begin(reader.session(), true);
             history.receive(work, reader, id, false);
             settle(work, outcome);
+            history.onBrokerFailure(Failure.CRASH);
         }
 
         assertViolations("redelivered without a mark");
