@@ -49,7 +49,7 @@ final class DestinationTarget implements LinkTarget {
             onResolved.done(null, null);
         } else {
             Address given = AmqpAddresses.parse(name, Termini.kind(requested.getCapabilities()));
-            // What a name without a kind means can change while the link is attached, so the messages carry the name alone.
+            // The kind of a bare name can change while the link is attached, so the messages carry the name alone.
             context.core()
                     .destinations()
                     .checkTarget(given, (resolved, error) -> onResolved.done(given.isTemporary() ? resolved : given, error));

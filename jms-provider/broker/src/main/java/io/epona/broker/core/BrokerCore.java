@@ -1,91 +1,15 @@
 package io.epona.broker.core;
 
-import io.epona.broker.admin.BrokerControlHandler;
-import io.epona.broker.admin.BulkMessageOperations;
-import io.epona.broker.admin.ClusterLeaderControl;
-import io.epona.broker.admin.DestinationAdminHandler;
-import io.epona.broker.admin.DestinationDeleter;
-import io.epona.broker.admin.IdleDestinationSweeper;
-import io.epona.broker.admin.ReplayRequestHandler;
-import io.epona.broker.admin.ScheduleRequestHandler;
-import io.epona.broker.admin.ShardMapHandler;
-import io.epona.broker.admin.SubscriptionAdminHandler;
-import io.epona.broker.admin.SubscriptionSeekHandler;
-import io.epona.broker.admin.backup.BackupRequestHandler;
-import io.epona.broker.admin.metrics.MetricsHistoryReport;
-import io.epona.broker.admin.metrics.MetricsHistorySampler;
-import io.epona.broker.admin.report.ReportRequestHandler;
-import io.epona.broker.admin.report.ShardBacklogReport;
-import io.epona.broker.admin.report.ShardReport;
-import io.epona.broker.core.inbound.AdminRequestDecoder;
-import io.epona.broker.core.inbound.ClientRequestDecoder;
 import io.epona.broker.core.inbound.ClientSocketHandler;
-import io.epona.broker.core.inbound.ConnectionAcceptor;
-import io.epona.broker.core.inbound.GatewayRequestDecoder;
-import io.epona.broker.core.inbound.LargeSendReceiver;
-import io.epona.broker.core.inbound.XaRequestDecoder;
-import io.epona.broker.destination.backlog.BacklogIndexRegistry;
-import io.epona.broker.destination.delivery.BacklogIndexUpdater;
-import io.epona.broker.destination.delivery.DeadLetterMover;
-import io.epona.broker.destination.delivery.DeliveryScheduler;
-import io.epona.broker.destination.delivery.DeliveryStatistics;
-import io.epona.broker.destination.delivery.DeliveryTrace;
-import io.epona.broker.destination.delivery.ExpiredMessageHandler;
-import io.epona.broker.destination.delivery.MessageDeadlineTimer;
 import io.epona.broker.destination.delivery.MessageNumberSequence;
-import io.epona.broker.destination.delivery.MessageRemover;
-import io.epona.broker.destination.delivery.QueueOverflowEvictor;
-import io.epona.broker.destination.delivery.QueuedMessageReader;
-import io.epona.broker.destination.delivery.RedeliveryHandler;
-import io.epona.broker.destination.flow.FlowControl;
-import io.epona.broker.destination.flow.ProducerThrottle;
-import io.epona.broker.destination.policy.DestinationPolicyResolver;
-import io.epona.broker.destination.schedule.CronScheduler;
-import io.epona.broker.history.catchup.HistoryMessageInserter;
-import io.epona.broker.history.catchup.SubscriptionCatchUpCoordinator;
-import io.epona.broker.history.retention.DestinationRetention;
-import io.epona.broker.message.collections.DeadlineHeap;
-import io.epona.broker.message.queue.MessageQueue;
-import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.message.queue.QueueMemory;
-import io.epona.broker.recovery.BrokerRecovery;
-import io.epona.broker.recovery.BrokerState;
-import io.epona.broker.recovery.ConsistencyCheck;
-import io.epona.broker.recovery.compaction.Checkpointer;
-import io.epona.broker.recovery.compaction.JournalCompactor;
-import io.epona.broker.recovery.compaction.JournalRetention;
-import io.epona.broker.recovery.integrity.DamagedMessageQuarantine;
 import io.epona.broker.recovery.integrity.JournalCorruptionScanner;
 import io.epona.broker.replica.Agreement;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.CoreSettings;
-import io.epona.broker.security.access.AccessControl;
-import io.epona.broker.security.access.LoginFailureBackoff;
-import io.epona.broker.session.BrokerSessionFactory;
-import io.epona.broker.session.ConnectionRegistry;
-import io.epona.broker.session.ConsumerRequestHandler;
-import io.epona.broker.session.DestinationCheckHandler;
-import io.epona.broker.session.QueueBrowseHandler;
-import io.epona.broker.session.ResponseSender;
-import io.epona.broker.session.ShardConnections;
-import io.epona.broker.session.TemporaryDestinationHandler;
-import io.epona.broker.session.XaRequestExecutor;
-import io.epona.broker.session.outbound.BrokerFrameEncoder;
 import io.epona.broker.session.outbound.ClientSocket;
-import io.epona.broker.session.outbound.ResponsesAwaitingDurability;
 import io.epona.broker.storage.effect.EffectsSchemaVersions;
-import io.epona.broker.storage.effect.JournaledState;
-import io.epona.broker.storage.index.IndexedJournal;
-import io.epona.broker.storage.memory.HeapBudget;
 import io.epona.broker.storage.reserve.DiskReserve;
-import io.epona.broker.transaction.TransactionSendBuffer;
-import io.epona.broker.transaction.large.LargeTransactionCommitter;
-import io.epona.broker.transaction.xa.CrossShardResolver;
-import io.epona.broker.transaction.xa.TransactionStatusCheckSender;
-import io.epona.broker.transaction.xa.XaBranchAssociations;
-import io.epona.broker.transaction.xa.XaBranchCompleter;
-import io.epona.broker.transaction.xa.XaBranchDeadLetterSender;
-import io.epona.broker.transaction.xa.XaReplayWindows;
 import io.epona.broker.users.Users;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalOpenException;
@@ -93,7 +17,6 @@ import io.epona.journal.JournalRecoveryHandler;
 import io.epona.journal.timing.FlightRecorderDetector;
 import io.epona.protocol.ErrorCode;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -102,7 +25,7 @@ import java.util.function.Supplier;
 import org.agrona.concurrent.EpochClock;
 
 /**
- * Assembles the broker's components and drives their lifecycle. After construction and setup, all methods run on the
+ * Drives the lifecycle of the broker's {@linkplain CoreComponents components}. After construction and setup, all methods run on the
  * event loop unless they say otherwise.
  *
  * <p>In a duty cycle, client frames arrive and change the state. {@link #endCycle} then flushes the effects to the
@@ -111,34 +34,7 @@ import org.agrona.concurrent.EpochClock;
 public final class BrokerCore {
     private static final long STOP_PAUSE_NS = 100_000;
 
-    private final CoreSettings settings;
-    private final BrokerEventLoop loop;
-    private final EpochClock clock;
-    private final Journal journal;
-    private final IndexedJournal indexedJournal;
-    private final BrokerState state;
-    private final AccessControl access;
-    private final FlowControl flow;
-    private final DeliveryScheduler deliveries;
-    private final ResponsesAwaitingDurability awaitingDurability;
-    private final XaBranchAssociations branches;
-    private final LargeTransactionCommitter largeCommitter;
-    private final BrokerFrameEncoder frames = new BrokerFrameEncoder();
-    private final SubscriptionCatchUpCoordinator catchUp;
-    private final TemporaryDestinationHandler temporaryRequests;
-    private final ConnectionAcceptor acceptor;
-    private final ConnectionRegistry connections;
-
-    private final CrossShardResolver resolver;
-    private final Checkpointer checkpoints;
-    private final ConsistencyCheck check;
-    private final DamagedMessageQuarantine quarantine;
-    private final CronScheduler scheduler;
-    private final IdleDestinationSweeper sweeper;
-    private final MetricsHistorySampler metrics;
-    private final DutyCycle dutyCycle;
-    private final ClientResumeGracePeriod gracePeriod;
-    private final ClusterLeaderControl leadership = new ClusterLeaderControl();
+    private final CoreComponents parts;
     private IntSupplier commonVersion = () -> EffectsSchemaVersions.SUPPORTED;
 
     /**
@@ -148,300 +44,7 @@ public final class BrokerCore {
      */
     public BrokerCore(CoreSettings settings, JournalOpener opener, BrokerEventLoop loop, EpochClock clock)
             throws JournalOpenException {
-        this.settings = settings;
-        this.loop = loop;
-        this.clock = clock;
-        DeadlineHeap<QueueEntryChunk> deadlines = new DeadlineHeap<>();
-        DestinationPolicyResolver policies = new DestinationPolicyResolver(settings.destinations());
-        this.state = BrokerState.empty(settings, policies, deadlines, this::onWork, clock);
-        BrokerRecovery recovery = new BrokerRecovery(state);
-        this.journal = opener.open(recovery);
-        finishRecovery(recovery);
-        this.indexedJournal = new IndexedJournal(journal, policies::indexedProperties, loop);
-        QueuedMessageReader reader = state.newReader(journal);
-        ProducerThrottle throttle = producerThrottle(settings);
-        MessageRemover removal = new MessageRemover(state.effects(), state.references(), state.memory());
-        DeliveryStatistics statistics = new DeliveryStatistics(new DeliveryTrace(journal, clock, policies));
-        DeadLetterMover deadLetters = new DeadLetterMover(
-                journal, state.destinations(), state.router(), removal, throttle, statistics, reader);
-        ExpiredMessageHandler expiry = new ExpiredMessageHandler(deadLetters, removal, state.effects());
-        RedeliveryHandler redelivery = new RedeliveryHandler(deadLetters, expiry, removal, state.effects(), clock);
-        this.deliveries = new DeliveryScheduler(
-                indexedJournal, clock, policies, removal, expiry, redelivery, statistics, reader, state.origins());
-        BacklogIndexRegistry backlogs = state.destinations().sendDestinations().backlogs();
-        QueueOverflowEvictor overflow =
-                new QueueOverflowEvictor(backlogs, deadLetters, deliveries, state.effects(), journal, loop, clock);
-        BacklogIndexUpdater backlogIndexer =
-                new BacklogIndexUpdater(backlogs, deliveries, state.router(), state.effects(), throttle.heap(), clock);
-        MessageDeadlineTimer dueMessages =
-                new MessageDeadlineTimer(deadlines, expiry, redelivery, deadLetters, loop, clock);
-        this.access = new AccessControl(settings.users(), new LoginFailureBackoff(clock));
-        this.awaitingDurability = new ResponsesAwaitingDurability(deliveries.stages());
-        this.flow = new FlowControl(loop, throttle, settings.limits().producerWindow());
-        this.largeCommitter = largeCommitter(reader);
-        this.catchUp = catchUp(throttle);
-        this.temporaryRequests = new TemporaryDestinationHandler(state.destinations(), deliveries);
-        this.branches = branchAssociations();
-        this.connections = connectionRegistry(throttle);
-
-        this.resolver = resolver();
-        this.gracePeriod = new ClientResumeGracePeriod(settings, loop, state, connections);
-        this.scheduler = scheduler();
-        this.sweeper = new IdleDestinationSweeper(state, deliveries, connections, access, throttle.heap(), loop);
-        this.metrics = new MetricsHistorySampler(state, deliveries, journal, loop, clock);
-        this.acceptor = acceptor(requests(policies));
-        List<JournaledState> recorded = journaledParts();
-        this.checkpoints = new Checkpointer(journal, state, recorded, recovery);
-        this.quarantine = new DamagedMessageQuarantine(
-                state, indexedJournal, deliveries, throttle, loop, clock, checkpoints::request);
-        this.check = new ConsistencyCheck(state, journal, recovery.unknownQueues());
-        this.dutyCycle = new DutyCycle(
-                loop,
-                state,
-                awaitingDurability,
-                deliveries,
-                flow,
-                journal,
-                backlogIndexer,
-                dueMessages,
-                overflow,
-                queueMemoryControl(),
-                maintenance(recorded));
-        backlogs.begin(state.destinations().durableQueues(), state.destinations()::queuesOf, backlogIndexer);
-    }
-
-    private ProducerThrottle producerThrottle(CoreSettings coreSettings) {
-        return new ProducerThrottle(loop, journal, state.memory(), coreSettings, clock, state.numbers()::refine);
-    }
-
-    private void finishRecovery(BrokerRecovery recovery) {
-        recovery.finish(clock.time());
-        state.numbers().skipIfClockWentBack();
-        state.open(journal);
-        // These queues cannot be consumed, but compaction must stall rather than drop their messages.
-        recovery.unknownQueues().forEach(state.references()::retainAll);
-    }
-
-    private QueueMemoryControl queueMemoryControl() {
-        HeapBudget heap = flow.throttle().heap();
-        QueueMemoryControl control =
-                new QueueMemoryControl(queueMemory(), heap, new HeapUsageCounter(state, connections), loop);
-        heap.setCensus(control);
-        return control;
-    }
-
-    private SubscriptionCatchUpCoordinator catchUp(ProducerThrottle throttle) {
-        return new SubscriptionCatchUpCoordinator(
-                loop,
-                state.destinations(),
-                state.numbers(),
-                new HistoryMessageInserter(state.effects(), state.references(), state.bodies(), state.numbers()),
-                state.history(),
-                state.effects(),
-                state.duplicateDetector(),
-                deliveries,
-                throttle,
-                indexedJournal,
-                clock,
-                settings.isDurable());
-    }
-
-    private List<JournaledState> journaledParts() {
-        List<JournaledState> parts = new ArrayList<>(state.journaledParts());
-        parts.add(connections);
-        return parts;
-    }
-
-    private JournalMaintenance maintenance(List<JournaledState> recorded) {
-        DestinationPolicyResolver policies = state.destinations().policies();
-        DestinationRetention retention = new DestinationRetention(
-                state.destinations(),
-                state.router(),
-                state.numbers(),
-                state.ages(),
-                state.history(),
-                state.effects(),
-                indexedJournal,
-                loop,
-                clock);
-        JournalRetention journalRetention = new JournalRetention(journal, policies, clock);
-        journalRetention.keepFor(indexedJournal.pins()::oldest, state, retention);
-        JournalCompactor compactor =
-                new JournalCompactor(journal, state, recorded, journalRetention, loop::nanoTime, clock);
-        return new JournalMaintenance(
-                settings, loop, indexedJournal, retention, compactor, checkpoints, gracePeriod, diskReserve());
-    }
-
-    /** Builds the handlers for all client and administrator requests. */
-    private ClientRequestDecoder requests(DestinationPolicyResolver policies) {
-        ResponseSender responses = new ResponseSender(frames, awaitingDurability, state.effects());
-        DestinationCheckHandler checks = new DestinationCheckHandler(state.destinations(), connections, responses);
-        state.destinations().addListener(checks);
-
-        return new ClientRequestDecoder(
-                new ConsumerRequestHandler(
-                        state.destinations(), deliveries, catchUp, branches, flow.backpressure(), responses, clock),
-                new QueueBrowseHandler(state.destinations(), state.numbers(), deliveries, loop, responses),
-                temporaryRequests,
-                responses,
-                new GatewayRequestDecoder(checks),
-                new XaRequestDecoder(new XaRequestExecutor(branches, branchCompleter(), resolver, loop, responses)),
-                adminRequests(policies, responses));
-    }
-
-    private AdminRequestDecoder adminRequests(DestinationPolicyResolver policies, ResponseSender responses) {
-        boolean isDurable = settings.isDurable();
-        DestinationDeleter deleter = new DestinationDeleter(state, deliveries, connections);
-        BulkMessageOperations bulkOperations = new BulkMessageOperations(state, deliveries, flow.throttle(), loop);
-        ReportRequestHandler reports = new ReportRequestHandler(
-                state,
-                deliveries,
-                flow,
-                connections,
-                policies,
-                scheduler,
-                indexedJournal,
-                catchUp,
-                leadership,
-                settings,
-                access,
-                clock);
-        ShardConnections shardConnections = shardConnections();
-        ShardMapHandler shardMaps =
-                new ShardMapHandler(state.destinations(), state.effects().versions(), shardConnections, isDurable);
-        reports.with("shard", new ShardReport(state, shardMaps, shardConnections, access))
-                .with("shardBacklog", new ShardBacklogReport(state, shardConnections));
-        return new AdminRequestDecoder(
-                responses,
-                new DestinationAdminHandler(
-                        state.destinations(),
-                        access,
-                        deleter,
-                        flow.throttle().heap(),
-                        state.router().duplicates(),
-                        state.effects().versions()),
-                bulkOperations,
-                new SubscriptionAdminHandler(state.destinations(), catchUp, bulkOperations, deleter),
-                new ReplayRequestHandler(state, flow.throttle(), loop, indexedJournal, isDurable, clock),
-                new SubscriptionSeekHandler(state, catchUp, indexedJournal, isDurable, loop),
-                new ScheduleRequestHandler(state, scheduler),
-                reports.with("metricsHistory", new MetricsHistoryReport(metrics)),
-                new BrokerControlHandler(access, connections, leadership, loop),
-                new BackupRequestHandler(indexedJournal, policies.shards(), state.effects(), isDurable, loop, clock),
-                shardMaps);
-    }
-
-    private TransactionStatusCheckSender transactionChecks() {
-        return new TransactionStatusCheckSender(
-                loop,
-                flow.throttle(),
-                clock,
-                state.branches(),
-                state.destinations(),
-                state.router(),
-                state.duplicateDetector(),
-                state.effects());
-    }
-
-    private CronScheduler scheduler() {
-        return new CronScheduler(
-                loop,
-                flow,
-                clock,
-                state.schedules(),
-                state.duplicateDetector(),
-                state.destinations(),
-                state.router(),
-                state.effects());
-    }
-
-    private XaBranchAssociations branchAssociations() {
-        XaReplayWindows windows = new XaReplayWindows(state.duplicateDetector(), state.effects());
-        return new XaBranchAssociations(
-                settings,
-                state.effects(),
-                flow.throttle().heap(),
-                state.branches(),
-                windows,
-                loop,
-                deliveries.redelivery());
-    }
-
-    private LargeTransactionCommitter largeCommitter(QueuedMessageReader reader) {
-        return new LargeTransactionCommitter(
-                state.large(), state.router(), reader, state.effects(), state.references());
-    }
-
-    private XaBranchCompleter branchCompleter() {
-        XaBranchDeadLetterSender deadLetters = new XaBranchDeadLetterSender(
-                state.destinations(), state.router(), deliveries.reader(), state.corruption());
-        return new XaBranchCompleter(
-                branches,
-                state.effects(),
-                state.router(),
-                largeCommitter,
-                deadLetters,
-                flow.throttle(),
-                deliveries.removal(),
-                deliveries.redelivery(),
-                state.destinations().shards());
-    }
-
-    private ShardConnections shardConnections() {
-        return new ShardConnections(connections, state.destinations().shards(), frames);
-    }
-
-    private CrossShardResolver resolver() {
-        ShardConnections shardConnections = shardConnections();
-        return new CrossShardResolver(
-                state.branches(),
-                branchCompleter(),
-                state.destinations().shards(),
-                state.effects(),
-                loop,
-                message -> awaitingDurability.addTask(
-                        state.effects().lastPosition(), () -> shardConnections.relay(message)));
-    }
-
-    private ConnectionRegistry connectionRegistry(ProducerThrottle throttle) {
-        Supplier<TransactionSendBuffer> transactions = () -> new TransactionSendBuffer(
-                settings, state.memory(), state.router(), state.large(), largeCommitter, throttle);
-        BrokerSessionFactory sessions = new BrokerSessionFactory(
-                state,
-                settings.limits().messageSize(),
-                flow,
-                deliveries,
-                branches,
-                transactions,
-                awaitingDurability,
-                frames);
-        return new ConnectionRegistry(
-                settings,
-                access,
-                loop,
-                clock,
-                frames,
-                throttle.heap(),
-                state.effects(),
-                state.destinations(),
-                temporaryRequests,
-                sessions);
-    }
-
-    private ConnectionAcceptor acceptor(ClientRequestDecoder requests) {
-        return new ConnectionAcceptor(
-                settings,
-                access,
-                loop,
-                clock,
-                frames,
-                state.effects(),
-                state.destinations().sendDestinations(),
-                deliveries.statistics(),
-                flow.throttle().heap(),
-                connections,
-                requests,
-                new LargeSendReceiver(settings, state.bodies(), state.effects().versions(), flow.throttle()));
+        parts = new CoreComponents(settings, opener, loop, clock);
     }
 
     /** Opens the journal and replays every record to the handler. */
@@ -453,25 +56,25 @@ public final class BrokerCore {
 
     /** Stores the log's search indexes in the given directory. Must be called before {@link #start}. */
     public void openIndexes(Path journalDirectory) {
-        indexedJournal.open(journalDirectory);
+        parts.indexedJournal.open(journalDirectory);
     }
 
     /** Starts verifying the log in the background, unless the rate is 0 or the broker is in memory. Any thread. */
     public void startScrubber(long bytesPerSecond) {
-        if (bytesPerSecond > 0 && settings.isDurable()) {
-            new JournalCorruptionScanner(journal, state.corruption(), loop, clock, bytesPerSecond).begin();
+        if (bytesPerSecond > 0 && parts.settings.isDurable()) {
+            new JournalCorruptionScanner(parts.journal, parts.state.corruption(), parts.loop, parts.clock, bytesPerSecond).begin();
         }
     }
 
     /** Starts sampling the metrics history, or changes its interval. */
     public void sampleMetrics(long intervalMs) {
-        metrics.start(intervalMs);
+        parts.metrics.start(intervalMs);
     }
 
     /** Applies new users and permissions. */
     public void changeUsers(Users users) {
-        access.setUsers(users);
-        connections.onUsersChanged();
+        parts.access.setUsers(users);
+        parts.connections.onUsersChanged();
     }
 
     /**
@@ -481,12 +84,12 @@ public final class BrokerCore {
      *     text
      */
     public void setReloader(Consumer<Consumer<String>> reloader) {
-        access.setReloader(reloader);
+        parts.access.setReloader(reloader);
     }
 
     /** Sets the source of the status report's {@code reloadError}, which must not block. */
     public void setReloadErrors(Supplier<String> errors) {
-        access.setReloadErrors(errors);
+        parts.access.setReloadErrors(errors);
     }
 
     /** Caps the effects version at the one that all cluster nodes support. Called on a leader before {@link #start}. */
@@ -496,20 +99,12 @@ public final class BrokerCore {
 
     /** Lets administrators inspect the cluster and request a step-down. Called on a leader before {@link #start}. */
     public void attach(Agreement agreement) {
-        leadership.attach(agreement);
+        parts.leadership.attach(agreement);
     }
 
     /** Skips the message numbers that a former leader, whose clock shows this time, may have assigned. Before {@link #start}. */
     public void resumeNumbersAfter(long timeMs) {
-        state.numbers().advanceTo(timeMs);
-    }
-
-    private void onWork(MessageQueue queue) {
-        // During recovery there are no consumers yet.
-        if (flow != null) {
-            deliveries.schedule(queue);
-            loop.requestCycle();
-        }
+        parts.state.numbers().advanceTo(timeMs);
     }
 
     /**
@@ -517,33 +112,33 @@ public final class BrokerCore {
      * period.
      */
     public void start() {
-        gracePeriod.start();
+        parts.gracePeriod.start();
         activateFormat();
-        quarantine.begin();
-        catchUp.resume();
-        scheduler.begin();
-        transactionChecks().begin();
-        resolver.watch();
-        sweeper.begin();
-        state.destinations().temporaries().awaitOwners();
-        loop.schedule(settings.resumeGraceMs(), temporaryRequests::deleteAbandoned);
+        parts.quarantine.begin();
+        parts.catchUp.resume();
+        parts.scheduler.begin();
+        parts.transactionChecks().begin();
+        parts.resolver.watch();
+        parts.sweeper.begin();
+        parts.state.destinations().temporaries().awaitOwners();
+        parts.loop.schedule(parts.settings.resumeGraceMs(), parts.temporaryRequests::deleteAbandoned);
     }
 
     private void activateFormat() {
-        state.effects().versions().activate(commonVersion.getAsInt(), state.effects());
+        parts.state.effects().versions().activate(commonVersion.getAsInt(), parts.state.effects());
     }
 
     /** Accepts a socket and returns the handler for its frames. */
     public ClientSocketHandler accept(ClientSocket socket) {
-        return acceptor.accept(socket);
+        return parts.acceptor.accept(socket);
     }
 
     /** Ends a duty cycle: flushes effects to the journal, and sends messages and responses to clients. */
     public void endCycle() {
         DutyCycleEvent event = FlightRecorderDetector.isOn() ? DutyCycleEvent.begun() : null;
         activateFormat();
-        dutyCycle.run();
-        sweeper.onCycle();
+        parts.dutyCycle.run();
+        parts.sweeper.onCycle();
         if (event != null) {
             event.commit();
         }
@@ -551,30 +146,30 @@ public final class BrokerCore {
 
     /** Returns how many requests have failed with an internal error without stopping the broker. Each is a bug. */
     public long failedRequestCount() {
-        return connections.failedRequestCount();
+        return parts.connections.failedRequestCount();
     }
 
     /** Whether the journal's write backlog is so large that sockets should not be read. */
     public boolean isSaturated() {
-        return journal.isSaturated();
+        return parts.journal.isSaturated();
     }
 
     /** Called when the journal's durable position has advanced. {@link #endCycle} follows. */
     public void onDurable() {
-        deliveries.onDurable();
+        parts.deliveries.onDurable();
     }
 
     public MessageNumberSequence numbers() {
-        return state.numbers();
+        return parts.state.numbers();
     }
 
     public DiskReserve diskReserve() {
-        return state.effects().reserve();
+        return parts.state.effects().reserve();
     }
 
     /** The memory of all queues, with its counters. */
     public QueueMemory queueMemory() {
-        return state.destinations().queueMemory();
+        return parts.state.destinations().queueMemory();
     }
 
     /**
@@ -582,19 +177,19 @@ public final class BrokerCore {
      * the state is consistent. Takes time in proportion to the number of messages.
      */
     public List<String> audit() {
-        return check.run(connections::audit);
+        return parts.check.run(parts.connections::audit);
     }
 
     /** Disconnects all clients and, on a graceful shutdown, writes a checkpoint. */
     public void stop(ErrorCode code, String reason) {
-        connections.closeAll(code, reason);
-        indexedJournal.close();
+        parts.connections.closeAll(code, reason);
+        parts.indexedJournal.close();
         boolean isOrderly = code == ErrorCode.BROKER_CLOSING;
-        if (isOrderly && settings.isDurable()) {
-            if (connections.redeliveryMarks().needsCheckpoint()) {
-                checkpoints.request();
+        if (isOrderly && parts.settings.isDurable()) {
+            if (parts.connections.redeliveryMarks().needsCheckpoint()) {
+                parts.checkpoints.request();
             }
-            checkpoints.finish(() -> LockSupport.parkNanos(STOP_PAUSE_NS));
+            parts.checkpoints.finish(() -> LockSupport.parkNanos(STOP_PAUSE_NS));
         }
     }
 }
