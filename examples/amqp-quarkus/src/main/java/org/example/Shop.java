@@ -65,7 +65,8 @@ public class Shop implements QuarkusApplication {
         System.out.println("topic without a setting, subscriber first: " + publish(newsOut, "race won", news));
 
         send(alertsOut, "queued");
-        System.out.println("topic without a setting, publisher first: " + publish(alertsOut, "fire", subscribe(alertsIn)));
+        System.out.println(
+                "topic without a setting, publisher first: " + publish(alertsOut, "fire", subscribe(alertsIn)));
         return 0;
     }
 

@@ -2,7 +2,6 @@ package io.epona.bridge;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.bridge.flow.Flow;
@@ -98,7 +97,8 @@ class ArtemisParkingSystemTest {
     private Migrate migrateAsNarrowUser(String... more) throws Exception {
         Path password = Files.writeString(directory.resolve("password"), "secret");
         List<String> options = new ArrayList<>(pair.inwards());
-        options.addAll(List.of("--from-user", ArtemisPolicies.NARROW_USER, "--from-password-file", password.toString()));
+        options.addAll(
+                List.of("--from-user", ArtemisPolicies.NARROW_USER, "--from-password-file", password.toString()));
         return Migrate.run(options, more);
     }
 
@@ -206,7 +206,7 @@ class ArtemisParkingSystemTest {
 
         Migrate run = migrateAsNarrowUser("queue://strict.unmanaged");
 
-                run.expect(INCOMPLETE, "MANAGE");
+        run.expect(INCOMPLETE, "MANAGE");
         Migrate.run(pair.inwards(), "queue://strict.unmanaged").expect(INCOMPLETE, " 1 0");
         Numbers.assertReceived(pair.eponaFactory(), "strict.unmanaged", 7, () -> "");
     }
@@ -215,17 +215,32 @@ class ArtemisParkingSystemTest {
     void shouldGoOnAfterAnUnconvertibleMessageHasArrived() throws Exception {
         Flow flow = new Flow(
                 new FlowSettings(
-                        pair.peerProvider(""), pair.eponaProvider(), null, null, null, 10, Long.MAX_VALUE, false, false),
+                        pair.peerProvider(""),
+                        pair.eponaProvider(),
+                        null,
+                        null,
+                        null,
+                        10,
+                        Long.MAX_VALUE,
+                        false,
+                        false),
                 FlowEnds.parse("queue://strict.live"));
         Bridge bridge = Bridge.start(List.of(flow));
         try {
             Numbers.send(pair.peerFactory(), "strict.live", 0, 1);
-            Await.until(() -> flow.status().moved() == 1, Await.TIMEOUT_MS, flow.status().problem()::toString);
+            Await.until(
+                    () -> flow.status().moved() == 1,
+                    Await.TIMEOUT_MS,
+                    flow.status().problem()::toString);
             sendNestedMap("strict.live");
             Numbers.send(pair.peerFactory(), "strict.live", 1, 5);
 
-            Numbers.assertReceived(pair.eponaFactory(), "strict.live", 5, flow.status().problem()::toString);
-            Await.until(() -> flow.status().parked() == 1, Await.TIMEOUT_MS, flow.status().problem()::toString);
+            Numbers.assertReceived(
+                    pair.eponaFactory(), "strict.live", 5, flow.status().problem()::toString);
+            Await.until(
+                    () -> flow.status().parked() == 1,
+                    Await.TIMEOUT_MS,
+                    flow.status().problem()::toString);
         } finally {
             bridge.stop();
         }
@@ -241,8 +256,8 @@ class ArtemisParkingSystemTest {
         List<String> arguments = new ArrayList<>(List.of("bridge", "queue://strict.once.huge"));
         arguments.addAll(pair.inwards());
 
-        try (ChildJvm bridge = ChildJvm.withHeap("64m",
-                directory.resolve("huge.log"), "bridge started", EponaCli.class, arguments)) {
+        try (ChildJvm bridge =
+                ChildJvm.withHeap("64m", directory.resolve("huge.log"), "bridge started", EponaCli.class, arguments)) {
             Numbers.assertReceived(pair.eponaFactory(), "strict.once.huge", 4, bridge::output);
         }
 
@@ -264,9 +279,7 @@ class ArtemisParkingSystemTest {
             ClientMessage message = consumer.receive(Await.TIMEOUT_MS);
             assertEquals(
                     List.of("kept", "7"),
-                    List.of(
-                            message.getStringProperty("JMSHidden"),
-                            message.getStringProperty("x-trace-id")));
+                    List.of(message.getStringProperty("JMSHidden"), message.getStringProperty("x-trace-id")));
         }
     }
 

@@ -3,7 +3,6 @@ package io.epona.bridge;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.concurrent.TimeUnit;
 import io.epona.bridge.flow.Flow;
 import io.epona.bridge.flow.FlowEnds;
 import io.epona.bridge.flow.FlowSettings;
@@ -33,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -69,8 +69,10 @@ class MatrixSystemTest {
     void shouldMoveEachMessageOnceAlthoughTheSourceRedeliversItAfterTheTargetsCommit(Peer peer) throws Exception {
         BrokerPair pair = pairs.get(peer);
         List<Sample> samples = Origin.sendAll(peer, pair.port, DestinationName.queue("redelivered"));
-        Provider source = losingCommits(
-                pair.peerProvider(peer == Peer.CLASSIC ? "?jms.redeliveryPolicy.initialRedeliveryDelay=0&jms.redeliveryPolicy.redeliveryDelay=0" : ""));
+        Provider source = losingCommits(pair.peerProvider(
+                peer == Peer.CLASSIC
+                        ? "?jms.redeliveryPolicy.initialRedeliveryDelay=0&jms.redeliveryPolicy.redeliveryDelay=0"
+                        : ""));
         Flow flow = new Flow(
                 new FlowSettings(source, pair.eponaProvider(), null, null, null, 10, Long.MAX_VALUE, false, false),
                 FlowEnds.parse("queue://redelivered"));

@@ -88,7 +88,8 @@ enum Origin {
 
     private List<Sample> send(Peer peer, int port, DestinationName to) throws Exception {
         return switch (this) {
-            case JMS -> sendJms(peer.factory(port), to, samples(JMS_BODIES, Map.of("small", (byte) 1, "text", TEXT + "\0")));
+            case JMS ->
+                sendJms(peer.factory(port), to, samples(JMS_BODIES, Map.of("small", (byte) 1, "text", TEXT + "\0")));
             case COMPRESSED -> sendJms(compressing(peer, port), to, samples(JMS_BODIES, Map.of()));
             case CORE -> {
                 List<Sample> samples = samples(Arrays.asList(BYTES, LARGE_BYTES, null), Map.of("x-trace-id", "7"));
@@ -224,7 +225,9 @@ enum Origin {
                         .put(body)
                         .array());
         StringBuilder response = new StringBuilder();
-        for (int each = socket.getInputStream().read(); each > 0; each = socket.getInputStream().read()) {
+        for (int each = socket.getInputStream().read();
+                each > 0;
+                each = socket.getInputStream().read()) {
             response.append((char) each);
         }
         assertFalse(response.isEmpty() || response.toString().strip().startsWith("ERROR"), response::toString);

@@ -1,8 +1,8 @@
 package io.epona.bridge;
 
-import java.io.IOException;
 import jakarta.jms.ConnectionFactory;
 import java.io.File;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
@@ -65,7 +65,10 @@ enum Peer {
                     .setMaxDiskUsage(-1)
                     .addAcceptorConfiguration("tcp", url);
             ArtemisPolicies.addTo(configuration);
-            new EmbeddedActiveMQ().setConfiguration(configuration).setSecurityManager(new ArtemisPolicies()).start();
+            new EmbeddedActiveMQ()
+                    .setConfiguration(configuration)
+                    .setSecurityManager(new ArtemisPolicies())
+                    .start();
         } else {
             BrokerService broker = new BrokerService();
             broker.setDataDirectory(arguments[1]);

@@ -36,8 +36,7 @@ record Sample(String name, Object body, Map<String, Object> properties) {
     static final String REPLY_TO = "replies";
 
     /** Receives the samples, which must each arrive once, whole and in order. */
-    static void assertReceived(
-            ConnectionFactory factory, String queue, List<Sample> samples, Supplier<String> context)
+    static void assertReceived(ConnectionFactory factory, String queue, List<Sample> samples, Supplier<String> context)
             throws JMSException {
         try (Connection connection = factory.createConnection()) {
             connection.start();

@@ -4,8 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import org.apache.qpid.jms.message.JmsMessage;
-import org.junit.jupiter.params.provider.ValueSource;
 import io.epona.bridge.flow.Flow;
 import io.epona.bridge.flow.FlowEnds;
 import io.epona.bridge.flow.FlowSettings;
@@ -30,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import org.apache.qpid.jms.message.JmsMessage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -37,6 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The bridge between two embedded brokers. */
 @Tag("slow")
@@ -171,7 +171,10 @@ class TwoEponasTest {
             await(() -> status.problem().isEmpty(), status);
             Numbers.send(factory(east), "PARKED.orders", 0, 1);
             Queue orders = context.createQueue("orders");
-            context.createProducer().send(orders, "0").send(orders, "1").send(orders, new byte[2 * SMALLEST_MESSAGE_LIMIT]);
+            context.createProducer()
+                    .send(orders, "0")
+                    .send(orders, "1")
+                    .send(orders, new byte[2 * SMALLEST_MESSAGE_LIMIT]);
             context.commit();
 
             await(() -> status.haltReason().isPresent(), status);

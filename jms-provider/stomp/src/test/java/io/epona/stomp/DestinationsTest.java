@@ -26,7 +26,8 @@ class DestinationsTest {
             .with(rule("prices.#", Addressing.Kind.TOPIC, Addressing.ForeignSyntax.WARN))
             .with(rule("jobs.#", Addressing.Kind.QUEUE, Addressing.ForeignSyntax.REJECT))));
 
-    private static DestinationSettings.Rule rule(String pattern, Addressing.Kind kind, Addressing.ForeignSyntax syntax) {
+    private static DestinationSettings.Rule rule(
+            String pattern, Addressing.Kind kind, Addressing.ForeignSyntax syntax) {
         return new DestinationSettings.Rule(NamePattern.of(pattern), DeliveryPolicy.DEFAULT)
                 .with(new Addressing(kind, syntax));
     }

@@ -125,7 +125,16 @@ class SpringRelayTest {
     void shouldDeleteABrowsersAutoDeleteQueueWithItsSession() throws Exception {
         String queue = BROKER.name() + "-user123";
         browserSends(
-                StompCommand.SUBSCRIBE, "", "id", "0", "destination", "/queue/" + queue, "auto-delete", "true", "receipt", "1");
+                StompCommand.SUBSCRIBE,
+                "",
+                "id",
+                "0",
+                "destination",
+                "/queue/" + queue,
+                "auto-delete",
+                "true",
+                "receipt",
+                "1");
         next(forBrowser, StompCommand.RECEIPT);
         assertNotNull(BROKER.admin().queue(queue));
 

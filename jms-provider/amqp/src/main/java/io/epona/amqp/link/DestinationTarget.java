@@ -52,7 +52,8 @@ final class DestinationTarget implements LinkTarget {
             // The kind of a bare name can change while the link is attached, so the messages carry the name alone.
             context.core()
                     .destinations()
-                    .checkTarget(given, (resolved, error) -> onResolved.done(given.isTemporary() ? resolved : given, error));
+                    .checkTarget(
+                            given, (resolved, error) -> onResolved.done(given.isTemporary() ? resolved : given, error));
         }
     }
 

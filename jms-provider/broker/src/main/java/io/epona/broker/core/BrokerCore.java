@@ -62,7 +62,9 @@ public final class BrokerCore {
     /** Starts verifying the log in the background, unless the rate is 0 or the broker is in memory. Any thread. */
     public void startScrubber(long bytesPerSecond) {
         if (bytesPerSecond > 0 && parts.settings.isDurable()) {
-            new JournalCorruptionScanner(parts.journal, parts.state.corruption(), parts.loop, parts.clock, bytesPerSecond).begin();
+            new JournalCorruptionScanner(
+                            parts.journal, parts.state.corruption(), parts.loop, parts.clock, bytesPerSecond)
+                    .begin();
         }
     }
 

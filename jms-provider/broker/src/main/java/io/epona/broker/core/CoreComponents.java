@@ -161,12 +161,21 @@ final class CoreComponents {
         this.dutyCycle = dutyCycle(deadlines, deadLetters, expiry, recorded);
     }
 
-    private DutyCycle dutyCycle(DeadlineHeap<QueueEntryChunk> deadlines, DeadLetterMover deadLetters, ExpiredMessageHandler expiry, List<JournaledState> recorded) {
+    private DutyCycle dutyCycle(
+            DeadlineHeap<QueueEntryChunk> deadlines,
+            DeadLetterMover deadLetters,
+            ExpiredMessageHandler expiry,
+            List<JournaledState> recorded) {
         BacklogIndexRegistry backlogs = state.destinations().sendDestinations().backlogs();
         QueueOverflowEvictor overflow =
                 new QueueOverflowEvictor(backlogs, deadLetters, deliveries, state.effects(), journal, loop, clock);
-        BacklogIndexUpdater backlogIndexer =
-                new BacklogIndexUpdater(backlogs, deliveries, state.router(), state.effects(), flow.throttle().heap(), clock);
+        BacklogIndexUpdater backlogIndexer = new BacklogIndexUpdater(
+                backlogs,
+                deliveries,
+                state.router(),
+                state.effects(),
+                flow.throttle().heap(),
+                clock);
         MessageDeadlineTimer dueMessages =
                 new MessageDeadlineTimer(deadlines, expiry, deliveries.redelivery(), deadLetters, loop, clock);
         DutyCycle cycle = new DutyCycle(
@@ -199,8 +208,8 @@ final class CoreComponents {
 
     private QueueMemoryControl queueMemoryControl() {
         HeapBudget heap = flow.throttle().heap();
-        QueueMemoryControl control =
-                new QueueMemoryControl(state.destinations().queueMemory(), heap, new HeapUsageCounter(state, connections), loop);
+        QueueMemoryControl control = new QueueMemoryControl(
+                state.destinations().queueMemory(), heap, new HeapUsageCounter(state, connections), loop);
         heap.setCensus(control);
         return control;
     }
@@ -244,7 +253,14 @@ final class CoreComponents {
         JournalCompactor compactor =
                 new JournalCompactor(journal, state, recorded, journalRetention, loop::nanoTime, clock);
         return new JournalMaintenance(
-                settings, loop, indexedJournal, retention, compactor, checkpoints, gracePeriod, state.effects().reserve());
+                settings,
+                loop,
+                indexedJournal,
+                retention,
+                compactor,
+                checkpoints,
+                gracePeriod,
+                state.effects().reserve());
     }
 
     /** Builds the handlers for all client and administrator requests. */
