@@ -89,8 +89,7 @@ public class Shop implements QuarkusApplication {
             } catch (RuntimeException e) {
                 return e.getMessage();
             }
-            Thread.sleep(100);
-            if (received.contains(text)) {
+            if (text.equals(received.poll(100, TimeUnit.MILLISECONDS))) {
                 return text;
             }
         }
