@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What {@code migrate} reports of the messages that stay in one kind of source. The target is an embedded Epona. */
+/** The report of {@code migrate} on the messages that stay in one kind of source. The target is an embedded Epona. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class BalanceTest {
     static final long DELAY_MS = TimeUnit.HOURS.toMillis(1);

@@ -62,7 +62,7 @@ public final class GatewaySocket {
     private boolean hasInputEnded;
     private boolean isOutputOpen = true;
     private boolean isClosing;
-    /** What is reported once the close is complete; null for nothing. */
+    /** The error to report once the close is complete; null for none. */
     private CoreError closeError;
 
     private boolean isFlushRequested;

@@ -23,13 +23,13 @@ public enum ForeignDestinationSyntax {
         this.remedy = remedy;
     }
 
-    /** What is wrong with a destination in this syntax, for a warning or an error. */
+    /** The problem with a destination in this syntax, for a warning or an error. */
     public String problem(String destination) {
         return "name has another broker's syntax, which Epona takes literally: destination=" + destination
                 + " syntax=\"" + meaning + "\"";
     }
 
-    /** What to use instead. */
+    /** The form to use instead. */
     public String remedy() {
         return remedy;
     }

@@ -47,7 +47,7 @@ public final class GatewayLedgerLoad implements AutoCloseable {
     private final String uri;
     private final boolean isSecured;
 
-    /** What the clients speak. */
+    /** The clients' protocol. */
     public enum Protocol {
         AMQP,
         STOMP

@@ -25,7 +25,7 @@ final class StompWorkers {
     private final List<Integer> ports;
     private final boolean isSecured;
 
-    /** What a job does with one connection. */
+    /** A worker's steps on one connection. */
     private interface Work {
         void run(StompClient client, BooleanSupplier isRunning) throws IOException;
     }

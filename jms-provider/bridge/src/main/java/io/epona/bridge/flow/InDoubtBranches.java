@@ -45,7 +45,7 @@ public final class InDoubtBranches {
         HexFormat hex = HexFormat.of();
         return Stream.ofNullable(connection.resource().recover(XAResource.TMSTARTRSCAN | XAResource.TMENDRSCAN))
                 .flatMap(Stream::of)
-                // What a failed flow has received concerns only its own queue, if the count of that shows it.
+                // The deliveries of a failed flow concern only its own queue, if the count of that shows it.
                 .filter(xid -> !(provider.countsPreparedReceives() && TwoPhaseCommit.isSourceBranch(xid)))
                 .map(xid -> hex.formatHex(xid.getGlobalTransactionId()) + " " + hex.formatHex(xid.getBranchQualifier()))
                 .collect(Collectors.toCollection(HashSet::new));

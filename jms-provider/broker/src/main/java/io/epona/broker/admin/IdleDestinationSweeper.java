@@ -157,7 +157,7 @@ public final class IdleDestinationSweeper implements DestinationListener {
     /** @return the delay after which there is more to do even if nothing changes; the highest long for never */
     private long step(int maxVisits) {
         if (state.effects().reserve().isInUse()) {
-            // What is left of a full disk is for acknowledgements and compaction.
+            // The rest of a full disk is for acknowledgements and compaction.
             return Long.MAX_VALUE;
         }
         DestinationDependents dependents = new DestinationDependents(state, connections);

@@ -1,5 +1,5 @@
 /**
- * Subsystem: assembly and network. {@link io.epona.broker.core.BrokerCore} builds the other subsystems, and
+ * Subsystem: assembly and network. {@link io.epona.broker.core.BrokerCore} drives the other subsystems, and
  * {@code DutyCycle} defines their order of work.
  *
  * <p>{@code transport} runs the core on the event loop and its sockets, and {@code inbound} decodes what clients send.

@@ -370,7 +370,7 @@ public sealed class EponaMessage implements Message
         }
     }
 
-    /** What only the sender's protocol knows of a received message, in the format of its gateway; null for nothing. */
+    /** The parts of a received message that only the sender's protocol knows, in its gateway's format; null for none. */
     public final byte[] envelope() throws JMSException {
         return properties.receivedEnvelope();
     }

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.LongSupplier;
 
-/** What one socket holds of the budget. */
+/** One socket's part of the budget. */
 public final class Account {
     /** A socket may always hold this much input, so that acknowledgements and heartbeats get through. */
     public static final int INPUT_FLOOR = 4 * 1024;
@@ -43,7 +43,7 @@ public final class Account {
 
     /** Deliveries that are admitted, and not polled yet. */
     private long arrivedBytes;
-    /** What the protocol and the socket hold. */
+    /** The bytes that the protocol and the socket hold. */
     private long writtenBytes;
     /** The part of that which is no more than deliveries; the rest is responses. */
     private long deliveredBytes;

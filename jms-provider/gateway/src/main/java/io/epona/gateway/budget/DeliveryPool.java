@@ -50,7 +50,7 @@ final class DeliveryPool {
         }
     }
 
-    /** What one holder has taken from the pool. */
+    /** The bytes that one holder has taken from the pool. */
     final class Charge {
         private Lane lane = Lane.NONE;
         private long bytes;
@@ -103,7 +103,7 @@ final class DeliveryPool {
         return Math.max(0, capacity - heldBytes);
     }
 
-    /** What a lane may still take. */
+    /** The bytes that a lane may still take. */
     long free(Lane lane) {
         return mustQueue(lane) ? 0 : Math.max(0, Math.min(capacity - heldBytes, share(lane) - held(lane)));
     }

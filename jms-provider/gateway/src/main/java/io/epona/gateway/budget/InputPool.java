@@ -72,7 +72,7 @@ final class InputPool {
         return FLOOR + Math.max(0, Math.max(forShort, (capacity / 2 - others) / 2));
     }
 
-    /** What the holder reads beyond the end of its message returns to the pool, so its reads are limited, too. */
+    /** Bytes that the holder reads beyond the end of its message return to the pool, so its reads are limited, too. */
     long readLength(Input input) {
         return input == holder ? limit(input) : Math.max(MIN_READ, limit(input) - input.held);
     }

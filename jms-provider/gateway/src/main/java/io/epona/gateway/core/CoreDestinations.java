@@ -15,7 +15,7 @@ public final class CoreDestinations {
     private final CoreFrameWriter frames;
     private final PendingRequests requests;
     private final GatewayPlatform platform;
-    /** What the names of the latest messages without a destination kind stand for, until the core revokes it. */
+    /** The destinations that the latest bare names resolve to, until the core revokes them. */
     private final Map<String, DestinationKind> resolvedKinds = new HashMap<>();
 
     /** The only row of a report; without cells if there is none. */

@@ -16,6 +16,6 @@ public record IdleTimeouts(long silenceMs, long keepAliveMs) {
     /** The limit of both timeouts. */
     public static final long MAX_MS = 43_200_000;
 
-    /** What applies without settings. */
+    /** The defaults. */
     public static final IdleTimeouts DEFAULT = new IdleTimeouts(BY_HEARTBEATS, 60_000);
 }

@@ -25,7 +25,7 @@ enum ValueSyntax {
 
     private static final Pattern BACKSLASH = Pattern.compile("\\\\(?:u\\p{XDigit}{4}|.)", Pattern.DOTALL);
 
-    /** What {@code Properties.store} writes for printable characters, quotes, and the continuation of a line. */
+    /** The escapes that {@code Properties.store} writes for printable characters, quotes, and the continuation of a line. */
     private static final Pattern ESCAPE = Pattern.compile("\\\\(?:[\\\\ :=#!\"'\\n]|u\\p{XDigit}{4})");
 
     private final Pattern own;

@@ -7,7 +7,7 @@ import java.util.Set;
 
 /** Judges the errors that a gateway writes on one connection. */
 final class GatewayErrors {
-    /** What a fault, a limit or a permission may cause. */
+    /** The errors that a fault, a limit or a permission may cause. */
     private static final Set<ErrorCode> EXPLICABLE = EnumSet.of(
             ErrorCode.HANDSHAKE_TIMEOUT,
             ErrorCode.TOO_MANY_CONNECTIONS,

@@ -22,7 +22,7 @@ final class GatewaySubscription {
     private final boolean isTransacted;
     private final Reader reader;
     private final List<Received> unsettled = new ArrayList<>();
-    /** What the client has read and the application has not taken. */
+    /** The messages that the client has read and the application has not taken. */
     private Queue<Delivery> prefetched;
 
     /** @param work that would consume the message */

@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 
 /** Writes the trace of a run, counts what has occurred in it, and judges whether an exception is allowed. */
 final class Observer {
-    /** What a fault, a limit or a permission may cause. Any other code shows a bug in client or broker. */
+    /** The errors that a fault, a limit or a permission may cause. Any other code shows a bug in client or broker. */
     private static final Set<ErrorCode> EXPLICABLE = EnumSet.of(
             ErrorCode.CONNECT_FAILED,
             ErrorCode.TOO_MANY_CONNECTIONS,

@@ -58,7 +58,7 @@ public final class AmqpClient implements ProtocolClient {
     // By handle, for the two links on which it sends.
     private final long[] sentCounts = new long[2];
     private final long[] creditLimits = new long[2];
-    // What waits for the gateway's dispositions, by delivery id.
+    // The calls that wait for the gateway's dispositions, by delivery id.
     private final Map<Long, Consumer<DeliveryState>> sent = new HashMap<>();
     private final Map<Long, Response> settled = new HashMap<>();
 

@@ -10,7 +10,7 @@ public final class BlockingSocket {
     private final SimulatedSocket socket;
     private final SimulatedStream input;
     private final SimulatedStream output;
-    /** What the kernel has had no room for. */
+    /** The bytes that the kernel has had no room for. */
     private final Queue<ByteBuf> unsent = new ArrayDeque<>();
 
     private long writtenLength;
