@@ -70,6 +70,11 @@ public record EponaProperties(
      * @param stompPort Port for STOMP clients on 127.0.0.1, 0 for a free one. Needs epona-stomp on the class path.
      * @param stompOrigins Origins of the web pages that may open a WebSocket to the STOMP port, * for all. If not set, only pages of
      *     the same host may.
+     * @param amqpIdleTimeout How long an AMQP client may be silent, 0 for no limit. If not set, a minute for clients that ask for
+     *     heartbeats, and no limit for others.
+     * @param stompIdleTimeout How long a STOMP client may be silent, 0 for no limit. If not set, no limit for clients without
+     *     heartbeats.
+     * @param gatewayKeepAlive How long the host of an AMQP or STOMP client may not respond to TCP. If not set, a minute.
      */
     public record Embedded(
             @DefaultValue("true") boolean enabled,
@@ -77,11 +82,25 @@ public record EponaProperties(
             Integer port,
             Integer amqpPort,
             Integer stompPort,
-            List<String> stompOrigins) {
+            List<String> stompOrigins,
+            Duration amqpIdleTimeout,
+            Duration stompIdleTimeout,
+            Duration gatewayKeepAlive) {
         /** The constructor that Spring binds. */
         @ConstructorBinding
         public Embedded {
             stompOrigins = stompOrigins == null ? List.of() : List.copyOf(stompOrigins);
+        }
+
+        /** With the gateways' default timeouts. */
+        public Embedded(
+                @DefaultValue("true") boolean enabled,
+                String dataDirectory,
+                Integer port,
+                Integer amqpPort,
+                Integer stompPort,
+                List<String> stompOrigins) {
+            this(enabled, dataDirectory, port, amqpPort, stompPort, stompOrigins, null, null, null);
         }
 
         /** Without gateways. */

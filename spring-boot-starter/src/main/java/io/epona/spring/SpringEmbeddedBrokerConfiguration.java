@@ -4,7 +4,9 @@ import io.epona.broker.BrokerBuilder;
 import io.epona.broker.BrokerStartException;
 import io.epona.broker.EponaBroker;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.UUID;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -71,6 +73,19 @@ final class SpringEmbeddedBrokerConfiguration {
             builder.stompOrigins(settings.stompOrigins());
         } catch (IllegalArgumentException e) {
             throw new SpringConfigurationException(e.getMessage(), "Correct epona.embedded.stomp-origins.", e);
+        }
+        setTimeout("amqp-idle-timeout", settings.amqpIdleTimeout(), builder::amqpIdleTimeout);
+        setTimeout("stomp-idle-timeout", settings.stompIdleTimeout(), builder::stompIdleTimeout);
+        setTimeout("gateway-keep-alive", settings.gatewayKeepAlive(), builder::gatewayKeepAlive);
+    }
+
+    private static void setTimeout(String property, Duration timeout, Consumer<Duration> setter) {
+        try {
+            if (timeout != null) {
+                setter.accept(timeout);
+            }
+        } catch (IllegalArgumentException e) {
+            throw new SpringConfigurationException(e.getMessage(), "Correct epona.embedded." + property + ".", e);
         }
     }
 

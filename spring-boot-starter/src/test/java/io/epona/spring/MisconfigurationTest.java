@@ -23,6 +23,9 @@ class MisconfigurationTest {
         "epona.url=epona://alice:s3cret@127.0.0.1, do not belong in a URI, Correct epona.url",
         "epona.embedded.stomp-port=0, artifact=io.epona:epona-stomp, the ports under epona.embedded",
         "epona.embedded.stomp-origins=shop.example.com, origin=shop.example.com, Correct epona.embedded.stomp-origins",
+        "epona.embedded.amqp-idle-timeout=13h, timeoutMs=46800000, Correct epona.embedded.amqp-idle-timeout",
+        "epona.embedded.stomp-idle-timeout=-1s, timeoutMs=-1000, Correct epona.embedded.stomp-idle-timeout",
+        "epona.embedded.gateway-keep-alive=1s, timeoutMs=1000, Correct epona.embedded.gateway-keep-alive",
         "epona.pasword=s3cret, unknown Epona properties: epona.pasword, epona.password"
     })
     void shouldRejectAProperty(String property, String cause, String remedy) {
