@@ -7,8 +7,7 @@ import java.util.ArrayDeque;
 
 /**
  * A connection's sends outside transactions, and the effects of other frames that must not happen if an earlier send
- * fails. Sends are pipelined, and those that succeed are a prefix: after a failure, the core rejects the later ones that
- * it has, and the rest are discarded here.
+ * fails. Sends are pipelined, and those that succeed are a prefix.
  */
 final class SendSequence {
     private static final int STEP_BYTES = 64;
@@ -30,14 +29,12 @@ final class SendSequence {
     /** Must not be called after a send has failed. */
     void send(byte[] message, Completion outcome) {
         if (session == null) {
-            session = core.openSession();
+            session = core.openSession(CoreSession.Mode.STOP_AT_FIRST_ERROR);
         }
         sentCount++;
         session.send(message, error -> {
             if (error == null) {
                 succeededCount++;
-            } else {
-                session.discardWaiting();
             }
             outcome.done(error);
             runDueSteps();

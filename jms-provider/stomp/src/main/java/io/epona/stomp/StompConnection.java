@@ -74,6 +74,10 @@ final class StompConnection extends ChannelInboundHandlerAdapter implements Prot
     public void onInputEnded(CoreError error) {
         inputError = hasInputEnded ? inputError : error;
         hasInputEnded = true;
+        if (session != null) {
+            // Its last frames may wait for a blocked send, and messages in the mode auto would be lost meanwhile.
+            session.stopDeliveries();
+        }
         readFrames();
     }
 

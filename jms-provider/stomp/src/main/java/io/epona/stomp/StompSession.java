@@ -228,9 +228,13 @@ final class StompSession {
         sends.afterSuccess(subscriptions::onEndedByClient);
     }
 
+    void stopDeliveries() {
+        subscriptions.stopDeliveries();
+    }
+
     /** Stops the deliveries, and runs a task once no frame waits for a send. No frame may follow. */
     void finish(Runnable task) {
-        subscriptions.stopDeliveries();
+        stopDeliveries();
         sends.whenComplete(task);
     }
 

@@ -167,4 +167,65 @@ class PipelineTest {
         assertEquals("c", client.expect("RECEIPT").header("receipt-id"));
         client.expectError(ErrorCode.PEER_SILENT);
     }
+
+    @Test
+    void shouldDeliverNothingToAClientThatHasTimedOutWhileItsFramesAreHeld() throws Exception {
+        String blocking = "/queue/blocking." + BROKER.name();
+        BROKER.connect().send(blocking, "a");
+        RawClient client = BROKER.socket()
+                .write(frame("CONNECT", "", TestBroker.LOGIN, "accept-version:1.2", "heart-beat:1,0")
+                        + frame("SUBSCRIBE", "", "id:0", "destination:" + BROKER.queue(), "receipt:subscribed")
+                        + send(blocking, "b")
+                        + frame("UNSUBSCRIBE", "", "id:none"));
+        client.expect("CONNECTED");
+        client.expect("RECEIPT");
+        BROKER.connect("heart-beat:200,0").expectError(ErrorCode.PEER_SILENT);
+
+        BROKER.fill("kept");
+        BROKER.connect().subscribe(blocking).messages("a", "b");
+
+        client.expectError(ErrorCode.PEER_SILENT);
+        assertEquals(List.of("kept"), BROKER.drain());
+    }
+
+    @Test
+    void shouldLetAWorkerReplaceItsJobInAFullQueue() throws Exception {
+        String blocking = "/queue/blocking." + BROKER.name();
+        RawClient worker = BROKER.connect().send(blocking, "0").subscribe(blocking, INDIVIDUAL, "prefetch-count:1");
+
+        for (int attempt = 0; attempt < 5; attempt++) {
+            String id = idOf(worker.message("" + attempt));
+            worker.write(send(blocking, "" + (attempt + 1)) + frame("ACK", "", id));
+        }
+
+        worker.call("ACK", idOf(worker.message("5"))).call("DISCONNECT");
+    }
+
+    @Test
+    void shouldLetAConnectionDrainTheFullQueueThatItsOwnSendsWaitFor() throws Exception {
+        String blocking = "/queue/blocking." + BROKER.name();
+        RawClient client = BROKER.connect().subscribe(blocking, INDIVIDUAL, "prefetch-count:1");
+        int count = 8;
+        for (int i = 0; i < count; i++) {
+            client.write(send(blocking, "" + i));
+        }
+
+        for (int i = 0; i < count; i++) {
+            client.post("ACK", idOf(client.message("" + i)));
+        }
+
+        client.call("DISCONNECT");
+    }
+
+    @Test
+    void shouldExceedALimitByOnlyOneMessageForEachUnacknowledgedDelivery() throws Exception {
+        String name = "blocking." + BROKER.name();
+        RawClient client = BROKER.connect().send("/queue/" + name, "a");
+        client.subscribe("/queue/" + name, INDIVIDUAL, "prefetch-count:1").message("a");
+
+        client.write(send("/queue/" + name, "b", "receipt:b") + send("/queue/" + name, "c"));
+
+        assertEquals("b", client.expect("RECEIPT").header("receipt-id"));
+        assertEquals(2, BROKER.admin().queue(name).messages());
+    }
 }

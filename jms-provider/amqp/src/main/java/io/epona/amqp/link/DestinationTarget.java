@@ -15,11 +15,13 @@ import org.apache.qpid.protonj2.types.messaging.Outcome;
 import org.apache.qpid.protonj2.types.messaging.Rejected;
 import org.apache.qpid.protonj2.types.messaging.Target;
 import org.apache.qpid.protonj2.types.messaging.Terminus;
+import org.apache.qpid.protonj2.types.transport.SenderSettleMode;
 
 /** Sends a link's messages to its queue or topic or, on the anonymous relay, to the one that each message names. */
 final class DestinationTarget implements LinkTarget {
     private final LinkContext context;
     private final Target requested;
+    private final CoreSession.Mode mode;
     /** Null on the anonymous relay. */
     private Address address;
 
@@ -28,6 +30,10 @@ final class DestinationTarget implements LinkTarget {
     DestinationTarget(LinkEndpoint endpoint) {
         this.context = endpoint.context();
         this.requested = endpoint.request().getTarget() instanceof Target target ? target : new Target();
+        // A presettled message that fails ends its link.
+        this.mode = endpoint.request().getSenderSettleMode() == SenderSettleMode.SETTLED
+                ? CoreSession.Mode.STOP_AT_FIRST_ERROR
+                : CoreSession.Mode.INDEPENDENT;
     }
 
     @Override
@@ -35,7 +41,7 @@ final class DestinationTarget implements LinkTarget {
         Result<Address> onResolved = (resolved, error) -> {
             if (error == null) {
                 address = resolved;
-                session = context.core().openSession();
+                session = context.core().openSession(mode);
                 // So that its messages do not fall behind later ones of other links.
                 session.whenIdle(() -> result.done(describe(), null));
             } else {

@@ -52,6 +52,9 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
 
     private final ConsumerProgress progress = new ConsumerProgress();
 
+    /** The latest delivery for which {@link SendDeadlockBreaker} has let a message into the full queue. */
+    private long lastReplacedId;
+
     private int generation;
     private boolean isClosed;
 
@@ -220,6 +223,14 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
 
     ConsumerProgress progress() {
         return progress;
+    }
+
+    boolean hasUnreplacedDelivery() {
+        return consumer.hasAnyInFlight(lastReplacedId + 1, Long.MAX_VALUE);
+    }
+
+    void replaceDelivery() {
+        lastReplacedId = consumer.firstInFlight(lastReplacedId + 1);
     }
 
     ResumedDeliveryClaims claims() {

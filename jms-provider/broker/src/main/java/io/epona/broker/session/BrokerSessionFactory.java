@@ -65,12 +65,12 @@ public final class BrokerSessionFactory implements BrokerConnection.SessionFacto
                 new SessionAcknowledger(connection.consumers(), confirmer, effects, deliveries.removal());
         SendCapacityCheck capacity = new SendCapacityCheck(flow.throttle(), acknowledger::hasUnacknowledged);
         SendPipeline sendPipeline = new SendPipeline(
-                connection.sender(),
-                connection.authorizer(),
+                connection,
                 validator,
                 transaction,
                 credit,
                 blocked,
+                new SendDeadlockBreaker(flow.loop(), connection, blocked),
                 capacity,
                 confirmer,
                 state.router(),

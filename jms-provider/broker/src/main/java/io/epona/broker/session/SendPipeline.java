@@ -51,6 +51,7 @@ public final class SendPipeline {
     private final TransactionSendBuffer transaction;
     private final ProducerCredit credit;
     private final BlockedSendQueue blocked;
+    private final SendDeadlockBreaker deadlocks;
     private final SentMessageValidator validator;
     private final SendCapacityCheck capacity;
     private final SessionConfirmationSender confirmer;
@@ -69,24 +70,25 @@ public final class SendPipeline {
     private long earlierRunTo;
 
     SendPipeline(
-            SendingConnectionIdentity sender,
-            ConnectionAuthorizer authorizer,
+            BrokerConnection connection,
             SentMessageValidator validator,
             TransactionSendBuffer transaction,
             ProducerCredit credit,
             BlockedSendQueue blocked,
+            SendDeadlockBreaker deadlocks,
             SendCapacityCheck capacity,
             SessionConfirmationSender confirmer,
             SentMessageRouter router,
             JournalEffectWriter effects,
             InMemoryMessageStore memory,
             FlowControl flow) {
-        this.sender = sender;
-        this.authorizer = authorizer;
+        this.sender = connection.sender();
+        this.authorizer = connection.authorizer();
         this.validator = validator;
         this.transaction = transaction;
         this.credit = credit;
         this.blocked = blocked;
+        this.deadlocks = deadlocks;
         this.capacity = capacity;
         this.confirmer = confirmer;
         this.router = router;
@@ -293,7 +295,7 @@ public final class SendPipeline {
         if (gate != null && (gate.isRejecting() || !hasMemoryToWaitFor(gate))) {
             throw new RequestRejectedException(ErrorCode.RESOURCES_EXHAUSTED, confirmer.describe(gate));
         }
-        return gate;
+        return gate == null || deadlocks.tryPass(gate, targets) ? null : gate;
     }
 
     /** A destination that only awaits its exact counts may have room, so that wait may use the heap's reserve. */

@@ -117,9 +117,9 @@ final class SessionConfirmationSender implements ResponsesAwaitingDurability.Lis
         return socket.isGateway();
     }
 
-    /** Whether the session accepts no more sends: see {@link GatewayClient#stopsAtFirstError}. */
+    /** Whether the session accepts no more sends: see {@link GatewayClient#STOPS_AT_FIRST_ERROR}. */
     boolean isStopped() {
-        return hasRejected && GatewayClient.stopsAtFirstError(socket.protocol());
+        return hasRejected && isForGateway() && (number & GatewayClient.STOPS_AT_FIRST_ERROR) != 0;
     }
 
     /** Journals the rejections that were deferred. Must precede the producer's next effect. */

@@ -149,18 +149,15 @@ public final class CoreConnection {
         return destinations;
     }
 
-    /** Opens a session for sends outside transactions. It can be used at once. */
-    public CoreSession openSession() {
-        return openSession(false);
-    }
-
-    private CoreSession openSession(boolean isTransacted) {
+    /** Opens a session, which can be used at once. For a transaction, see {@link #begin}. */
+    public CoreSession openSession(CoreSession.Mode mode) {
         for (int i = idleSessions.size() - 1; i >= 0; i--) {
-            if (idleSessions.get(i).isTransacted() == isTransacted) {
+            if (idleSessions.get(i).mode() == mode) {
                 return idleSessions.remove(i);
             }
         }
-        CoreSession session = new CoreSession(this, frames, ++lastSession, isTransacted);
+        int flags = mode == CoreSession.Mode.STOP_AT_FIRST_ERROR ? GatewayClient.STOPS_AT_FIRST_ERROR : 0;
+        CoreSession session = new CoreSession(this, frames, ++lastSession | flags, mode);
         sessions.put(session.number(), session);
         openSession(session.number(), session::onOpened);
         return session;
@@ -172,7 +169,7 @@ public final class CoreConnection {
     }
 
     void closeSession(CoreSession session) {
-        if (!session.hasFailed() && idleSessions.size() < MAX_IDLE_SESSIONS) {
+        if (session.isReusable() && idleSessions.size() < MAX_IDLE_SESSIONS) {
             idleSessions.add(session);
         } else if (sessions.remove(session.number()) != null && !session.hasFailed()) {
             frames.closeSession(requests.add(Completion.IGNORED), session.number());
@@ -188,7 +185,8 @@ public final class CoreConnection {
 
     /** Begins a transaction, which can be used at once. The end of the connection rolls it back. */
     public CoreTransaction begin() {
-        CoreTransaction transaction = new CoreTransaction(this, frames, requests, openSession(true));
+        CoreTransaction transaction =
+                new CoreTransaction(this, frames, requests, openSession(CoreSession.Mode.TRANSACTED));
         transactions.add(transaction);
         return transaction;
     }

@@ -20,7 +20,7 @@ public final class CoreSession {
     private final CoreConnection connection;
     private final CoreFrameWriter frames;
     private final int number;
-    private final boolean isTransacted;
+    private final Mode mode;
     private final ArrayDeque<Operation> waiting = new ArrayDeque<>();
     /** The completions of the sequences after {@link #settledSequence}. */
     private final ArrayDeque<Completion> unconfirmed = new ArrayDeque<>();
@@ -33,6 +33,7 @@ public final class CoreSession {
     /** Null unless the core has rejected the session. */
     private CoreError failure;
 
+    private boolean isStopped;
     private boolean isResolving;
     private boolean isProcessing;
     private long credit;
@@ -40,14 +41,27 @@ public final class CoreSession {
     private long confirmedSequence;
     private long transactedSends;
 
+    /** What the failure of a send means for the others. */
+    public enum Mode {
+        /** Nothing. */
+        INDEPENDENT,
+        /**
+         * Those that succeed are a prefix. The core rejects the later ones that it has, and the rest are dropped without
+         * being completed. No more may be sent afterwards.
+         */
+        STOP_AT_FIRST_ERROR,
+        /** Their transaction fails. */
+        TRANSACTED
+    }
+
     /** A send or, without a message, a step that is to follow the sends before it. */
     private record Operation(byte[] message, Completion completion) {}
 
-    CoreSession(CoreConnection connection, CoreFrameWriter frames, int number, boolean isTransacted) {
+    CoreSession(CoreConnection connection, CoreFrameWriter frames, int number, Mode mode) {
         this.connection = connection;
         this.frames = frames;
         this.number = number;
-        this.isTransacted = isTransacted;
+        this.mode = mode;
     }
 
     int number() {
@@ -82,11 +96,14 @@ public final class CoreSession {
         process();
     }
 
-    /** Drops the sends that have not gone to the core yet, without completing them. */
-    public void discardWaiting() {
-        while (waiting.size() > (isResolving ? 1 : 0)) {
-            release(waiting.removeLast());
+    private void complete(Completion send, CoreError error) {
+        if (error != null && mode == Mode.STOP_AT_FIRST_ERROR) {
+            isStopped = true;
+            while (waiting.size() > (isResolving ? 1 : 0)) {
+                release(waiting.removeLast());
+            }
         }
+        send.done(error);
     }
 
     /** Closes the session once its sends have completed. It must not be used afterwards. */
@@ -96,7 +113,7 @@ public final class CoreSession {
 
     /** Whether a send outside a transaction has yet to complete. */
     boolean isBusy() {
-        return !isTransacted && !(waiting.isEmpty() && unconfirmed.isEmpty());
+        return mode != Mode.TRANSACTED && !(waiting.isEmpty() && unconfirmed.isEmpty());
     }
 
     long position() {
@@ -107,8 +124,12 @@ public final class CoreSession {
         return credit > 0;
     }
 
-    boolean isTransacted() {
-        return isTransacted;
+    Mode mode() {
+        return mode;
+    }
+
+    boolean isReusable() {
+        return !hasFailed() && !isStopped;
     }
 
     boolean hasFailed() {
@@ -139,12 +160,12 @@ public final class CoreSession {
     private boolean tryProcess(Operation next) {
         byte[] message = next.message();
         if (message == null || failure != null) {
-            takeFirst().done(failure);
+            complete(takeFirst(), failure);
         } else if (message.length > connection.maxMessageLength()) {
-            takeFirst().done(connection.tooLong(message.length));
+            complete(takeFirst(), connection.tooLong(message.length));
         } else if (credit <= 0 || !hasKind(message)) {
             return false;
-        } else if (isTransacted) {
+        } else if (mode == Mode.TRANSACTED) {
             credit -= message.length;
             frames.send(number, true, ++transactedSends, view);
             takeFirst().done(null);
@@ -191,7 +212,7 @@ public final class CoreSession {
                 // The core decides whether a reply to a requester that has gone is dropped or rejected.
                 message[offset] = (byte) DestinationKind.QUEUE.value();
             } else {
-                takeFirst().done(error);
+                complete(takeFirst(), error);
             }
             process();
         });
@@ -237,7 +258,7 @@ public final class CoreSession {
                 break;
             }
             settledSequence++;
-            unconfirmed.remove().done(error);
+            complete(unconfirmed.remove(), error);
         }
         process();
     }

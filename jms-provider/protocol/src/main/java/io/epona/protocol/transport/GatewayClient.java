@@ -11,11 +11,11 @@ import java.util.List;
  * @param isConfidential whether its socket has TLS
  */
 public record GatewayClient(String protocol, String address, List<String> certificateNames, boolean isConfidential) {
-    /**
-     * Whether the first error ends a connection of this protocol. The core then rejects the sends that a session has
-     * pipelined behind a rejected one.
-     */
-    public static boolean stopsAtFirstError(String protocol) {
+    /** A gateway sets this bit in the number of a session whose sends behind a rejected one are to be rejected, too. */
+    public static final int STOPS_AT_FIRST_ERROR = 1 << 30;
+
+    /** Whether the gateway of this protocol holds back an acknowledgement until the earlier sends have succeeded. */
+    public static boolean acknowledgesAfterSends(String protocol) {
         return protocol.equals("stomp");
     }
 }

@@ -90,6 +90,11 @@ public final class BlockedSendQueue {
         proceed(true);
     }
 
+    /** Attempts the operations although their gate has not opened. The first loses its place among the gate's waiters. */
+    public void retry() {
+        proceed(true);
+    }
+
     /** @param isProgress false after a timeout, which must not extend the wait of the operations behind it */
     private void proceed(boolean isProgress) {
         stopWaiting();

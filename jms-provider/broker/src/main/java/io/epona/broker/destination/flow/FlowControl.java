@@ -37,6 +37,10 @@ public final class FlowControl {
         return new BlockedSendQueue(loop, gateWaiters);
     }
 
+    public BrokerEventLoop loop() {
+        return loop;
+    }
+
     /** Runs an attempt once the gate opens, in line with other producers. It must check whether to wait again. */
     public void await(DestinationSendGate gate, Runnable attempt) {
         gateWaiters.await(gate, attempt, false);
