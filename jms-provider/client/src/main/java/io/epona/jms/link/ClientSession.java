@@ -201,12 +201,17 @@ public final class ClientSession implements SessionXaBranches.Owner {
         return producerId;
     }
 
-    /** Blocks until the broker has opened the session, or a condition holds whose change is signalled like a response. */
-    public void awaitOpen(BooleanSupplier isDeferred) throws JMSException {
+    /**
+     * Blocks until the broker has opened the session, or a condition holds whose change is signalled like a response.
+     *
+     * @return whether the broker has opened it
+     */
+    public boolean awaitOpen(BooleanSupplier isDeferred) throws JMSException {
         lock.lock();
         try {
             link.await(() -> openRequest.isComplete() || isDeferred.getAsBoolean(), link.responseWait("open session"));
             openRequest.throwIfRejected();
+            return openRequest.isComplete();
         } finally {
             lock.unlock();
         }

@@ -58,7 +58,7 @@ final class ConnectionLifecycle implements FrameReader.Owner {
 
     private boolean isHandshakeRequested;
     private boolean hasBeenLost;
-    private ErrorCodeAndText failure;
+    private volatile ErrorCodeAndText failure;
     /** Why a shard has been unreachable for longer than the resume timeout; usually null. */
     private String outage;
 
@@ -113,6 +113,11 @@ final class ConnectionLifecycle implements FrameReader.Owner {
     boolean isConnected() {
         ConnectionState current = state;
         return current == ConnectionState.LIVE || current == ConnectionState.IDLE;
+    }
+
+    /** Why the connection has failed permanently, or null; any thread. */
+    ErrorCodeAndText failure() {
+        return failure;
     }
 
     /** See {@link Heartbeats#unresponsiveNs}; any thread. */
@@ -324,6 +329,8 @@ final class ConnectionLifecycle implements FrameReader.Owner {
             session.events().onLink(true);
         } else if (outage != null) {
             session.events().onOverdue(outage);
+        } else {
+            session.events().onAddedWithoutLink();
         }
     }
 

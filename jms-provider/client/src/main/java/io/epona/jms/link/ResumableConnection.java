@@ -189,6 +189,11 @@ public final class ResumableConnection implements XaSessionTransport {
                 new SessionLink(lock, uri.option(UriOption.REQUEST_TIMEOUT_MS)),
                 sibling == null ? newProducerId() : sibling.producerId(),
                 isTransacted);
+        ErrorCodeAndText failure = lifecycle.failure();
+        if (failure != null) {
+            // At once, because the caller may choose another connection for an XA branch.
+            session.events().onFailure(failure);
+        }
         if (!EventLoops.execute(loop, () -> lifecycle.add(number, session))) {
             session.events().onFailure(new ErrorCodeAndText(ErrorCode.CLOSED, "connection is closed"));
         }
@@ -305,9 +310,14 @@ public final class ResumableConnection implements XaSessionTransport {
         return CloseDeadline.of(loop, uri, lifecycle::unresponsiveNs);
     }
 
-    /** Whether a socket to a broker is established, with all sessions resumed. */
+    @Override
     public boolean isConnected() {
         return !isCloseRequested && lifecycle.isConnected();
+    }
+
+    /** Whether a new session would be opened now, although others may still be resuming. */
+    public boolean hasSocket() {
+        return writer.isAttached();
     }
 
     public TemporaryDestinationRegistry temporaryNames() {

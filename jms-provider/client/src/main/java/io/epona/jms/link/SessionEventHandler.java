@@ -84,6 +84,11 @@ final class SessionEventHandler {
         locked(() -> link.setOverdue(reason));
     }
 
+    /** The session has missed the loss of the link, which a caller that awaits its opening has to notice. */
+    void onAddedWithoutLink() {
+        locked(lock::signalResponse);
+    }
+
     void onLinkLost() {
         locked(opener::onLost);
     }

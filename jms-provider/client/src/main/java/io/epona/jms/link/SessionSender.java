@@ -96,9 +96,14 @@ public final class SessionSender {
         } while (isTransacted && transactions.awaitPendingRecovery());
     }
 
-    /** A resume sends a pending rollback after the buffered messages, which it would discard. */
+    /**
+     * A resume sends a pending rollback after the buffered messages, which it would discard. A session that is being opened on an
+     * established link buffers nothing either: the connection may meanwhile confirm a newer map than the message was routed by.
+     */
     private boolean canKeep(EncodedMessageSlice message) {
-        return !(isTransacted && transactions.isRecovering()) && branchWork.canKeep(message, isTransacted);
+        return !transport.isConnected()
+                && !(isTransacted && transactions.isRecovering())
+                && branchWork.canKeep(message, isTransacted);
     }
 
     /**

@@ -25,6 +25,9 @@ public interface SessionTransport {
     /** Removes a session; a resume in progress stops waiting for it. */
     void remove(int session);
 
+    /** Whether a socket to a broker is established, with all sessions resumed. */
+    boolean isConnected();
+
     /** The protocol version negotiated on the current or last link. */
     int protocolVersion();
 

@@ -198,6 +198,16 @@ public final class FrameWriter {
         }
     }
 
+    /** Whether there is a link to write to. */
+    public boolean isAttached() {
+        lock.lock();
+        try {
+            return link != null;
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /** Whether frames written from now on reach the broker after all that this connection's sessions have written. */
     public boolean isInOrder() {
         lock.lock();

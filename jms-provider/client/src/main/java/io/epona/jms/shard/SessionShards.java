@@ -148,6 +148,12 @@ public final class SessionShards {
         return link != null && link.isConnected();
     }
 
+    /** Like {@link #isConnected}, but also while the link is resuming. */
+    boolean hasSocket(int shard) {
+        ResumableConnection link = topology.links().get(shard);
+        return link != null && link.hasSocket();
+    }
+
     boolean isAnyConnected() {
         return links.stream().anyMatch(ResumableConnection::isConnected);
     }

@@ -121,13 +121,10 @@ public final class ShardedSession {
         return branches;
     }
 
-    /** Returns the part on a shard once that has opened it, or is unreachable; null if the map has no such shard. */
+    /** Returns the part on a shard once that has opened it; null if the shard is unreachable before that, or not in the map. */
     public ClientSession awaitPartOn(int shard) throws JMSException {
         ClientSession session = shards.on(shard);
-        if (session != null) {
-            session.awaitOpen(() -> !shards.isConnected(shard));
-        }
-        return session;
+        return session != null && session.awaitOpen(() -> !shards.hasSocket(shard)) ? session : null;
     }
 
     /** The highest message limit of all shards. */

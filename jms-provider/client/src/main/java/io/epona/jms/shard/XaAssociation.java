@@ -57,6 +57,11 @@ final class XaAssociation {
         return current;
     }
 
+    /** Whether this is the {@linkplain #current current} branch. */
+    boolean isIn(BranchXid branch) {
+        return current != null && xid.equals(branch);
+    }
+
     boolean isEnding() {
         return state == State.ENDING;
     }

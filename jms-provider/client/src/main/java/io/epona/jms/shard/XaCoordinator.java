@@ -3,6 +3,7 @@ package io.epona.jms.shard;
 import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.link.ClientSession;
 import io.epona.jms.link.SharedClientResources;
+import io.epona.jms.session.SessionLink;
 import io.epona.jms.session.SessionLock;
 import io.epona.jms.xa.BranchPlacements;
 import io.epona.jms.xa.EndedXaBranchGuard;
@@ -350,6 +351,7 @@ public final class XaCoordinator {
                         .forEach(session -> session.transactions().beginRecovery());
             }
             association.onEnded(exit);
+            lock.signalResponse();
             boolean hadWithheld = hasWithheldDelivery;
             hasWithheldDelivery = false;
             return hadWithheld;
@@ -376,12 +378,27 @@ public final class XaCoordinator {
 
     /** See {@link SessionXaBranches#complete}. */
     public int complete(BranchVerb verb, BranchXid xid) throws JMSException, XAException {
-        BranchPlacements.Placement current = association.current();
-        if (verb == BranchVerb.ROLLBACK && current != null && current.xid().equals(xid) && !hasFailed()) {
-            throw XaResponse.failure(
-                    XAException.XAER_PROTO, "a session is still associated with the XA branch: xid=" + xid);
+        if (verb == BranchVerb.ROLLBACK) {
+            awaitNotAssociated(xid);
         }
         return completer.complete(verb, xid);
+    }
+
+    /** A transaction manager's timeout thread may roll back while the application's thread is ending the branch. */
+    private void awaitNotAssociated(BranchXid xid) throws JMSException, XAException {
+        lock.lock();
+        try {
+            SessionLink link = shards.link();
+            link.awaitUninterruptibly(
+                    () -> !association.isIn(xid) || !association.isEnding() || link.hasFailed(),
+                    SessionLink.Wait.unlimited("end branch xid=" + xid));
+            if (association.isIn(xid) && !link.hasFailed()) {
+                throw XaResponse.failure(
+                        XAException.XAER_PROTO, "a session is still associated with the XA branch: xid=" + xid);
+            }
+        } finally {
+            lock.unlock();
+        }
     }
 
     /** Lists the branches of all shards like {@link SessionXaBranches#list}; one that is on several appears once for each. */

@@ -73,6 +73,11 @@ final class SessionXaBranchPart {
         return firstPart;
     }
 
+    /** Whether its start creates the branch, and was not awaited. */
+    boolean isEarlyBegin() {
+        return startRequest == null && kind == BranchStart.BEGIN;
+    }
+
     /** Whether no response to the start is awaited. */
     boolean isStarted() {
         return startRequest == null || startRequest.isComplete();

@@ -304,7 +304,7 @@ public final class SessionXaBranches {
     }
 
     private void awaitEnd(SessionXaBranchPart part) throws JMSException, XAException {
-        requests.awaitUninterruptibly(part.endRequest(), "end branch xid=" + part.xid());
+        ends.await(part);
         XaResponse response = requestSender.takeResponse(part.endRequest());
         if (response.code() != XAResource.XA_OK || part.end() == BranchEnd.FAIL) {
             participants.addLostParts(part.xid(), ended.of(part.xid()).size());

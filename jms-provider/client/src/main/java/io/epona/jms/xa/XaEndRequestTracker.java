@@ -6,6 +6,7 @@ import io.epona.jms.session.SessionLink;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.UriOption;
 import io.epona.protocol.wire.BranchEnd;
+import jakarta.jms.JMSException;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -43,6 +44,21 @@ final class XaEndRequestTracker {
             open.add(number[0]);
         }
         return request;
+    }
+
+    /**
+     * Blocks until an end is answered. If that fails, the broker may not have an early start either. The end then counts as early, so
+     * that a rollback does not arrive before the branch exists.
+     */
+    void await(SessionXaBranchPart part) throws JMSException {
+        RequestsAwaitingResponse.Request request = part.endRequest();
+        try {
+            requests.awaitUninterruptibly(request, "end branch xid=" + part.xid());
+        } finally {
+            if (!request.isComplete() && part.isEarlyBegin()) {
+                open.add(request.number());
+            }
+        }
     }
 
     boolean isOpen(int request) {

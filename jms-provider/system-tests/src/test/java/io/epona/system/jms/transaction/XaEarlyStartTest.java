@@ -329,6 +329,37 @@ class XaEarlyStartTest extends XaTest {
     }
 
     @Test
+    void shouldNotLetARollbackOvertakeAnEarlyStartWhoseEndHasTimedOut() throws Exception {
+        XAResource direct = open(new EponaXAConnectionFactory(uri())).getXAResource();
+        XASession slow = open(new EponaXAConnectionFactory(
+                proxy.uri() + "?earlyBranchStarts=1&connectionsPerSocket=1&requestTimeoutMs=1000"));
+        send(other, "in", "taken");
+        MessageConsumer consumer = slow.createConsumer(slow.createQueue("in"));
+        CompletableFuture<Void> release = new CompletableFuture<>();
+        // This round trip follows the delivery.
+        browse(slow, "out");
+        proxy.rule((isToBroker, template, frame) -> {
+            if (template == StartBranchDecoder.TEMPLATE_ID) {
+                release.join();
+            }
+            return frame.limit();
+        });
+        try {
+            slow.getXAResource().start(xid, XAResource.TMNOFLAGS);
+            assertEquals(List.of("taken"), receive(consumer, 1));
+            assertCode(XAException.XAER_RMFAIL, () -> slow.getXAResource().end(xid, XAResource.TMSUSPEND));
+
+            // A normal return would leave the branch that the start creates, and its message, to the timeout.
+            assertCode(XAException.XAER_RMFAIL, () -> direct.rollback(xid));
+        } finally {
+            release.complete(null);
+        }
+
+        direct.rollback(xid);
+        assertEquals(List.of("taken"), receive(consumer, 1));
+    }
+
+    @Test
     void shouldRollBackAfterAJoinHasTimedOut() throws Exception {
         XASession bean = open(new EponaXAConnectionFactory(uri()));
         XASession slow =
