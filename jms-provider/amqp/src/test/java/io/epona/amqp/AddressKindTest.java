@@ -13,6 +13,7 @@ import ch.qos.logback.core.AppenderBase;
 import io.epona.broker.EponaBroker;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.testing.production.Login;
+import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
@@ -128,8 +129,26 @@ class AddressKindTest {
 
         client.detach(IN, true);
 
+        awaitDeletion("session");
+    }
+
+    @Test
+    void shouldKeepAQueueWhoseDeletionWouldTurnItsNameIntoATopic() throws Exception {
+        admin.setQueueProperties("prices", true, Map.of("autoDeleteAfterMs", "1000"));
+        admin.createTopic("prices");
+        client.attach(sender(OUT, "prices"));
+        admin.setQueueProperties("marker", true, Map.of("autoDeleteAfterMs", "1500"));
+        awaitDeletion("marker");
+
+        assertInstanceOf(Accepted.class, publish());
+
+        assertNotNull(admin.queue("prices"), "message went to the topic, which has dropped it");
+        assertEquals(1, admin.queue("prices").messages());
+    }
+
+    private void awaitDeletion(String queue) throws JMSException {
         long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(WAIT_MS);
-        while (admin.queue("session") != null) {
+        while (admin.queue(queue) != null) {
             assertTrue(System.nanoTime() - deadlineNs < 0, "queue is not deleted");
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
         }

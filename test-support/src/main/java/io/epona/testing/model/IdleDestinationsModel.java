@@ -48,6 +48,14 @@ public final class IdleDestinationsModel {
         return destination.history.get(destination.history.size() - 1).order;
     }
 
+    /** A client has been told that a name without a kind means the topic. */
+    public void onResolvedToTopic(String name) {
+        ModelDestination topic = topology.find(ModelDestinationName.topic(name));
+        if (topic != null) {
+            topic.isNamedWithoutKind = true;
+        }
+    }
+
     /** Whether the destination has to go if it stays as it is. Where the model knows too little, the answer is no. */
     public boolean mustBeDeleted(ModelDestinationName name) {
         if (topology.find(name) == null || !mayBeDeleted(name) || topology.isDiskFull) {
@@ -55,6 +63,8 @@ public final class IdleDestinationsModel {
         }
         ModelDestinationPolicy policy = topology.policy(name);
         return policy.number("autoDeleteAfterMs") > 0
+                && !topology.find(name).isNamedWithoutKind
+                && (name.isTopic() || topology.find(ModelDestinationName.topic(name.name())) == null)
                 && policy.number("retentionMs") + policy.number("retentionBytes") == 0
                 && topology.sourcesOf(name).stream().allMatch(source -> source.size() == 0)
                 && !transactions.involves(name)

@@ -18,6 +18,9 @@ public final class ModelDestination {
     /** Whether an administrator has created it. */
     boolean isDeclared;
 
+    /** Whether a client has named it without a kind, which may declare a topic. */
+    boolean isNamedWithoutKind;
+
     /** How often its properties were set. */
     int propertyChanges;
 

@@ -158,6 +158,9 @@ final class GatewaySteps {
         boolean isTopic = run.topology.meansTopic(name);
         ModelViolation.unless(
                 isTopic == run.gateways().isTopic(client, name), "wrong kind", () -> "isTopic=" + !isTopic);
+        if (isTopic) {
+            run.model.idle().onResolvedToTopic(name);
+        }
     }
 
     /** The comparison that follows each step shows that nothing was created. */

@@ -10,6 +10,7 @@ import io.epona.broker.message.queue.QueueName;
 import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.session.ConnectionRegistry;
 import io.epona.broker.settings.DestinationProperties;
+import io.epona.broker.settings.key.DestinationKey;
 import io.epona.broker.transaction.XaBranchWork;
 import io.epona.broker.transaction.large.LargeTransaction;
 import io.epona.protocol.shard.ShardMap;
@@ -47,7 +48,21 @@ final class DestinationDependents {
                 || !isTopic && policies.isForDeadLetters(name)
                 || policies.routes().isTarget(name, !isTopic)
                 || isMoving(name, !isTopic)
+                || !isTopic && hidesTopic(name)
+                || mustMatchOtherShards(properties)
                 || awaited().contains(destination);
+    }
+
+    /** Without the queue, a send that gives no kind would go to the topic, which may have no subscription. */
+    private boolean hidesTopic(String name) {
+        return destinations.findTopic(name) != null && destinations.addresses().isGuessed(name);
+    }
+
+    /** The destination may be in use on another shard. This part would then come back without its properties. */
+    private boolean mustMatchOtherShards(DestinationProperties properties) {
+        return destinations.shards().map() != null
+                && !Set.of(DestinationKey.AUTO_DELETE_AFTER_MS.key())
+                        .containsAll(properties.values().keySet());
     }
 
     private boolean isMoving(String name, boolean isQueue) {

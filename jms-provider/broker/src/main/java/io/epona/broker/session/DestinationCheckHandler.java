@@ -4,10 +4,12 @@ import io.epona.broker.destination.AddressResolver;
 import io.epona.broker.destination.DestinationListener;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.TemporaryDestinations;
-import io.epona.broker.destination.Topic;
 import io.epona.broker.destination.policy.DestinationNameValidator;
 import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.settings.NamePattern;
 import io.epona.broker.storage.effect.DestinationOrigin;
+import io.epona.broker.users.Permission;
+import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.wire.DestinationKind;
 import java.util.BitSet;
 
@@ -45,8 +47,13 @@ public final class DestinationCheckHandler implements DestinationListener {
             responses.reject(connection, request, e);
             return;
         }
-        if (isBare && sends && !TemporaryDestinations.isTemporary(name)) {
-            onResolvedForSends(name, isQueue);
+        if (isBare && !TemporaryDestinations.isTemporary(name)) {
+            if (sends) {
+                cachedNames.set(name.hashCode() & HASH_MASK);
+            }
+            if (!isQueue && (sends || connection.authorizer().has(Permission.RECEIVE, PermissionScope.topic(name)))) {
+                keepTopic(name);
+            }
         }
         connection.write(socket -> responses.frames().destinationChecked(socket, request, isQueue));
     }
@@ -64,14 +71,10 @@ public final class DestinationCheckHandler implements DestinationListener {
         return isQueue;
     }
 
-    private void onResolvedForSends(String name, boolean isQueue) {
-        cachedNames.set(name.hashCode() & HASH_MASK);
-        Topic topic = destinations.findTopic(name);
-        if (!isQueue && addresses.isGuessed(name)) {
-            // Only the topic's existence gives the name its kind. If it were deleted while its subscribers are away,
-            // the
-            // next send would create a queue.
-            destinations.changeOrigin(topic.number(), DestinationOrigin.DECLARED);
+    /** If only a topic's existence gives a name its kind, the first use after its deletion would create a queue. */
+    private void keepTopic(String name) {
+        if (addresses.isGuessed(name) && !NamePattern.isPattern(name)) {
+            destinations.changeOrigin(destinations.findTopic(name).number(), DestinationOrigin.DECLARED);
         }
     }
 

@@ -79,6 +79,16 @@ class IdleDestinationsTest {
     }
 
     @Test
+    void shouldKeepATopicThatAReceiverHasNamedWithoutAKind() {
+        start(Map.of(), ModelTestFeature.GATEWAYS);
+        use(PRICES);
+        WireGateways gateways = new WireGateways(simulation, clients);
+        assertTrue(gateways.isTopic(0, "prices"));
+
+        assertLeftAfter(310, PRICES);
+    }
+
+    @Test
     void shouldStartTheIdleTimeAgainWithEachUse() {
         start(SOON);
         for (int i = 0; i < 3; i++) {
