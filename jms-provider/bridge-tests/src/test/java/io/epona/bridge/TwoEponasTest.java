@@ -16,13 +16,18 @@ import io.epona.broker.settings.Limits;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.protocol.XidFormat;
+import io.epona.testing.Extended;
 import io.epona.testing.Ports;
 import jakarta.jms.ConnectionFactory;
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
+import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.Queue;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -181,6 +186,93 @@ class TwoEponasTest {
 
             Numbers.assertReceived(factory(west), "orders", 2, status.problem()::toString);
             assertEquals(1, admin.queue("orders").messages());
+        }
+    }
+
+    /** Its source passes the check of the parking queue, and then fails to park any body above 100 bytes. */
+    private FlowSettings failingToPark() {
+        Provider real = provider(east);
+        InvocationHandler handler = (proxy, method, arguments) -> {
+            if (method.getName().equals("changeProperties")) {
+                throw new JMSException("rejected");
+            }
+            return method.invoke(real, arguments);
+        };
+        Provider source = (Provider)
+                Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {Provider.class}, handler);
+        return new FlowSettings(source, provider(west), null, null, null, 3, 100, false, false);
+    }
+
+    @Test
+    @Extended
+    void shouldIsolateAMessageThatItCannotParkAlthoughRedeliveriesAreDelayed() throws Exception {
+        try (EponaAdmin admin = EponaAdmin.connect(east.uri());
+                JMSContext context = factory(east).createContext(JMSContext.SESSION_TRANSACTED)) {
+            admin.setQueueProperties(
+                    "orders",
+                    true,
+                    Map.of(
+                            "maxDeliveries",
+                            "4",
+                            "redeliveryDelayMs",
+                            "1500",
+                            "redeliveryBackoff",
+                            "1",
+                            "redeliveryJitter",
+                            "0"));
+            Flow flow = new Flow(failingToPark(), FlowEnds.parse("queue://orders"));
+            bridges.add(Bridge.start(List.of(flow)));
+            FlowStatus status = flow.status();
+            await(() -> status.problem().isEmpty(), status);
+            Queue orders = context.createQueue("orders");
+            context.createProducer().send(orders, "0").send(orders, "1").send(orders, new byte[200]);
+            context.commit();
+
+            await(() -> status.haltReason().isPresent() || admin.queue("orders").messages() == 0, status);
+
+            assertEquals(2, status.moved());
+            assertEquals(1, admin.queue("orders").messages());
+        }
+    }
+
+    @Test
+    @Extended
+    void shouldNotCallAMigrationCompleteIfTheSourceHasDeadLetteredWhatItCouldNotPark() throws Exception {
+        try (EponaAdmin admin = EponaAdmin.connect(east.uri());
+                JMSContext context = factory(east).createContext()) {
+            admin.setQueueProperties("orders", true, Map.of("maxDeliveries", "2"));
+            context.createProducer().send(context.createQueue("orders"), new byte[200]);
+        }
+        Numbers.send(factory(east), "orders", 0, 2);
+        FlowSettings settings = failingToPark();
+        Migration migration = new Migration(settings, List.of(new Flow(settings, FlowEnds.parse("queue://orders"))));
+
+        migration.run(Duration.ofMillis(Await.TIMEOUT_MS), () -> {});
+
+        Balance balance = migration.finish().get(0);
+        assertEquals(List.of(2L, 1L), List.of(balance.moved(), balance.gone()));
+        assertFalse(balance.isComplete());
+    }
+
+    @Test
+    void shouldParkAReturningMessageThatTheTargetWouldDropByItsOwnId() throws Exception {
+        try (EponaAdmin admin = EponaAdmin.connect(west.uri());
+                JMSContext context = factory(east).createContext()) {
+            admin.setQueueProperties("orders", true, Map.of("duplicateIdKey", "orderId"));
+            context.createProducer().setProperty("orderId", 7).send(context.createQueue("orders"), "1");
+            Numbers.send(factory(east), "orders", 0, 1);
+
+            for (EponaBroker from : List.of(east, west, east)) {
+                FlowStatus status =
+                        bridge(provider(from), provider(from == east ? west : east), "queue://orders", null);
+                await(() -> status.moved() + status.parked() == 2, status);
+                bridges.remove(0).stop();
+                assertEquals(admin.queue("orders").messages(), from == east ? status.moved() : 0);
+            }
+
+            admin.setQueueProperties("orders", false, Map.of("duplicateWindow", "0"));
+            bridge(provider(east), provider(west), "queue://PARKED.orders=queue://orders", null);
+            Numbers.assertReceived(factory(west), "orders", 2, () -> "");
         }
     }
 

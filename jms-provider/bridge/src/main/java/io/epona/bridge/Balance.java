@@ -9,8 +9,15 @@ import java.util.Optional;
  *
  * @param atStart the source's messages before any was moved; empty if they were not counted
  * @param left those that it has now; empty if it did not tell
+ * @param hasFailedAtMessage whether the migration may itself have made the source dead-letter or drop a message
  */
-public record Balance(FlowEnds ends, Optional<Backlog> atStart, long moved, long parked, Optional<Backlog> left) {
+public record Balance(
+        FlowEnds ends,
+        Optional<Backlog> atStart,
+        long moved,
+        long parked,
+        Optional<Backlog> left,
+        boolean hasFailedAtMessage) {
     /** The messages at the start, and those that have turned up since. */
     public long found() {
         return Math.max(atStart.map(Backlog::total).orElse(0L), accountedFor());
@@ -25,8 +32,10 @@ public record Balance(FlowEnds ends, Optional<Backlog> atStart, long moved, long
         return moved + parked + left.map(Backlog::total).orElse(0L);
     }
 
-    /** Whether nothing was parked, and nothing is known to be left. */
+    /** Whether nothing was parked, nothing is left, and the migration is not to blame for what is gone. */
     public boolean isComplete() {
-        return parked == 0 && left.filter(backlog -> backlog.total() == 0).isPresent();
+        return parked == 0
+                && left.filter(backlog -> backlog.total() == 0).isPresent()
+                && !(hasFailedAtMessage && gone() > 0);
     }
 }

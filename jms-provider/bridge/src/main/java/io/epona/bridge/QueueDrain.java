@@ -93,6 +93,7 @@ final class QueueDrain {
                 Optional.ofNullable(atStart),
                 flow.status().moved(),
                 flow.status().parked(),
-                Optional.ofNullable(left));
+                Optional.ofNullable(left),
+                flow.status().hasFailedAtMessage());
     }
 }

@@ -52,7 +52,7 @@ public final class Flow {
         reader = new MessageReader(settings, ends);
         protocol = CommitProtocol.of(settings.guarantee(), id);
         parking = new ParkingQueue(settings, ends, id);
-        limit = new BatchLimit(settings.batchSize());
+        limit = new BatchLimit(settings.batchSize(), status);
     }
 
     public FlowEnds ends() {
@@ -165,7 +165,7 @@ public final class Flow {
             throws JMSException, XAException, MessageStaysException {
         TargetStep send = connected -> {
             protocol.beginTarget(connected.connection());
-            connected.send(batch, ends.target());
+            connected.send(batch);
         };
         retryTarget(send);
         List<BatchEntry> parked = parked(batch);
@@ -196,7 +196,7 @@ public final class Flow {
         try {
             if (target == null) {
                 checkDuplicateDetection();
-                target = new FlowTarget(settings, id + "-target");
+                target = new FlowTarget(settings, ends.target(), id + "-target");
             }
             step.run(target);
             return true;

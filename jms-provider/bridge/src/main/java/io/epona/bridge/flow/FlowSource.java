@@ -53,7 +53,7 @@ final class FlowSource {
         } catch (UndeliverableMessageException e) {
             undeliverable = e;
         } catch (JMSException | RuntimeException e) {
-            limit.suspect(batch.size() + 1);
+            limit.onReceiveFailed(batch.size() + 1);
             throw e;
         }
         connection.checkConnected();
@@ -73,7 +73,7 @@ final class FlowSource {
             bytes += entry.size();
             boolean isFull =
                     batch.size() == maxCount || bytes >= MAX_BATCH_BYTES || System.nanoTime() - startNs > MAX_BATCH_NS;
-            message = isFull ? null : feed.receive(LINGER_MS);
+            message = isFull || limit.endsBatch(message) ? null : feed.receive(LINGER_MS);
         }
     }
 
@@ -94,7 +94,7 @@ final class FlowSource {
         if (!unsent.isEmpty()) {
             parking.requireUsable(unsent.get(0).parkReason());
             // Some brokers reject a send only when its transaction ends.
-            limit.suspect(batch.size());
+            limit.onParking(batch.size());
             try (MessageProducer producer = parking.producer(connection.session())) {
                 for (BatchEntry entry : unsent) {
                     parking.park(entry, producer);

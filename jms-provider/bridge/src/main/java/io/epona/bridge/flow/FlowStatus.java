@@ -14,6 +14,7 @@ public final class FlowStatus {
     private final LongAdder failures = new LongAdder();
     private volatile String problem = "not connected yet";
     private volatile String haltReason;
+    private volatile boolean hasFailedAtMessage;
     private volatile long progressNs = System.nanoTime();
 
     FlowStatus() {}
@@ -48,6 +49,15 @@ public final class FlowStatus {
     /** Why the flow has halted at a message that it can neither move nor park. That one and those behind it stay in the source. */
     public Optional<String> haltReason() {
         return Optional.ofNullable(haltReason);
+    }
+
+    void onFailedAtMessage() {
+        hasFailedAtMessage = true;
+    }
+
+    /** Whether receiving or parking a message has ever failed. That costs delivery attempts, so the source may have given it up. */
+    public boolean hasFailedAtMessage() {
+        return hasFailedAtMessage;
     }
 
     boolean hasFailed() {

@@ -20,13 +20,18 @@ final class FlowTarget implements AutoCloseable {
     private static final int MAX_CACHED_DESTINATIONS = 1_000;
 
     private final Provider provider;
+    private final DestinationName target;
     private final ProviderSession connection;
     private final Map<DestinationName, Destination> destinations = new HashMap<>();
     private MessageProducer producer;
     private long delayMs;
 
+    /** The result of {@link Provider#findApplicationIdKey}, or empty; null until a message returns. */
+    private String idKey;
+
     /** @param clientId null for none */
-    FlowTarget(FlowSettings settings, String clientId) throws JMSException {
+    FlowTarget(FlowSettings settings, DestinationName target, String clientId) throws JMSException {
+        this.target = target;
         provider = settings.target();
         connection = provider.connect(settings.guarantee() == Guarantee.XA, clientId);
     }
@@ -36,7 +41,7 @@ final class FlowTarget implements AutoCloseable {
     }
 
     /** Sends the entries that are not parked, and parks those that turn out to be unfit for the target. */
-    void send(List<BatchEntry> batch, DestinationName target) throws JMSException {
+    void send(List<BatchEntry> batch) throws JMSException {
         if (producer == null) {
             producer = provider.producer(connection.session(), target);
         }
@@ -84,6 +89,11 @@ final class FlowTarget implements AutoCloseable {
     Message convert(BatchEntry entry) throws JMSException {
         if (entry.isParked()) {
             return null;
+        } else if (mayBeTakenForDuplicate(entry.portable())) {
+            entry.park(
+                    new MessageFormatException("the target has had this message before, and may drop it as a duplicate;"
+                            + " set its duplicateWindow to 0 before you retry: duplicateIdKey=" + idKey));
+            return null;
         }
         // Only this call depends on the connection, so any later failure is due to the message.
         Message message = entry.portable().body().newMessage(connection.session());
@@ -94,6 +104,17 @@ final class FlowTarget implements AutoCloseable {
             entry.park(e);
             return null;
         }
+    }
+
+    /** The bridge leaves out the ids of its own property, but it cannot leave out an application's. */
+    private boolean mayBeTakenForDuplicate(PortableMessage message) throws JMSException {
+        if (!message.isReturning()) {
+            return false;
+        }
+        if (idKey == null) {
+            idKey = provider.findApplicationIdKey(target).orElse("");
+        }
+        return !idKey.isEmpty() && message.properties().containsKey(idKey);
     }
 
     private Destination destination(DestinationName name) throws JMSException {

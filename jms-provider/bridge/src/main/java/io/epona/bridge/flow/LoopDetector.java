@@ -30,6 +30,11 @@ final class LoopDetector {
         hasTopic = ends.source().isTopic() || ends.target().isTopic();
     }
 
+    /** Whether a flow has taken the message out of this flow's target. */
+    boolean isReturning(Object path) {
+        return path != null && path.toString().contains(targetId);
+    }
+
     /**
      * The path of a message after this flow.
      *

@@ -51,7 +51,8 @@ final class MessageReader {
                             message.getJMSDeliveryMode(),
                             priority(message),
                             message.getJMSExpiration(),
-                            dueMs(message)));
+                            dueMs(message),
+                            loops.isReturning(message.getObjectProperty(PATH))));
             if (body.size() > settings.maxBodySize()) {
                 entry.park(new MessageFormatException(
                         "body is too large: size=" + body.size() + " limit=" + settings.maxBodySize()));

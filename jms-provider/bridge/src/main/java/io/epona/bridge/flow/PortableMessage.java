@@ -13,6 +13,7 @@ import java.util.Map;
  * @param replyTo null for none
  * @param expirationMs 0 for never
  * @param dueMs 0 for at once
+ * @param isReturning whether it has been in the target before
  */
 record PortableMessage(
         MessageBody body,
@@ -23,7 +24,8 @@ record PortableMessage(
         int deliveryMode,
         int priority,
         long expirationMs,
-        long dueMs) {
+        long dueMs,
+        boolean isReturning) {
     /** Sets the body, the properties and the headers that need no session. */
     void writeTo(Message message, Provider provider) throws JMSException {
         body.writeTo(message, provider);

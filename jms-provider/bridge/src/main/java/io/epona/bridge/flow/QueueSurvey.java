@@ -21,7 +21,7 @@ public record QueueSurvey(Backlog backlog, long unconvertible, String firstParkR
         long unconvertible = 0;
         String firstReason = null;
         try (ProviderSession source = settings.source().connect(false, null);
-                FlowTarget target = new FlowTarget(settings, null)) {
+                FlowTarget target = new FlowTarget(settings, ends.target(), null)) {
             MessageFeed feed = settings.source().browse(source.session(), ends.source(), settings.selector());
             for (BatchEntry entry = next(feed, reader); entry != null; entry = next(feed, reader), count++) {
                 if (entry.size() >= limit) {

@@ -164,6 +164,15 @@ record EponaProvider(ProviderSettings settings) implements Provider {
     }
 
     @Override
+    public Optional<String> findApplicationIdKey(DestinationName destination) throws JMSException {
+        return find(destination)
+                .map(DestinationInfo::properties)
+                .filter(properties -> !"0".equals(properties.get("duplicateWindow")))
+                .map(properties -> properties.get("duplicateIdKey"))
+                .filter(key -> !key.equals("JMS_Epona_DuplicateId"));
+    }
+
+    @Override
     public Optional<String> findDuplicateDetectionProblem(DestinationName destination, int minWindow)
             throws JMSException {
         Map<String, String> properties =

@@ -199,6 +199,11 @@ public interface Provider {
         return false;
     }
 
+    /** The property of an application by which a destination is known to drop duplicates. */
+    default Optional<String> findApplicationIdKey(DestinationName destination) throws JMSException {
+        return Optional.empty();
+    }
+
     /** Why a destination is known not to drop the messages that repeat a {@code JMS_Epona_DuplicateId}. */
     default Optional<String> findDuplicateDetectionProblem(DestinationName destination, int minWindow)
             throws JMSException {
