@@ -123,6 +123,10 @@ public final class Flow {
     private boolean runConnected(long idleNs) throws JMSException, XAException, MessageStaysException {
         try (ProviderSession connection = settings.source().connect(settings.guarantee() == Guarantee.XA, id)) {
             protocol.recover(connection, target.connection());
+            // A consumer would create the queue, which only a flow that waits for messages needs.
+            if (idleNs != Long.MAX_VALUE && settings.source().lacksQueue(connection.session(), ends.source().name())) {
+                return true;
+            }
             parking.check();
             MessageFeed feed = settings.source().consume(connection.session(), ends.source(), id, settings.selector());
             try {

@@ -38,7 +38,12 @@ record ArtemisProvider(ForeignClient client) implements ForeignProvider {
             throws JMSException {
         Object core = Reflection.call(session, "getCoreSession");
         Reflection.call(core, "stop");
-        ArtemisFeed feed = ArtemisFeed.of(source.consumer(session, subscription, selector), session);
+        DestinationName located = source;
+        if (!source.isTopic()) {
+            checkSourceQueue(session, source.name());
+            located = ArtemisQueues.locate(session, source.name()).orElse(source);
+        }
+        ArtemisFeed feed = ArtemisFeed.of(located.consumer(session, subscription, selector), session);
         long[] unconvertible = findUnconvertible(feed);
         if (unconvertible.length > 0) {
             throw new UndeliverableMessageException(ArtemisScan.REASON, feed.queue(), feed.filter(), unconvertible);
@@ -58,7 +63,20 @@ record ArtemisProvider(ForeignClient client) implements ForeignProvider {
 
     @Override
     public MessageFeed browse(Session session, DestinationName queue, String selector) throws JMSException {
-        return ArtemisFeed.of(session.createBrowser((Queue) queue.in(session), selector), session);
+        Optional<DestinationName> located = ArtemisQueues.locate(session, queue.name());
+        return located.isEmpty()
+                ? timeoutMs -> null
+                : ArtemisFeed.of(session.createBrowser((Queue) located.get().in(session), selector), session);
+    }
+
+    @Override
+    public void checkSourceQueue(Session session, String queue) throws JMSException {
+        ArtemisQueues.checkSource(session, queue);
+    }
+
+    @Override
+    public boolean lacksQueue(Session session, String queue) throws JMSException {
+        return ArtemisQueues.locate(session, queue).isEmpty();
     }
 
     @Override
@@ -203,6 +221,13 @@ record ArtemisProvider(ForeignClient client) implements ForeignProvider {
                     + ((Number) manage(resourceOf(queue), "getDeliveringCount", "[]")).longValue());
         } catch (JMSSecurityException e) {
             return OptionalLong.empty();
+        } catch (JMSException e) {
+            try (ProviderSession connection = connect(false, null)) {
+                if (lacksQueue(connection.session(), queue)) {
+                    return OptionalLong.of(0);
+                }
+            }
+            throw e;
         }
     }
 

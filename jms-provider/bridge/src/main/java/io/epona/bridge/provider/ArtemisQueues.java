@@ -8,19 +8,56 @@ import jakarta.jms.Session;
 import java.util.List;
 import java.util.Optional;
 
-/** Finds out whether a queue of Artemis keeps what is sent to it. The broker confirms a send that reaches no queue. */
+/**
+ * Looks up the queues of Artemis. Its JMS client creates any queue that it does not find on the address of that name, and the broker
+ * confirms a send that reaches no queue.
+ */
 final class ArtemisQueues {
     private ArtemisQueues() {}
 
     /** @param name an address, or {@code address::queue} */
     static void checkRouting(Session session, String name) throws JMSException {
         String[] parts = name.split("::", 2);
-        List<String> queues = ((List<?>) call(query(session, "addressQuery", parts[0]), "getQueueNames"))
-                .stream().map(Object::toString).toList();
+        List<String> queues = queuesOf(session, parts[0]);
         if (parts.length == 1 ? queues.isEmpty() : !queues.contains(parts[1])) {
             throw new InvalidDestinationException(
                     "Artemis would drop the messages, since the address has no such queue: name=" + name);
         }
+    }
+
+    /** See {@link Provider#checkSourceQueue}. */
+    static void checkSource(Session session, String name) throws JMSException {
+        String[] parts = name.split("::", 2);
+        List<String> queues = queuesOf(session, parts[0]);
+        boolean isWrong = parts.length == 1
+                ? !queues.isEmpty() && !(Boolean) call(query(session, "queueQuery", name), "isExists")
+                : !queues.contains(parts[1]);
+        if (isWrong) {
+            throw new InvalidDestinationException("source does not exist: name=" + name + " queuesOfAddress="
+                    + queues.stream().map(queue -> parts[0] + "::" + queue).toList());
+        }
+        // Creates nothing, and fails for a missing queue unless the broker creates queues on demand.
+        session.createQueue(name);
+    }
+
+    /** The name under which the JMS client finds a queue, whatever its address; empty if it does not exist. */
+    static Optional<DestinationName> locate(Session session, String name) throws JMSException {
+        // The client may add a prefix.
+        String coreName = (String) call(session.createQueue(name), "getAddress");
+        Object queue = query(session, "queueQuery", coreName);
+        if (!(Boolean) call(queue, "isExists")) {
+            return Optional.empty();
+        }
+        String address = call(queue, "getAddress").toString();
+        boolean lacksAddress = !name.contains("::")
+                && name.equals(coreName)
+                && !address.equals(call(queue, "getName").toString());
+        return Optional.of(DestinationName.queue(lacksAddress ? address + "::" + name : name));
+    }
+
+    private static List<String> queuesOf(Session session, String address) throws JMSException {
+        return ((List<?>) call(query(session, "addressQuery", address), "getQueueNames"))
+                .stream().map(Object::toString).sorted().toList();
     }
 
     static Optional<String> findDiscardPolicy(Session session, String name) throws JMSException {

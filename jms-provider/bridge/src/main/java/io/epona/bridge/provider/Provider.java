@@ -64,6 +64,16 @@ public interface Provider {
         return timeoutMs -> messages.hasMoreElements() ? (Message) messages.nextElement() : null;
     }
 
+    /**
+     * Fails if a queue's name is known to be wrong. A missing queue passes if the broker may have deleted it for being empty.
+     */
+    default void checkSourceQueue(Session session, String queue) throws JMSException {}
+
+    /** Whether a queue is known not to exist. */
+    default boolean lacksQueue(Session session, String queue) throws JMSException {
+        return false;
+    }
+
     /** Fails if the broker is known to confirm sends to this queue without storing them. */
     default MessageProducer producer(Session session, DestinationName destination) throws JMSException {
         return session.createProducer(destination.in(session));

@@ -5,6 +5,8 @@ import io.epona.bridge.Migration;
 import io.epona.bridge.flow.Flow;
 import io.epona.bridge.flow.FlowSettings;
 import io.epona.bridge.provider.DestinationName;
+import io.epona.bridge.provider.Provider;
+import io.epona.bridge.provider.ProviderSession;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.InterruptHook;
@@ -73,6 +75,7 @@ public final class MigrateCommand implements Callable<Integer> {
         } catch (IllegalArgumentException e) {
             throw FlowOptions.usage(e);
         }
+        checkSources(settings.source(), flows);
         MigrationReport report = new MigrationReport(
                 settings,
                 flows,
@@ -83,6 +86,14 @@ public final class MigrateCommand implements Callable<Integer> {
             return report.printDryRun() ? CliExitCode.OK : CliExitCode.INCOMPLETE;
         }
         return migrate(settings, flows, migration, report) ? CliExitCode.OK : CliExitCode.INCOMPLETE;
+    }
+
+    private static void checkSources(Provider source, List<Flow> flows) throws JMSException {
+        try (ProviderSession connection = source.connect(false, null)) {
+            for (Flow flow : flows) {
+                source.checkSourceQueue(connection.session(), flow.ends().source().name());
+            }
+        }
     }
 
     private static void checkTarget(FlowSettings settings, List<Flow> flows)
