@@ -124,7 +124,9 @@ public final class Flow {
         try (ProviderSession connection = settings.source().connect(settings.guarantee() == Guarantee.XA, id)) {
             protocol.recover(connection, target.connection());
             // A consumer would create the queue, which only a flow that waits for messages needs.
-            if (idleNs != Long.MAX_VALUE && settings.source().lacksQueue(connection.session(), ends.source().name())) {
+            if (idleNs != Long.MAX_VALUE
+                    && settings.source()
+                            .lacksQueue(connection.session(), ends.source().name())) {
                 return true;
             }
             parking.check();

@@ -91,7 +91,8 @@ public final class MigrateCommand implements Callable<Integer> {
     private static void checkSources(Provider source, List<Flow> flows) throws JMSException {
         try (ProviderSession connection = source.connect(false, null)) {
             for (Flow flow : flows) {
-                source.checkSourceQueue(connection.session(), flow.ends().source().name());
+                source.checkSourceQueue(
+                        connection.session(), flow.ends().source().name());
             }
         }
     }
