@@ -187,6 +187,9 @@ class ArtemisParkingSystemTest {
         Numbers.send(pair.peerFactory(), queue, 5, 10);
         sendNestedMap(queue);
 
+        Migrate dryRun = Migrate.run(pair.inwards(), "--dry-run", "queue://" + queue);
+        dryRun.expect(INCOMPLETE, " 10 2 0");
+        dryRun.expect(INCOMPLETE, "reason=Artemis cannot convert");
         Migrate.run(pair.inwards(), "--guarantee", guarantee, "queue://" + queue)
                 .expect(INCOMPLETE, " 10 2 0");
 

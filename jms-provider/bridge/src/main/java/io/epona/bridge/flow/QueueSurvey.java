@@ -32,6 +32,12 @@ public record QueueSurvey(Backlog backlog, long unconvertible, String firstParkR
                     firstReason = entry.parkReason();
                 }
             }
+            for (String reason : settings.source().findSkipped(feed)) {
+                count++;
+                if (unconvertible++ == 0) {
+                    firstReason = reason;
+                }
+            }
             source.checkConnected();
         }
         return new QueueSurvey(Backlog.afterBrowsing(settings, ends, count), unconvertible, firstReason);

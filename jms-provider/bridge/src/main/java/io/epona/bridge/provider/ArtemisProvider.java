@@ -11,6 +11,7 @@ import jakarta.jms.ObjectMessage;
 import jakarta.jms.Queue;
 import jakarta.jms.Session;
 import jakarta.jms.Topic;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -67,6 +68,13 @@ record ArtemisProvider(ForeignClient client) implements ForeignProvider {
         return located.isEmpty()
                 ? timeoutMs -> null
                 : ArtemisFeed.of(session.createBrowser((Queue) located.get().in(session), selector), session);
+    }
+
+    @Override
+    public List<String> findSkipped(MessageFeed browser) {
+        return browser instanceof ArtemisFeed feed
+                ? Collections.nCopies(findUnconvertible(feed).length, ArtemisScan.REASON)
+                : List.of();
     }
 
     @Override

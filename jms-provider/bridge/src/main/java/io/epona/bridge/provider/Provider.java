@@ -84,6 +84,11 @@ public interface Provider {
         return Optional.empty();
     }
 
+    /** Why each of the messages that a browser has skipped would be {@linkplain #parkUndeliverable parked by the broker}. */
+    default List<String> findSkipped(MessageFeed browser) throws JMSException {
+        return List.of();
+    }
+
     /** Has the broker itself move messages to another queue, and counts them. The consumer that has met them must be closed. */
     default int parkUndeliverable(UndeliverableMessageException undeliverable, String queue) throws JMSException {
         throw new JMSException("this provider cannot move a message");
