@@ -24,6 +24,7 @@ final class BrokerPair implements AutoCloseable {
         epona = EponaBroker.builder()
                 .dataDirectory(directory.resolve("epona-" + peer))
                 .port(0)
+                .amqpPort(0)
                 .start();
     }
 

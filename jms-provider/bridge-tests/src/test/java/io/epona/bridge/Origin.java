@@ -86,7 +86,7 @@ enum Origin {
         return samples;
     }
 
-    private List<Sample> send(Peer peer, int port, DestinationName to) throws Exception {
+    List<Sample> send(Peer peer, int port, DestinationName to) throws Exception {
         return switch (this) {
             case JMS ->
                 sendJms(peer.factory(port), to, samples(JMS_BODIES, Map.of("small", (byte) 1, "text", TEXT + "\0")));

@@ -29,26 +29,33 @@ final class BareMessageWriter {
      *
      * @param body empty if the message has none
      */
-    byte[] finishWith(GatewayMessage message, ByteBuffer body) throws InvalidMessageException {
-        writeProperties(message);
+    byte[] finishWith(GatewayMessage message, ByteBuffer body, BodySection section) throws InvalidMessageException {
+        writeProperties(message, section);
         // These are annotations only: a client that forwards the bare message must not pass them on.
         message.properties().keySet().removeAll(GatewayMessage.DELIVERY_PROPERTIES);
         if (!message.properties().isEmpty()) {
             out.section(Section.APPLICATION_PROPERTIES);
             writeMap(message.properties());
         }
+        if (section == BodySection.ENCODED || section == BodySection.NONE) {
+            return out.finish(body.remaining()).put(body).array();
+        } else if (section == BodySection.DATA && message.bodyKind() == BodyKind.TEXT) {
+            return finishWith(Section.DATA, FormatCode.BINARY8, wellFormed(body));
+        }
         boolean hasBody = message.body() != null;
+        boolean isValue = section == BodySection.VALUE;
+        Section binary = isValue ? Section.VALUE : Section.DATA;
         return switch (message.bodyKind()) {
             case TEXT -> hasBody ? finishWith(Section.VALUE, FormatCode.STRING8, wellFormed(body)) : finishWithNull();
-            case BYTES -> finishWith(Section.DATA, FormatCode.BINARY8, body);
-            case OBJECT -> finishWith(Section.DATA, FormatCode.BINARY8, hasBody ? body : ByteBuffer.wrap(NULL_OBJECT));
+            case BYTES -> finishWith(binary, FormatCode.BINARY8, body);
+            case OBJECT -> finishWith(binary, FormatCode.BINARY8, hasBody ? body : ByteBuffer.wrap(NULL_OBJECT));
             case MAP -> finishWithMap(Values.decodeMap(body));
-            case STREAM -> finishWithList(Values.decodeList(body));
+            case STREAM -> finishWithList(isValue ? Section.VALUE : Section.SEQUENCE, Values.decodeList(body));
             default -> finishWithNull();
         };
     }
 
-    private void writeProperties(GatewayMessage message) {
+    private void writeProperties(GatewayMessage message, BodySection section) {
         Map<String, Object> properties = message.properties();
         out.section(Section.PROPERTIES);
         int list = out.begin(FormatCode.LIST32);
@@ -60,7 +67,7 @@ final class BareMessageWriter {
         out.value(message.replyTo() == null ? null : AmqpAddresses.format(message.replyTo()));
         byte[] binaryId = message.correlationIdBytes();
         out.value(binaryId != null ? binaryId : MessageIds.toAmqp(message.correlationId()));
-        writeContentFields(message.bodyKind(), properties);
+        writeContentFields(message.bodyKind(), section, properties);
         out.timestamp(message.expirationMs());
         out.timestamp(message.timestampMs());
         out.value(take(properties, GatewayMessage.GROUP_ID, String.class));
@@ -74,9 +81,13 @@ final class BareMessageWriter {
         out.end(list, PROPERTIES_FIELDS);
     }
 
-    /** Only a data section has a content type and an encoding. */
-    private void writeContentFields(BodyKind kind, Map<String, Object> properties) {
-        if (kind == BodyKind.BYTES) {
+    /** By default, only a data section has a content type and an encoding. */
+    private void writeContentFields(BodyKind kind, BodySection section, Map<String, Object> properties) {
+        if (section != BodySection.DEFAULT) {
+            String type = takeSymbol(properties, GatewayMessage.CONTENT_TYPE);
+            out.symbol(type == null && kind == BodyKind.OBJECT ? ContentTypes.SERIALIZED_OBJECT : type);
+            out.symbol(takeSymbol(properties, GatewayMessage.CONTENT_ENCODING));
+        } else if (kind == BodyKind.BYTES) {
             out.symbol(Objects.requireNonNullElse(
                     takeSymbol(properties, GatewayMessage.CONTENT_TYPE), ContentTypes.BYTES));
             out.symbol(takeSymbol(properties, GatewayMessage.CONTENT_ENCODING));
@@ -130,8 +141,8 @@ final class BareMessageWriter {
         return out.finish(0).array();
     }
 
-    private byte[] finishWithList(List<Object> values) {
-        out.section(Section.SEQUENCE);
+    private byte[] finishWithList(Section section, List<Object> values) {
+        out.section(section);
         int list = out.begin(FormatCode.LIST32);
         values.forEach(out::value);
         out.end(list, values.size());

@@ -34,9 +34,10 @@ public final class EponaToAmqp {
         Envelope envelope = encodedEnvelope == null ? null : Envelope.decode(encodedEnvelope, body.remaining());
         out.clear();
         writeHeader(decoded, envelope == null ? decoded.priority() : envelope.priority(), deliveryCount, nowMs);
-        writeAnnotations(decoded, envelope);
+        BodySection section = envelope == null ? BodySection.takeFrom(decoded, body) : BodySection.DEFAULT;
+        writeAnnotations(decoded, envelope, section);
         if (envelope == null) {
-            return bareMessage.finishWith(decoded, body);
+            return bareMessage.finishWith(decoded, body, section);
         }
         if (decoded.expirationMs() != 0 || !tryWriteWithoutExpiry(envelope.properties())) {
             out.raw(envelope.properties());
@@ -63,7 +64,7 @@ public final class EponaToAmqp {
         out.end(list, HEADER_FIELDS);
     }
 
-    private void writeAnnotations(GatewayMessage message, Envelope envelope) {
+    private void writeAnnotations(GatewayMessage message, Envelope envelope, BodySection section) {
         List<String> added = new ArrayList<>();
         for (String name : message.properties().keySet()) {
             if (JmsMapping.isBrokerProperty(name)) {
@@ -77,7 +78,7 @@ public final class EponaToAmqp {
         int map = out.begin(FormatCode.MAP32);
         int count;
         if (envelope == null) {
-            count = writeJmsAnnotations(message);
+            count = writeJmsAnnotations(message, section);
         } else {
             count = envelope.annotationCount();
             out.raw(envelope.annotations());
@@ -88,8 +89,11 @@ public final class EponaToAmqp {
         out.end(map, count);
     }
 
-    private int writeJmsAnnotations(GatewayMessage message) {
-        int count = annotate(JmsMapping.MESSAGE_TYPE, JmsMapping.messageTypeOf(message.bodyKind()));
+    private int writeJmsAnnotations(GatewayMessage message, BodySection section) {
+        // Qpid JMS fails at a body that does not fit the stated type, and infers a type that is not stated.
+        int count = section == BodySection.DEFAULT
+                ? annotate(JmsMapping.MESSAGE_TYPE, JmsMapping.messageTypeOf(message.bodyKind()))
+                : 0;
         count += annotate(JmsMapping.DESTINATION_TYPE, JmsMapping.destinationTypeOf(message.destination()));
         if (message.replyTo() != null) {
             count += annotate(JmsMapping.REPLY_TO_TYPE, JmsMapping.destinationTypeOf(message.replyTo()));

@@ -38,6 +38,7 @@ import org.apache.qpid.protonj2.types.messaging.MessageAnnotations;
 import org.apache.qpid.protonj2.types.messaging.Properties;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What an AMQP receiver gets. */
@@ -80,6 +81,22 @@ class EponaToAmqpTest {
 
         assertEquals("application/json", delivered.getContentType());
         assertEquals("gzip", delivered.getContentEncoding());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "encoded,005377 a1 05 68",
+        "encoded,005370 45 005377 40",
+        "encoded,005377 40 005378 40",
+        "none,01",
+        "other,01"
+    })
+    void shouldSendTheBytesAsDataIfTheRequestedSectionDoesNotFit(String requested, String bytes) throws Exception {
+        GatewayMessage message = jmsMessage().body(BodyKind.BYTES, ByteBuffer.wrap(hex(bytes)));
+        message.properties().put("JMS_AMQP_BODY_SECTION", requested);
+
+        assertArrayEquals(
+                hex(bytes), section(deliver(message.encode()), Data.class).getValue());
     }
 
     @Test

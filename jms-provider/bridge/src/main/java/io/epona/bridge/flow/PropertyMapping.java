@@ -11,6 +11,8 @@ final class PropertyMapping {
     private static final String GROUP_ID = "JMSXGroupID";
     private static final String GROUP_SEQUENCE = "JMSXGroupSeq";
     private static final String CONTENT_TYPE = "JMS_AMQP_CONTENT_TYPE";
+    private static final String CONTENT_ENCODING = "JMS_AMQP_CONTENT_ENCODING";
+    private static final String REPLY_TO_GROUP_ID = "JMS_AMQP_REPLY_TO_GROUP_ID";
 
     /** They describe the delivery, its storage or its encoding, or would make the target delay the message again or drop it. */
     private static final Set<String> LEFT_OUT = Set.of(
@@ -45,20 +47,29 @@ final class PropertyMapping {
             "JMS_AMQP_MA_x-opt-delivery-time",
             "JMS_AMQP_MA_x-opt-delivery-delay");
 
-    /** Where Artemis and Classic keep fields of AMQP and STOMP, and where Epona's gateways look for them. */
+    /** Where Artemis and Classic keep fields of AMQP and STOMP, and where Epona's gateways look for them instead. */
     private static final Map<String, String> EPONA_NAMES = Map.of(
             "JMS_AMQP_ContentType",
             CONTENT_TYPE,
             "_AMQ_CONTENT_TYPE",
             CONTENT_TYPE,
-            "content-type",
-            CONTENT_TYPE,
             "JMS_AMQP_ContentEncoding",
-            "JMS_AMQP_CONTENT_ENCODING",
-            "content-encoding",
-            "JMS_AMQP_CONTENT_ENCODING",
+            CONTENT_ENCODING,
             "JMS_AMQP_ReplyToGroupID",
-            "JMS_AMQP_REPLY_TO_GROUP_ID");
+            REPLY_TO_GROUP_ID);
+
+    /** Headers of STOMP, which applications may also read as properties. Epona gets them under both names. */
+    private static final Map<String, String> EPONA_COPIES =
+            Map.of("content-type", CONTENT_TYPE, "content-encoding", CONTENT_ENCODING);
+
+    /** For the way back. */
+    private static final Map<String, String> FOREIGN_COPIES = Map.of(
+            CONTENT_TYPE,
+            "JMS_AMQP_ContentType",
+            CONTENT_ENCODING,
+            "JMS_AMQP_ContentEncoding",
+            REPLY_TO_GROUP_ID,
+            "JMS_AMQP_ReplyToGroupID");
 
     private static final Pattern INVALID_IN_NAME = Pattern.compile("^(?=\\d)|\\P{javaJavaIdentifierPart}");
 
@@ -76,14 +87,18 @@ final class PropertyMapping {
             String name = property.getKey();
             if (LEFT_OUT.contains(name) || isUnsetGroupField(name, property.getValue())) {
                 continue;
+            } else if (isForEpona && EPONA_NAMES.containsKey(name)) {
+                properties.putIfAbsent(EPONA_NAMES.get(name), property.getValue());
+                continue;
             }
             String renamed = renames ? INVALID_IN_NAME.matcher(name).replaceAll("_") : name;
             if (!renamed.equals(name) && (received.containsKey(renamed) || properties.containsKey(renamed))) {
                 throw new MessageFormatException("renamed property would replace another: name=" + name);
             }
             properties.put(renamed, property.getValue());
-            if (isForEpona && EPONA_NAMES.containsKey(name)) {
-                properties.putIfAbsent(EPONA_NAMES.get(name), property.getValue());
+            String copy = (isForEpona ? EPONA_COPIES : FOREIGN_COPIES).get(name);
+            if (copy != null) {
+                properties.putIfAbsent(copy, property.getValue());
             }
         }
         return properties;

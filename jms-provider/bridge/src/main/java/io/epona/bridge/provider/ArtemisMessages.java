@@ -9,6 +9,7 @@ import jakarta.jms.Session;
 import jakarta.jms.StreamMessage;
 import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -19,10 +20,25 @@ final class ArtemisMessages {
     private static final byte OBJECT = 2;
     private static final byte BYTES = 4;
 
-    /** Marks a message that the broker has converted from AMQP for this delivery. */
+    /** The body section that the broker has converted from AMQP for this delivery. Absent if the body is the encoded section. */
     private static final String AMQP_ENCODING = "JMS_AMQP_ORIGINAL_ENCODING";
 
     private static final String AMQP_MESSAGE_ID = "NATIVE_MESSAGE_ID";
+
+    /** A message that was sent with AMQP has one of these, unless it has neither a header nor an id, and an encoded body. */
+    private static final List<String> AMQP_MARKS = List.of(AMQP_ENCODING, AMQP_MESSAGE_ID, "JMS_AMQP_HEADER");
+
+    private static final String AMQP_JMS_TYPE = "JMS_AMQP_MA_x-opt-jms-msg-type";
+
+    /** Tells Epona's gateway in which form AMQP receivers get the body. */
+    private static final String BODY_SECTION = "JMS_AMQP_BODY_SECTION";
+
+    /** By the values of {@link #AMQP_ENCODING}. The one that is missing is the sequence, which needs no property. */
+    private static final Map<Integer, String> BODY_SECTIONS =
+            Map.of(1, "none", 2, "data", 4, "value", 5, "value", 6, "value", 7, "value", 8, "value");
+
+    /** Headers of a STOMP frame that the broker keeps as properties. Other senders' properties may have these names. */
+    private static final List<String> STOMP_HEADERS = List.of("destination", "receipt", "transaction");
 
     /** JMS headers, and what STOMP frames have said about their transport. */
     private static final Set<String> HEADERS =
@@ -114,15 +130,43 @@ final class ArtemisMessages {
                         JMS_NAMES.getOrDefault(name, name), value instanceof CharSequence ? value.toString() : value);
             }
         }
-        if (properties.containsKey(AMQP_ENCODING)) {
+        if (isFromAmqp(core)) {
             properties.remove(AMQP_MESSAGE_ID);
+            properties.compute(BODY_SECTION, (name, former) -> bodySection(properties));
+        } else if (isFromStomp(core, properties)) {
+            properties.keySet().removeAll(STOMP_HEADERS);
         }
         return properties;
     }
 
+    private static boolean isFromAmqp(Object core) throws JMSException {
+        for (String mark : AMQP_MARKS) {
+            if ((Boolean) call(core, "containsProperty", mark)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Null if the message's JMS type implies it. */
+    private static String bodySection(Map<String, Object> properties) {
+        if (properties.get(AMQP_ENCODING) instanceof Number encoding) {
+            return properties.containsKey(AMQP_JMS_TYPE) ? null : BODY_SECTIONS.get(encoding.intValue());
+        }
+        return "encoded";
+    }
+
+    /** The broker leaves no mark, but such a message has no JMS id, and names the address that it was sent to. */
+    private static boolean isFromStomp(Object core, Map<String, Object> properties) throws JMSException {
+        return properties.get("destination") instanceof String destination
+                && call(core, "getUserID") == null
+                && destination.endsWith(
+                        String.valueOf(properties.getOrDefault("_AMQ_ORIG_ADDRESS", call(core, "getAddress"))));
+    }
+
     /** Unless an AMQP message's id is a UUID, the broker makes up another {@code JMSMessageID} for each delivery. */
     static String messageId(Message message) throws JMSException {
-        return message.propertyExists(AMQP_ENCODING)
+        return isFromAmqp(call(message, "getCoreMessage"))
                 ? message.getStringProperty(AMQP_MESSAGE_ID)
                 : message.getJMSMessageID();
     }
