@@ -136,4 +136,22 @@ class WorkerExitTest {
 
         assertEquals(List.of(), BROKER.drain());
     }
+
+    @ParameterizedTest
+    @EnumSource(names = {"DISCONNECT", "PROTOCOL_ERROR"})
+    void shouldNotBlameAJobOfOneQueueWhileTheWorkerServesAnother(Exit exit) throws Exception {
+        String urgent = "destination:" + BROKER.queue() + ".urgent";
+        BROKER.fill("waiting");
+        for (int run = 0; run <= MAX_DELIVERIES; run++) {
+            RawClient worker = BROKER.connect();
+            prefetch(worker, "waiting");
+            worker.call("SUBSCRIBE", "id:1", urgent, "ack:client-individual");
+            BROKER.jms().createProducer().send(BROKER.jms().createQueue(BROKER.name() + ".urgent"), "urgent");
+            worker.call("ACK", id(worker.message("urgent")));
+            exit.of(worker);
+            BROKER.awaitBacklog(1);
+        }
+
+        assertEquals(2, BROKER.receive(BROKER.name()).getIntProperty("JMSXDeliveryCount"));
+    }
 }

@@ -4,12 +4,15 @@ import io.epona.testing.driver.DeliveryFailure;
 import io.epona.testing.driver.ModelConsumerSpec;
 import io.epona.testing.driver.ModelSessionId;
 import io.epona.testing.driver.ObservedDelivery;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** The consumers of all clients, and the subscriptions that they create. */
 public final class ConsumersModel {
+    private final Map<ModelSessionId, AtomicInteger> settlements = new HashMap<>();
     private final DestinationTopologyModel topology;
     private final MessageLifecycleModel lifecycle;
     private final Map<Integer, ModelConsumer> byId = new LinkedHashMap<>();
@@ -95,7 +98,7 @@ public final class ConsumersModel {
             topology.add(source);
         }
         updateExclusivity(source);
-        ModelConsumer consumer = new ModelConsumer(spec.in(session), source);
+        ModelConsumer consumer = newConsumer(spec.in(session), source);
         source.consumers.add(consumer);
         source.hasHadConsumer = true;
         byId.put(spec.id(), consumer);
@@ -156,7 +159,7 @@ public final class ConsumersModel {
                 from.spec.isNoLocal(),
                 0,
                 ModelConsumerSpec.NOW);
-        ModelConsumer loaded = new ModelConsumer(spec, from.source);
+        ModelConsumer loaded = newConsumer(spec, from.source);
         loaded.isClosed = true;
         byId.put(spec.id(), loaded);
         for (int i = 0; i < copies.size(); i++) {
@@ -181,5 +184,9 @@ public final class ConsumersModel {
             lifecycle.requeue(
                     copy, isOldest ? copy.holder.returnOfOldest(copy) : MessageLifecycleModel.Return.PREFETCHED);
         }
+    }
+
+    private ModelConsumer newConsumer(ModelConsumerSpec spec, ModelQueue source) {
+        return new ModelConsumer(spec, source, settlements.computeIfAbsent(spec.session(), id -> new AtomicInteger()));
     }
 }

@@ -4,6 +4,7 @@ import io.epona.testing.driver.ModelConsumerSpec;
 import io.epona.testing.driver.ModelSessionId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** A consumer in the model. A closed one remains until its session has settled its unacknowledged messages. */
 public final class ModelConsumer {
@@ -15,12 +16,17 @@ public final class ModelConsumer {
     int credit;
     boolean isClosed;
 
-    int settledCount;
+    /** Counts the settlements of all consumers of its session. */
+    final AtomicInteger sessionSettlements;
+
+    private final int settlementsAtOpen;
     long highestSettledTag;
     /** It has resumed with a broker that does not know what it has settled. */
     boolean hasOutlivedBroker;
 
-    ModelConsumer(ModelConsumerSpec spec, ModelQueue source) {
+    ModelConsumer(ModelConsumerSpec spec, ModelQueue source, AtomicInteger sessionSettlements) {
+        this.sessionSettlements = sessionSettlements;
+        this.settlementsAtOpen = sessionSettlements.get();
         this.spec = spec;
         this.source = source;
     }
@@ -60,7 +66,7 @@ public final class ModelConsumer {
         } else if (highestSettledTag > oldest.delivery.tag()) {
             return MessageLifecycleModel.Return.SEEN;
         }
-        return switch (settledCount) {
+        return switch (sessionSettlements.get() - settlementsAtOpen) {
             case 0 -> MessageLifecycleModel.Return.SEEN;
             case 1 -> MessageLifecycleModel.Return.PREFETCHED;
             default -> MessageLifecycleModel.Return.SUSPECTED;

@@ -120,7 +120,7 @@ public final class ModelMessageCopy {
     /** The application settles it. Its consumer, if it still has one, has thereby made progress. */
     void noteSettled() {
         if (holder != null) {
-            holder.settledCount++;
+            holder.sessionSettlements.incrementAndGet();
             holder.highestSettledTag = Math.max(holder.highestSettledTag, delivery.tag());
         }
     }

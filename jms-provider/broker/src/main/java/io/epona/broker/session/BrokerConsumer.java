@@ -50,7 +50,7 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
     /** Tracks the unacknowledged deliveries that a resuming client claims. */
     private final ResumedDeliveryClaims claims = new ResumedDeliveryClaims(this);
 
-    private final ConsumerProgress progress = new ConsumerProgress();
+    private final ConsumerProgress progress;
 
     /** The latest delivery for which {@link SendDeadlockBreaker} has let a message into the full queue. */
     private long lastReplacedId;
@@ -88,6 +88,7 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
             BrokerFrameEncoder frames,
             ConsumerBackpressure backpressure) {
         this.session = session;
+        this.progress = new ConsumerProgress(session.settlements());
         this.connection = connection;
         this.number = number;
         this.deliveries = deliveries;
@@ -110,6 +111,7 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
      */
     BrokerConsumer(BrokerSession session, BrokerConnection connection, int number, BrokerConsumer source) {
         this.session = session;
+        this.progress = new ConsumerProgress(session.settlements());
         this.connection = connection;
         this.number = number;
         this.deliveries = source.deliveries;

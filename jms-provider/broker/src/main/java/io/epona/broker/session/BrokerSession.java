@@ -1,6 +1,7 @@
 package io.epona.broker.session;
 
 import io.epona.broker.destination.SendingConnectionIdentity;
+import io.epona.broker.destination.delivery.ConsumerProgress;
 import io.epona.broker.destination.flow.BlockedSendQueue;
 import io.epona.broker.destination.flow.ProducerCredit;
 import io.epona.broker.session.outbound.ClientSocket;
@@ -32,6 +33,8 @@ public final class BrokerSession implements XaParticipantSession {
     private final SendPipeline sendPipeline;
     private final LocalTransactionCommitter committer;
 
+    private final ConsumerProgress.SessionCount settlements = new ConsumerProgress.SessionCount();
+
     private XaAssociation association;
 
     private int generation;
@@ -57,6 +60,10 @@ public final class BrokerSession implements XaParticipantSession {
         this.committer = committer;
         this.number = confirmer.sessionNumber();
         this.producerId = confirmer.producerId();
+    }
+
+    ConsumerProgress.SessionCount settlements() {
+        return settlements;
     }
 
     int number() {

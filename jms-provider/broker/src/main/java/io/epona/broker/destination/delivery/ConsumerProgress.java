@@ -3,7 +3,7 @@ package io.epona.broker.destination.delivery;
 import io.epona.broker.destination.delivery.RedeliveryHandler.RequeueReason;
 
 /**
- * What a consumer has settled, and what that implies for the deliveries that it abandons. This is the rule for all
+ * The settlements since a consumer was opened, and their meaning for the deliveries that it abandons. This is the rule for all
  * protocols, and it ignores how the consumer has ended: workers close properly after a failure, and are killed while
  * healthy. Event loop only.
  *
@@ -12,14 +12,25 @@ import io.epona.broker.destination.delivery.RedeliveryHandler.RequeueReason;
  * it returns to the head of its queue, where it is the first delivery to the next worker that starts.
  */
 public final class ConsumerProgress {
-    private long settledCount;
+    private final SessionCount session;
+    private final long countAtOpen;
     private long highestSettledId;
     private boolean isIncomplete;
+
+    /** The settlements of all consumers of one session. A worker that serves several queues leaves a job of each behind. */
+    public static final class SessionCount {
+        private long count;
+    }
+
+    public ConsumerProgress(SessionCount session) {
+        this.session = session;
+        countAtOpen = session.count;
+    }
 
     /** Notes that the application has acknowledged, failed or taken into a transaction some deliveries up to this id. */
     public void onSettled(int count, long lastId) {
         if (count > 0) {
-            settledCount += count;
+            session.count += count;
             highestSettledId = Math.max(highestSettledId, lastId);
         }
     }
@@ -31,6 +42,7 @@ public final class ConsumerProgress {
 
     /** Why the oldest delivery that the consumer has left unsettled is requeued. */
     RequeueReason judgeOldest(long deliveryId) {
+        long settledCount = session.count - countAtOpen;
         if (isIncomplete) {
             return RequeueReason.SUSPECTED;
         } else if (settledCount == 0 || highestSettledId > deliveryId) {
