@@ -17,6 +17,8 @@ import io.epona.jms.admin.EponaAdmin;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.gateway.IdleTimeouts;
 import io.epona.testing.production.Login;
+import jakarta.jms.JMSContext;
+import jakarta.jms.TemporaryQueue;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.UUID;
@@ -147,9 +149,13 @@ class ConnectionEndTest {
 
     @Test
     void shouldDropAReplyToARequesterThatHasGoneUnlessItIsDurable() throws Exception {
+        Properties to = new Properties();
+        try (JMSContext requester = TestBrokers.epona(broker).createContext()) {
+            TemporaryQueue replies = requester.createTemporaryQueue();
+            to.setTo(replies.getQueueName());
+        }
         try (RawClient responder = open()) {
             responder.attach(sender(0, null));
-            Properties to = new Properties().setTo("$temp." + UUID.randomUUID());
             AmqpValue<String> body = new AmqpValue<>("late");
 
             responder.write(responder.transfer(0).setSettled(true), to, body);

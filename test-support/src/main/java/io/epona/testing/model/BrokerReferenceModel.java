@@ -156,7 +156,7 @@ public final class BrokerReferenceModel {
 
     /** A client is gone for good, and another one takes its number. */
     public void replaceClient(int client) {
-        consumers.ofClient(client).forEach(consumers::giveUp);
+        consumers.ofClient(client).forEach(consumer -> consumers.giveUp(consumer, setup.isGateway(client)));
         transactions.abandon(client);
         topology.destinations().stream()
                 .filter(destination -> destination.owner == client)
@@ -191,7 +191,6 @@ public final class BrokerReferenceModel {
             }
             replaceClient(client);
         }
-        consumers.all().forEach(consumer -> consumer.hasOutlivedBroker = true);
         topology.sources().forEach(consumers::updateExclusivity);
         transactions.onRestart();
         schedules.onRestart();

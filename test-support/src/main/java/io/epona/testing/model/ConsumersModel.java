@@ -141,7 +141,7 @@ public final class ConsumersModel {
     public void fail(List<ModelMessageCopy> copies, DeliveryFailure failure) {
         switch (failure) {
             case REJECTED -> copies.forEach(lifecycle::reject);
-            case LOST -> requeueLost(copies);
+            case LOST -> requeueLost(copies, true);
             default -> copies.forEach(lifecycle::fail);
         }
     }
@@ -173,16 +173,17 @@ public final class ConsumersModel {
     }
 
     /** Closes the consumer of a client whose state the broker has discarded. */
-    void giveUp(ModelConsumer consumer) {
+    void giveUp(ModelConsumer consumer, boolean isGateway) {
         close(consumer, consumer.held());
-        requeueLost(consumer.held());
+        requeueLost(consumer.held(), isGateway);
     }
 
-    private void requeueLost(List<ModelMessageCopy> copies) {
+    private void requeueLost(List<ModelMessageCopy> copies, boolean isGateway) {
         for (ModelMessageCopy copy : copies) {
             boolean isOldest = copy == copies.get(0);
             lifecycle.requeue(
-                    copy, isOldest ? copy.holder.returnOfOldest(copy) : MessageLifecycleModel.Return.PREFETCHED);
+                    copy,
+                    isOldest ? copy.holder.returnOfOldest(copy, isGateway) : MessageLifecycleModel.Return.PREFETCHED);
         }
     }
 

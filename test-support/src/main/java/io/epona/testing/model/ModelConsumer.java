@@ -21,8 +21,6 @@ public final class ModelConsumer {
 
     private final int settlementsAtOpen;
     long highestSettledTag;
-    /** It has resumed with a broker that does not know what it has settled. */
-    boolean hasOutlivedBroker;
 
     ModelConsumer(ModelConsumerSpec spec, ModelQueue source, AtomicInteger sessionSettlements) {
         this.sessionSettlements = sessionSettlements;
@@ -60,10 +58,8 @@ public final class ModelConsumer {
     }
 
     /** How the oldest of the deliveries that it abandons returns. */
-    MessageLifecycleModel.Return returnOfOldest(ModelMessageCopy oldest) {
-        if (hasOutlivedBroker) {
-            return MessageLifecycleModel.Return.SUSPECTED;
-        } else if (highestSettledTag > oldest.delivery.tag()) {
+    MessageLifecycleModel.Return returnOfOldest(ModelMessageCopy oldest, boolean isGateway) {
+        if (!isGateway || highestSettledTag > oldest.delivery.tag()) {
             return MessageLifecycleModel.Return.SEEN;
         }
         return switch (sessionSettlements.get() - settlementsAtOpen) {

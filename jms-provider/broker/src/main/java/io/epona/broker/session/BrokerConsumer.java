@@ -88,7 +88,7 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
             BrokerFrameEncoder frames,
             ConsumerBackpressure backpressure) {
         this.session = session;
-        this.progress = new ConsumerProgress(session.settlements());
+        this.progress = new ConsumerProgress(session.settlements(), connection.isGateway());
         this.connection = connection;
         this.number = number;
         this.deliveries = deliveries;
@@ -111,7 +111,7 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
      */
     BrokerConsumer(BrokerSession session, BrokerConnection connection, int number, BrokerConsumer source) {
         this.session = session;
-        this.progress = new ConsumerProgress(session.settlements());
+        this.progress = new ConsumerProgress(session.settlements(), connection.isGateway());
         this.connection = connection;
         this.number = number;
         this.deliveries = source.deliveries;
@@ -221,10 +221,6 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
 
     int generation() {
         return generation;
-    }
-
-    ConsumerProgress progress() {
-        return progress;
     }
 
     boolean hasUnreplacedDelivery() {

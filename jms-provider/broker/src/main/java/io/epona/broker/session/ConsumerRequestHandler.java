@@ -126,9 +126,6 @@ public final class ConsumerRequestHandler {
                             + nextDeliveryId);
         }
         consumer.reopen(nextDeliveryId);
-        if (known == null && request.isResumed()) {
-            consumer.progress().markIncomplete();
-        }
         DispatchOptions options = request.options();
         consumer.configure(options.priority(), options.loads(), options.reportsStarvation(), options.acceptsBatches());
         // The reservation has ended if the broker abandoned the connection, or if it resumed too late after a restart.

@@ -19,13 +19,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Workers that complete some jobs and are then killed. Client 0 uses a gateway, and client 1 is a JMS client. */
+/** Workers that complete some jobs and are then killed. */
 class AbandonedDeliveryTest {
     private static final ModelDestinationName JOBS = ModelDestinationName.queue("jobs");
     private static final ModelDestinationName DEAD = ModelDestinationName.queue("dead");
+    private static final int GATEWAY = 0;
+    private static final int JMS = 1;
     private static final int PRODUCER = 2;
     private static final int MAX_DELIVERIES = 3;
     private static final int URGENT = 9;
@@ -45,33 +48,31 @@ class AbandonedDeliveryTest {
         assertTrue(admin.setProperties(JOBS, policy).isAccepted());
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {0, 1})
-    void shouldCompleteAllJobsInOrderWhateverNumberEachRunTakes(int worker) {
+    @Test
+    void shouldCompleteAllJobsInOrderWhateverNumberEachRunTakes() {
         List<String> sent = send(NORMAL, 30);
 
         List<String> done = new ArrayList<>();
         for (int run = 0; run < 15; run++) {
             int count = 1 + run % 3;
-            run(worker, count).stream().limit(count).forEach(job -> done.add(job.id()));
+            run(GATEWAY, count).stream().limit(count).forEach(job -> done.add(job.id()));
         }
 
         assertEquals(sent, done);
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {0, 1})
-    void shouldKeepAJobThatIsAlwaysNextForAWorkerThatTakesOne(int worker) {
+    @Test
+    void shouldKeepAJobThatIsAlwaysNextForAWorkerThatTakesOne() {
         send(NORMAL, 1);
 
         for (int run = 0; run < 20; run++) {
             send(URGENT, 1);
-            assertEquals(run == 0 ? 1 : 2, run(worker, 1).get(1).count());
+            assertEquals(run == 0 ? 1 : 2, run(GATEWAY, 1).get(1).count());
         }
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {0, 1})
+    @ValueSource(ints = {GATEWAY, JMS})
     void shouldDeadLetterAPoisonMessageOnTimeIfTheNextWorkersBeginWithIt(int worker) {
         send(NORMAL, 4);
         run(worker, 2);
@@ -84,35 +85,48 @@ class AbandonedDeliveryTest {
         assertEquals(1, deadCount());
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {0, 1})
-    void shouldDeadLetterAPoisonMessageLaterIfItOnlyMeetsBusyWorkers(int worker) {
+    @Test
+    void shouldDeadLetterAPoisonMessageLaterIfItOnlyMeetsBusyWorkers() {
         send(NORMAL, 1);
 
         for (int delivery = 1; delivery <= MAX_DELIVERIES + 5; delivery++) {
             assertEquals(0, deadCount());
             simulation.setClock(simulation.nowMs() + 60_000);
             send(URGENT, 2);
-            assertEquals(delivery, run(worker, 2).get(2).count());
+            assertEquals(delivery, run(GATEWAY, 2).get(2).count());
         }
 
         assertEquals(1, deadCount());
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {0, 1})
-    void shouldKeepAJobThatIsPassedAlongAFleetThatShutsDown(int worker) {
+    @Test
+    void shouldKeepAJobThatIsPassedAlongAFleetThatShutsDown() {
         String job = send(NORMAL, 1).get(0);
 
         for (int run = 0; run < 20; run++) {
             send(URGENT, 2);
-            run(worker, 2);
+            run(GATEWAY, 2);
         }
 
         simulation.setClock(simulation.nowMs() + 60_000);
-        List<ObservedDelivery> left = run(worker, 0);
+        List<ObservedDelivery> left = run(GATEWAY, 0);
         assertFalse(left.isEmpty());
         assertEquals(job, left.get(0).id());
+    }
+
+    @Test
+    void shouldCountEveryLossOfAJmsWorkerAgainstItsOldestDeliveryOnly() {
+        String behind = send(NORMAL, 2).get(1);
+
+        for (int delivery = 1; delivery <= MAX_DELIVERIES; delivery++) {
+            send(URGENT, 2);
+            assertEquals(delivery, run(JMS, 2).get(2).count());
+        }
+
+        assertEquals(1, deadCount());
+        ObservedDelivery left = run(JMS, 0).get(0);
+        assertEquals(behind, left.id());
+        assertEquals(2, left.count());
     }
 
     /** Prefetches all that is ready, completes the first jobs, and returns all deliveries. */

@@ -57,6 +57,8 @@ class UnjournaledTopicTest {
     @MethodSource("seeds")
     void shouldRecognizeAResendFromBeforeTheGap(int seed) {
         start(seed, ModelTestFeature.REPLICATION);
+        // A topic that was created on first use would be deleted while the broker is idle.
+        assertTrue(admin.create(PRICES).isAccepted());
         Set<Integer> lost = Set.of(SendConfirmedDecoder.TEMPLATE_ID, ProducerCreditDecoder.TEMPLATE_ID);
         WireConnection wire = new WireConnection(
                 simulation.broker,

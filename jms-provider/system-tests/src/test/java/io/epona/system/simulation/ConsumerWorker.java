@@ -31,7 +31,8 @@ final class ConsumerWorker implements Worker {
         this.workload = workload;
         this.random = workload.random;
         this.source = source;
-        mode = Scenario.oneOf(random, workload.scenario.modes(Mode.AUTO, Mode.DUPS_OK, Mode.CLIENT, Mode.CLIENT, Mode.INDIVIDUAL));
+        mode = Scenario.oneOf(
+                random, workload.scenario.modes(Mode.AUTO, Mode.DUPS_OK, Mode.CLIENT, Mode.CLIENT, Mode.INDIVIDUAL));
         isListening = mode != Mode.XA && workload.uses(Feature.LISTENERS, 2);
         boolean isLimited = source == Source.REFUSING || source == Source.BLOCKING;
         maxProcessingNs = VirtualScheduler.ms(Scenario.oneOf(random, isLimited ? List.of(50, 600) : List.of(0, 0, 30)));

@@ -3,8 +3,8 @@ package io.epona.broker.destination.delivery;
 import io.epona.broker.destination.delivery.RedeliveryHandler.RequeueReason;
 
 /**
- * The settlements since a consumer was opened, and their meaning for the deliveries that it abandons. This is the rule for all
- * protocols, and it ignores how the consumer has ended: workers close properly after a failure, and are killed while
+ * The settlements since a consumer was opened, and their meaning for the deliveries that it abandons. This is the rule for both
+ * gateways, and it ignores how the consumer has ended: workers close properly after a failure, and are killed while
  * healthy. Event loop only.
  *
  * <p>A client receives in order, so only the oldest unsettled delivery can be held responsible. Even that may merely have
@@ -14,15 +14,16 @@ import io.epona.broker.destination.delivery.RedeliveryHandler.RequeueReason;
 public final class ConsumerProgress {
     private final SessionCount session;
     private final long countAtOpen;
+    private final boolean isOfGateway;
     private long highestSettledId;
-    private boolean isIncomplete;
 
     /** The settlements of all consumers of one session. A worker that serves several queues leaves a job of each behind. */
     public static final class SessionCount {
         private long count;
     }
 
-    public ConsumerProgress(SessionCount session) {
+    public ConsumerProgress(SessionCount session, boolean isOfGateway) {
+        this.isOfGateway = isOfGateway;
         this.session = session;
         countAtOpen = session.count;
     }
@@ -35,17 +36,11 @@ public final class ConsumerProgress {
         }
     }
 
-    /** The consumer is older than the broker's record of it, for example after a failover. */
-    public void markIncomplete() {
-        isIncomplete = true;
-    }
-
     /** Why the oldest delivery that the consumer has left unsettled is requeued. */
     RequeueReason judgeOldest(long deliveryId) {
         long settledCount = session.count - countAtOpen;
-        if (isIncomplete) {
-            return RequeueReason.SUSPECTED;
-        } else if (settledCount == 0 || highestSettledId > deliveryId) {
+        // A healthy JMS client says what it has seen when it closes, so one that abandons deliveries has failed.
+        if (!isOfGateway || settledCount == 0 || highestSettledId > deliveryId) {
             return RequeueReason.DELIVERED;
         }
         // A worker that takes one job per run always leaves the next one behind.
