@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.epona.bridge.flow.Flow;
 import io.epona.bridge.flow.FlowEnds;
 import io.epona.bridge.flow.FlowSettings;
-import io.epona.bridge.provider.Provider;
 import io.epona.bridge.provider.ProviderSettings;
+import io.epona.bridge.provider.Providers;
 import io.epona.server.cli.EponaCli;
 import io.epona.testing.Ports;
 import jakarta.jms.BytesMessage;
@@ -61,8 +61,8 @@ final class BridgeBenchmark {
     private static void compare(Peer peer, int peerPort, String eponaUrl, int count) throws Exception {
         List<Path> classPath = peer.classPath().stream().map(Path::of).toList();
         FlowSettings settings = new FlowSettings(
-                Provider.of(new ProviderSettings(Peer.url(peerPort), null, null, classPath, Map.of(), null, false)),
-                Provider.of(new ProviderSettings(eponaUrl, null, null, List.of(), Map.of(), null, false)),
+                Providers.of(new ProviderSettings(Peer.url(peerPort), null, null, classPath, Map.of(), null, false)),
+                Providers.of(new ProviderSettings(eponaUrl, null, null, List.of(), Map.of(), null, false)),
                 null,
                 null,
                 null,

@@ -2,6 +2,7 @@ package io.epona.bridge;
 
 import io.epona.bridge.provider.Provider;
 import io.epona.bridge.provider.ProviderSettings;
+import io.epona.bridge.provider.Providers;
 import io.epona.broker.EponaBroker;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.testing.Ports;
@@ -38,12 +39,12 @@ final class BrokerPair implements AutoCloseable {
 
     Provider peerProvider(String urlOptions) {
         List<Path> classPath = peer.classPath().stream().map(Path::of).toList();
-        return Provider.of(
+        return Providers.of(
                 new ProviderSettings(Peer.url(port) + urlOptions, null, null, classPath, Map.of(), null, false));
     }
 
     Provider eponaProvider() {
-        return Provider.of(new ProviderSettings(epona.uri(), null, null, List.of(), Map.of(), null, false));
+        return Providers.of(new ProviderSettings(epona.uri(), null, null, List.of(), Map.of(), null, false));
     }
 
     List<String> inwards() {

@@ -11,6 +11,7 @@ import io.epona.bridge.flow.FlowStatus;
 import io.epona.bridge.provider.FaultyProvider;
 import io.epona.bridge.provider.Provider;
 import io.epona.bridge.provider.ProviderSettings;
+import io.epona.bridge.provider.Providers;
 import io.epona.broker.EponaBroker;
 import io.epona.broker.settings.Limits;
 import io.epona.jms.EponaConnectionFactory;
@@ -79,7 +80,7 @@ class TwoEponasTest {
     }
 
     private static Provider provider(EponaBroker broker) {
-        return Provider.of(new ProviderSettings(broker.uri(), null, null, List.of(), Map.of(), null, false));
+        return Providers.of(new ProviderSettings(broker.uri(), null, null, List.of(), Map.of(), null, false));
     }
 
     private static ConnectionFactory factory(EponaBroker broker) {

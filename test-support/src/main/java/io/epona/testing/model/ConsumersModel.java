@@ -183,8 +183,20 @@ public final class ConsumersModel {
             boolean isOldest = copy == copies.get(0);
             lifecycle.requeue(
                     copy,
-                    isOldest ? copy.holder.returnOfOldest(copy, isGateway) : MessageLifecycleModel.Return.PREFETCHED);
+                    isOldest ? returnOfOldest(copy, isGateway) : MessageLifecycleModel.Return.PREFETCHED);
         }
+    }
+
+    /** How the oldest of the deliveries that a consumer abandons returns. */
+    private static MessageLifecycleModel.Return returnOfOldest(ModelMessageCopy oldest, boolean isGateway) {
+        if (!isGateway || oldest.holder.highestSettledTag > oldest.delivery.tag()) {
+            return MessageLifecycleModel.Return.SEEN;
+        }
+        return switch (oldest.holder.settledCount()) {
+            case 0 -> MessageLifecycleModel.Return.SEEN;
+            case 1 -> MessageLifecycleModel.Return.PREFETCHED;
+            default -> MessageLifecycleModel.Return.SUSPECTED;
+        };
     }
 
     private ModelConsumer newConsumer(ModelConsumerSpec spec, ModelQueue source) {

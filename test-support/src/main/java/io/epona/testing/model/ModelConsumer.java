@@ -57,16 +57,9 @@ public final class ModelConsumer {
         credit = newCredit;
     }
 
-    /** How the oldest of the deliveries that it abandons returns. */
-    MessageLifecycleModel.Return returnOfOldest(ModelMessageCopy oldest, boolean isGateway) {
-        if (!isGateway || highestSettledTag > oldest.delivery.tag()) {
-            return MessageLifecycleModel.Return.SEEN;
-        }
-        return switch (sessionSettlements.get() - settlementsAtOpen) {
-            case 0 -> MessageLifecycleModel.Return.SEEN;
-            case 1 -> MessageLifecycleModel.Return.PREFETCHED;
-            default -> MessageLifecycleModel.Return.SUSPECTED;
-        };
+    /** The settlements of its session since it was opened. */
+    int settledCount() {
+        return sessionSettlements.get() - settlementsAtOpen;
     }
 
     @Override

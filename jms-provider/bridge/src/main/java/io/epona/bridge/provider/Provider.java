@@ -19,24 +19,6 @@ import java.util.OptionalLong;
 
 /** The JMS client of one broker. The default methods use only the specification. Thread-safe; methods may block. */
 public interface Provider {
-    /**
-     * Loads the client, but does not connect.
-     *
-     * @throws IllegalArgumentException if the settings are invalid
-     */
-    static Provider of(ProviderSettings settings) {
-        if (settings.isEpona()) {
-            return new EponaProvider(settings);
-        }
-        ForeignClient client = new ForeignClient(settings);
-        if (client.factoryClass().startsWith(ArtemisProvider.PACKAGE)) {
-            return new ArtemisProvider(client);
-        }
-        return client.factoryClass().startsWith(ClassicProvider.PACKAGE)
-                ? new ClassicProvider(client)
-                : new StandardProvider(client);
-    }
-
     ProviderSettings settings();
 
     boolean hasXa();

@@ -29,7 +29,7 @@ import java.util.function.Predicate;
  * The broker's side of a JMS connection, which outlives the successive sockets that carry it. Between two sockets the
  * connection is detached, and keeps its sessions, its consumers and their unacknowledged messages. Event loop only.
  */
-public final class BrokerConnection {
+public final class BrokerConnection implements SendingClient {
     private final SessionFactory sessionFactory;
     private final AllConnectionsTotals totals;
     private final ConnectionAuthorizer authorizer;
@@ -157,6 +157,7 @@ public final class BrokerConnection {
     }
 
     /** Returns the client's permissions. */
+    @Override
     public ConnectionAuthorizer authorizer() {
         return authorizer;
     }
@@ -204,7 +205,8 @@ public final class BrokerConnection {
     }
 
     /** Returns the identity of the sender of this connection's messages. */
-    SendingConnectionIdentity sender() {
+    @Override
+    public SendingConnectionIdentity sender() {
         return sender;
     }
 

@@ -70,7 +70,7 @@ public final class BrokerSessionFactory implements BrokerConnection.SessionFacto
                 transaction,
                 credit,
                 blocked,
-                new SendDeadlockBreaker(flow.loop(), connection, blocked),
+                new SendDeadlockBreaker(flow.loop(), connection, blocked)::tryPass,
                 capacity,
                 confirmer,
                 state.router(),

@@ -1,9 +1,11 @@
 package io.epona.broker.session;
 
 import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.message.queue.QueueConsumer;
 import io.epona.broker.storage.effect.ConnectionId;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -85,17 +87,17 @@ public final class RedeliveryMarks {
      * Replaces the attachments of a gateway's connection by marks up to its last deliveries, since the broker stops. Only
      * the final checkpoint shows this. A recovery without it finds the attachments, and marks more.
      */
-    void onStopping(BrokerConnection gateway) {
-        for (BrokerConsumer consumer : gateway.consumers().all()) {
+    void onStopping(List<QueueConsumer> consumers, boolean hadAttachments) {
+        for (QueueConsumer consumer : consumers) {
             MessageQueue queue = consumer.queue();
-            consumer.queueConsumer().forEachInFlight((chunk, index) -> {
+            consumer.forEachInFlight((chunk, index) -> {
                 if (queue.isDurable() && chunk.number(index) > queue.markedUpTo()) {
                     queue.markUpTo(chunk.number(index));
                     positions.put(queue, 0L);
                 }
             });
         }
-        needsCheckpoint |= gateway.consumedQueues().forgetAttachments();
+        needsCheckpoint |= hadAttachments;
     }
 
     /** Whether a final checkpoint would spare messages their marks. */

@@ -28,6 +28,7 @@ import io.epona.protocol.Durability;
 import io.epona.protocol.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiPredicate;
 
 /**
  * Processes the messages that one session sends: authorize, admit, append, confirm. Event loop only.
@@ -51,7 +52,9 @@ public final class SendPipeline {
     private final TransactionSendBuffer transaction;
     private final ProducerCredit credit;
     private final BlockedSendQueue blocked;
-    private final SendDeadlockBreaker deadlocks;
+    /** Whether a send may pass a closed gate, because it would otherwise deadlock. */
+    private final BiPredicate<DestinationSendGate, List<SendDestination>> mayPass;
+
     private final SentMessageValidator validator;
     private final SendCapacityCheck capacity;
     private final SessionConfirmationSender confirmer;
@@ -70,12 +73,12 @@ public final class SendPipeline {
     private long earlierRunTo;
 
     SendPipeline(
-            BrokerConnection connection,
+            SendingClient connection,
             SentMessageValidator validator,
             TransactionSendBuffer transaction,
             ProducerCredit credit,
             BlockedSendQueue blocked,
-            SendDeadlockBreaker deadlocks,
+            BiPredicate<DestinationSendGate, List<SendDestination>> mayPass,
             SendCapacityCheck capacity,
             SessionConfirmationSender confirmer,
             SentMessageRouter router,
@@ -88,7 +91,7 @@ public final class SendPipeline {
         this.transaction = transaction;
         this.credit = credit;
         this.blocked = blocked;
-        this.deadlocks = deadlocks;
+        this.mayPass = mayPass;
         this.capacity = capacity;
         this.confirmer = confirmer;
         this.router = router;
@@ -295,7 +298,7 @@ public final class SendPipeline {
         if (gate != null && (gate.isRejecting() || !hasMemoryToWaitFor(gate))) {
             throw new RequestRejectedException(ErrorCode.RESOURCES_EXHAUSTED, confirmer.describe(gate));
         }
-        return gate == null || deadlocks.tryPass(gate, targets) ? null : gate;
+        return gate == null || mayPass.test(gate, targets) ? null : gate;
     }
 
     /** A destination that only awaits its exact counts may have room, so that wait may use the heap's reserve. */

@@ -1,7 +1,5 @@
 package io.epona.broker.settings;
 
-import io.epona.broker.settings.key.DestinationKey;
-import java.util.Locale;
 import java.util.Objects;
 
 /**
@@ -38,13 +36,5 @@ public record Addressing(Kind kind, ForeignSyntax foreignSyntax) {
     public Addressing {
         Objects.requireNonNull(kind, "kind");
         Objects.requireNonNull(foreignSyntax, "foreignSyntax");
-    }
-
-    Addressing overriddenBy(DestinationProperties properties) {
-        return new Addressing(
-                Kind.valueOf(properties.get(DestinationKey.KIND, kind).toUpperCase(Locale.ROOT)),
-                ForeignSyntax.valueOf(properties
-                        .get(DestinationKey.FOREIGN_SYNTAX, foreignSyntax)
-                        .toUpperCase(Locale.ROOT)));
     }
 }

@@ -20,8 +20,4 @@ public record AutoDeletion(long afterMs) {
                     "idle time out of range: afterMs=" + afterMs + " allowed=0.." + allowed.max());
         }
     }
-
-    AutoDeletion overriddenBy(DestinationProperties properties) {
-        return new AutoDeletion(Long.parseLong(properties.get(DestinationKey.AUTO_DELETE_AFTER_MS, afterMs)));
-    }
 }

@@ -8,6 +8,7 @@ import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -160,12 +161,19 @@ public record DestinationProperties(SortedMap<String, String> values) {
 
     /** Applies these properties over the addressing of the matching rule. */
     public Addressing over(Addressing addressing) {
-        return isEmpty() ? addressing : addressing.overriddenBy(this);
+        if (isEmpty()) {
+            return addressing;
+        }
+        String kind = get(DestinationKey.KIND, addressing.kind());
+        String syntax = get(DestinationKey.FOREIGN_SYNTAX, addressing.foreignSyntax());
+        return new Addressing(
+                Addressing.Kind.valueOf(kind.toUpperCase(Locale.ROOT)),
+                Addressing.ForeignSyntax.valueOf(syntax.toUpperCase(Locale.ROOT)));
     }
 
     /** Applies these properties over the auto-deletion of the matching rule. */
     public AutoDeletion over(AutoDeletion deletion) {
-        return isEmpty() ? deletion : deletion.overriddenBy(this);
+        return isEmpty() ? deletion : new AutoDeletion(Long.parseLong(get(DestinationKey.AUTO_DELETE_AFTER_MS, deletion.afterMs())));
     }
 
     /** What is paused: {@code senders}, {@code receivers}, {@code both}, or an empty string. */

@@ -14,11 +14,7 @@ public final class Account {
     /** So much state belongs to the heap that each socket is allowed anyway. */
     static final int STATE_FLOOR = 4 * 1024;
 
-    /** How much of a long message can be held twice, by its protocol and by the socket. */
-    private static final int DUPLICATED_BYTES = 1024 * 1024;
 
-    /** About what a frame adds to a message. */
-    static final int FRAME_BYTES = 256;
 
     private static final int MIN_UNREAD_RESPONSES = 16 * 1024;
     private static final int MAX_UNREAD_RESPONSES = 1024 * 1024;
@@ -60,10 +56,6 @@ public final class Account {
         this.outputProgress = new Progress(clockNs);
         this.shortCharge = budget.shortDeliveries().newCharge();
         this.longCharge = budget.longDeliveries().newCharge();
-    }
-
-    static long costOf(long length) {
-        return length + (length > DeliveryQuota.SHORT_LENGTH ? Math.min(length, DUPLICATED_BYTES) : FRAME_BYTES);
     }
 
     /**
@@ -150,7 +142,7 @@ public final class Account {
     private void chargeOutput() {
         long output = outputBytes();
         boolean hasLongLeft = output == 0 || sentBytes >= endOfLong && output <= 2 * DeliveryQuota.MAX_WINDOW;
-        longCharge.set(hasLongLeft ? 0 : Math.min(longCharge.bytes(), costOf(output)));
+        longCharge.set(hasLongLeft ? 0 : Math.min(longCharge.bytes(), BudgetLimits.costOf(output)));
         shortCharge.set(Math.max(0, output - longCharge.bytes()));
     }
 
@@ -162,16 +154,16 @@ public final class Account {
     }
 
     void onArrived(Lane lane, int length, boolean mayBeWorking) {
-        arrivedBytes += length + FRAME_BYTES;
+        arrivedBytes += length + BudgetLimits.FRAME_BYTES;
         isWorker = mayBeWorking;
         DeliveryPool.Charge charge = chargeIn(budget.poolFor(length));
         charge.moveTo(lane);
-        charge.set(charge.bytes() + costOf(length));
+        charge.set(charge.bytes() + BudgetLimits.costOf(length));
         endOfLong = charge == longCharge ? sentBytes + outputBytes() : endOfLong;
     }
 
     void onPolled(int length) {
-        writtenBytes += length + FRAME_BYTES;
+        writtenBytes += length + BudgetLimits.FRAME_BYTES;
         hasPolled = true;
     }
 

@@ -22,10 +22,16 @@ public record BudgetLimits(
 
     private static final int UNSETTLED_BYTES = 200;
 
+    /** How much of a long message can be held twice, by its protocol and by the socket. */
+    private static final int DUPLICATED_BYTES = 1024 * 1024;
+
+    /** About what a frame adds to a message. */
+    static final int FRAME_BYTES = 256;
+
     /** Sets one message of the maximum size aside for each direction, but leaves a third of the buffers to share. */
     public static BudgetLimits of(int sockets, long bufferBytes, int messageSize) {
         long inputReserve = (long) messageSize + READ_AHEAD_BYTES;
-        long outputReserve = Account.costOf(messageSize);
+        long outputReserve = costOf(messageSize);
         long shared = Math.max(bufferBytes - inputReserve - outputReserve, bufferBytes / 3);
         return new BudgetLimits(
                 sockets,
@@ -36,6 +42,10 @@ public record BudgetLimits(
                 shared / 8,
                 bufferBytes / 4 / UNSETTLED_BYTES,
                 bufferBytes / 2);
+    }
+
+    static long costOf(long length) {
+        return length + (length > DeliveryQuota.SHORT_LENGTH ? Math.min(length, DUPLICATED_BYTES) : FRAME_BYTES);
     }
 
     /** All input and deliveries together. */

@@ -85,12 +85,12 @@ public final class DeliveryQuota {
         endReservation();
         if (!isAdmitted) {
             boolean fitsSocket = !account.isBacklogged() || account.outputBytes() + length <= 2 * windowWhenDrained();
-            isAdmitted = fitsSocket && pool.admits(lane(), Account.costOf(length));
+            isAdmitted = fitsSocket && pool.admits(lane(), BudgetLimits.costOf(length));
         }
         if (isAdmitted) {
             account.onArrived(lane(), length, isWorkQueue && hasPolled);
             arrivedCount++;
-            arrivedBytes += length + Account.FRAME_BYTES;
+            arrivedBytes += length + BudgetLimits.FRAME_BYTES;
         }
         budget.admitWaiting();
         return isAdmitted;
@@ -106,7 +106,7 @@ public final class DeliveryQuota {
                 account.awaitDrain(this);
             } else {
                 wantedLength = length;
-                request = new DeliveryPool.Request(account, lane(), Account.costOf(length), this::onAdmitted);
+                request = new DeliveryPool.Request(account, lane(), BudgetLimits.costOf(length), this::onAdmitted);
                 budget.poolFor(length).enqueue(request);
             }
         }
@@ -116,7 +116,7 @@ public final class DeliveryQuota {
     private void onAdmitted() {
         reservation = budget.poolFor(wantedLength).newCharge();
         reservation.moveTo(request.lane());
-        reservation.set(Account.costOf(wantedLength));
+        reservation.set(BudgetLimits.costOf(wantedLength));
         request = null;
         wake();
     }
@@ -152,8 +152,8 @@ public final class DeliveryQuota {
     public void onDropped(int length) {
         if (!isClosed) {
             arrivedCount--;
-            arrivedBytes -= length + Account.FRAME_BYTES;
-            account.onDropped(length + Account.FRAME_BYTES);
+            arrivedBytes -= length + BudgetLimits.FRAME_BYTES;
+            account.onDropped(length + BudgetLimits.FRAME_BYTES);
         }
     }
 

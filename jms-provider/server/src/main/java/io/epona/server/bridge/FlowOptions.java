@@ -7,6 +7,7 @@ import io.epona.bridge.flow.FlowSettings;
 import io.epona.bridge.flow.Guarantee;
 import io.epona.bridge.provider.Provider;
 import io.epona.bridge.provider.ProviderSettings;
+import io.epona.bridge.provider.Providers;
 import io.epona.bridge.provider.Secrets;
 import io.epona.logging.AsyncLogger;
 import io.epona.server.config.PropertiesFile;
@@ -189,7 +190,7 @@ final class FlowOptions {
         ProviderSettings settings = new ProviderSettings(
                 url, user, password(side, user, passwordFile), entries, environment(jndi), factory, deserializes);
         try {
-            return Provider.of(settings);
+            return Providers.of(settings);
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException("--" + side + ": " + Secrets.redact(e.getMessage()));
         }
