@@ -125,6 +125,7 @@ public final class Flow {
             protocol.recover(connection, target.connection());
             // A consumer would create the queue, which only a flow that waits for messages needs.
             if (idleNs != Long.MAX_VALUE
+                    && !ends.source().isTopic()
                     && settings.source()
                             .lacksQueue(connection.session(), ends.source().name())) {
                 return true;
