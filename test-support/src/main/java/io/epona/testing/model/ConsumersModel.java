@@ -182,8 +182,7 @@ public final class ConsumersModel {
         for (ModelMessageCopy copy : copies) {
             boolean isOldest = copy == copies.get(0);
             lifecycle.requeue(
-                    copy,
-                    isOldest ? returnOfOldest(copy, isGateway) : MessageLifecycleModel.Return.PREFETCHED);
+                    copy, isOldest ? returnOfOldest(copy, isGateway) : MessageLifecycleModel.Return.PREFETCHED);
         }
     }
 

@@ -418,7 +418,11 @@ public final class ConnectionRegistry implements JournaledState {
             if (connection.isGateway()) {
                 // The end of its socket must not write to the journal of a stopped broker.
                 connection.detach();
-                marks.onStopping(connection.consumers().all().stream().map(BrokerConsumer::queueConsumer).toList(), connection.consumedQueues().forgetAttachments());
+                marks.onStopping(
+                        connection.consumers().all().stream()
+                                .map(BrokerConsumer::queueConsumer)
+                                .toList(),
+                        connection.consumedQueues().forgetAttachments());
             }
         }
     }

@@ -173,7 +173,9 @@ public record DestinationProperties(SortedMap<String, String> values) {
 
     /** Applies these properties over the auto-deletion of the matching rule. */
     public AutoDeletion over(AutoDeletion deletion) {
-        return isEmpty() ? deletion : new AutoDeletion(Long.parseLong(get(DestinationKey.AUTO_DELETE_AFTER_MS, deletion.afterMs())));
+        return isEmpty()
+                ? deletion
+                : new AutoDeletion(Long.parseLong(get(DestinationKey.AUTO_DELETE_AFTER_MS, deletion.afterMs())));
     }
 
     /** What is paused: {@code senders}, {@code receivers}, {@code both}, or an empty string. */

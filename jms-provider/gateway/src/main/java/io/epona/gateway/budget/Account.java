@@ -14,8 +14,6 @@ public final class Account {
     /** So much state belongs to the heap that each socket is allowed anyway. */
     static final int STATE_FLOOR = 4 * 1024;
 
-
-
     private static final int MIN_UNREAD_RESPONSES = 16 * 1024;
     private static final int MAX_UNREAD_RESPONSES = 1024 * 1024;
 
