@@ -106,6 +106,16 @@
         <plugins>
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-surefire-plugin</artifactId>
+                <configuration>
+                    <systemPropertyVariables>
+                        <!-- Each bridge in a test's JVM loads its own copy of Artemis's Netty, whose arenas are never freed. -->
+                        <io.netty.allocator.numDirectArenas>1</io.netty.allocator.numDirectArenas>
+                    </systemPropertyVariables>
+                </configuration>
+            </plugin>
+            <plugin>
+                <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-jar-plugin</artifactId>
                 <executions>
                     <execution>
