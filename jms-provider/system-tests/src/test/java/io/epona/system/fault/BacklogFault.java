@@ -27,6 +27,7 @@ final class BacklogFault {
     private static final String LEFT_BEHIND = "node resyncs: reason=LEFT_BEHIND";
     private static final String NO_ROOM = "disk has no room for the copy";
     private static final long SMALLEST_FREE_MIB = 260;
+    private static final int MAX_PURGE_ROUNDS = 4;
     private static final int BODY_LENGTH = 4_096;
     private static final int TRANSACTION_LENGTH = 100;
     private static final int ROLLBACKS = 50;
@@ -133,11 +134,15 @@ final class BacklogFault {
         rollBackAndReceive();
         assertEquals(resyncs, cluster.countLogged(LEFT_BEHIND), "a restarted node must catch up from the Raft log");
 
-        // Frees half of each segment, which takes a copy of all the rest.
-        purge();
-        cluster.await("sends are accepted after the purge", this::trySend);
-        fill();
-        long written = NodeStatus.of(cluster.leader()).logPosition() - fullPosition;
+        // The free space depends on how far the Raft log had just shrunk, so one round may not exceed it.
+        long written = 0;
+        for (int round = 0; round < MAX_PURGE_ROUNDS && written <= fullFreeSpace; round++) {
+            // Frees a part of each segment, which takes a copy of all the rest.
+            purge();
+            cluster.await("sends are accepted after the purge", this::trySend);
+            fill();
+            written = NodeStatus.of(cluster.leader()).logPosition() - fullPosition;
+        }
         assertTrue(written > fullFreeSpace, "Raft log should have outgrown the free space: written=" + written);
         drain();
         cluster.await("sends are accepted after the drain", this::trySend);
