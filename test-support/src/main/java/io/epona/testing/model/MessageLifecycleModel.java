@@ -12,8 +12,8 @@ import java.util.Set;
 final class MessageLifecycleModel {
     private static final long REJECTION_DELAY_MS = 1_000;
     private static final int EXTRA_SUSPECTED_DELIVERIES = 5;
-    /** By delivery count, from 1. */
-    private static final List<Integer> SUSPECTED_DELAYS_S = List.of(0, 0, 1, 2, 4, 8, 16, 32, 60);
+    /** By delivery count, from the limit. */
+    private static final List<Integer> SUSPECTED_DELAYS_S = List.of(1, 2, 4, 8, 16);
 
     private final DestinationTopologyModel topology;
     /** Where last values have become due in this step, and where some have expired, were evicted or may have been taken. */
@@ -54,7 +54,10 @@ final class MessageLifecycleModel {
             delayMs = policy.redeliveryDelayMs(copy.deliveryCount);
         } else if (reason == Return.SUSPECTED) {
             failures = copy.deliveryCount - EXTRA_SUSPECTED_DELIVERIES;
-            delayMs = 1_000L * SUSPECTED_DELAYS_S.get(Math.min(copy.deliveryCount, SUSPECTED_DELAYS_S.size()) - 1);
+            if (DestinationTopologyModel.reaches(copy.deliveryCount, limit)) {
+                int beyond = (int) Math.min(copy.deliveryCount - limit, SUSPECTED_DELAYS_S.size() - 1);
+                delayMs = 1_000L * SUSPECTED_DELAYS_S.get(beyond);
+            }
         }
         if (copy.isExpired(topology.nowMs)) {
             expire(copy);

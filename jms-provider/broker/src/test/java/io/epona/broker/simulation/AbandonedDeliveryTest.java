@@ -129,6 +129,17 @@ class AbandonedDeliveryTest {
         assertEquals(2, left.count());
     }
 
+    @Test
+    void shouldKeepASuspectedJobInOrderBelowTheLimit() {
+        assertTrue(admin.setProperties(JOBS, Map.of("maxDeliveries", "10")).isAccepted());
+        String job = send(NORMAL, 2).get(0);
+
+        for (int delivery = 1; delivery <= 10; delivery++) {
+            send(URGENT, 2);
+            assertEquals(job, run(GATEWAY, 2).get(2).id());
+        }
+    }
+
     /** Prefetches all that is ready, completes the first jobs, and returns all deliveries. */
     private List<ObservedDelivery> run(int worker, int completed) {
         int consumer = ++lastNumber;

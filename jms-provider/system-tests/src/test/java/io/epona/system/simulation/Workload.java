@@ -97,8 +97,8 @@ final class Workload {
         long transferMs = scenario.has(Feature.SLOW_MACHINE)
                 ? 5_000L * Scenario.MAX_MESSAGE_LENGTH / Scenario.SLOW_BYTES_PER_S
                 : 0;
-        // A message that gateway consumers keep leaving behind waits for up to a minute.
-        long backoffMs = scenario.has(Feature.STOMP) || scenario.has(Feature.AMQP) ? 60_000 : 0;
+        // A message that gateway consumers keep leaving behind waits for up to 16 s.
+        long backoffMs = scenario.has(Feature.STOMP) || scenario.has(Feature.AMQP) ? 16_000 : 0;
         long waitNs = VirtualScheduler.ms(3_000 + transferMs + backoffMs);
         return isDraining() && scheduler.nowNs() - Math.max(idleSinceNs, drainingSinceNs) > waitNs;
     }

@@ -25,10 +25,6 @@ public final class RedeliveryHandler implements QueueEntryVisitor {
 
     /** By how many deliveries a suspected message may exceed the limit. */
     private static final int EXTRA_SUSPECTED_DELIVERIES = 5;
-    /** A good job that is prefetched by one worker and next in line at another has this count, and is not delayed. */
-    private static final int UNDELAYED_SUSPECTED_DELIVERIES = 2;
-
-    private static final long MAX_SUSPECTED_DELAY_MS = 60_000;
 
     private final DeadLetterMover deadLetters;
     private final ExpiredMessageHandler expiry;
@@ -156,12 +152,12 @@ public final class RedeliveryHandler implements QueueEntryVisitor {
     }
 
     /**
-     * When many workers shut down, each may be sent the same job just after it has finished its last one. The backoff
-     * lets them leave before that job reaches the limit.
+     * Workers that shut down together pass a good job along quickly, and a backoff lets them leave before it is dead-lettered.
+     * A delay reorders the queue, so it begins only at the limit, where the message would otherwise have left the queue.
      */
-    private static long suspectedDelayMs(int deliveryCount) {
-        int doublings = deliveryCount - UNDELAYED_SUSPECTED_DELIVERIES - 1;
-        return doublings < 0 ? 0 : (long) Math.min(Math.scalb((double) RETRY_MS, doublings), MAX_SUSPECTED_DELAY_MS);
+    private long suspectedDelayMs(int deliveryCount) {
+        int doublings = deliveryCount - policy.maxDeliveries();
+        return mayDeadLetter && doublings >= 0 ? RETRY_MS << Math.min(doublings, EXTRA_SUSPECTED_DELIVERIES - 1) : 0;
     }
 
     /** The jitter depends only on the delivery, so that simulations are reproducible. */
