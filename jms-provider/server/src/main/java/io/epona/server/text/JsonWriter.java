@@ -1,6 +1,7 @@
 package io.epona.server.text;
 
 import io.epona.logging.InertText;
+import io.epona.protocol.row.Row;
 import java.io.IOException;
 import java.util.HexFormat;
 import java.util.List;
@@ -29,10 +30,13 @@ public final class JsonWriter {
     /**
      * Writes a value without building its JSON in memory. NaN and infinities, which JSON lacks, become strings.
      *
-     * @param value a map with names as keys, a list, a number, a boolean, a string, a {@link LazilyGeneratedText} or null
+     * @param value a {@link Row}, a map with names as keys, a list, a number, a boolean, a string, a {@link
+     *     LazilyGeneratedText} or null
      */
     public static void write(Object value, TextSink out) throws IOException {
-        if (value instanceof Map<?, ?> map) {
+        if (value instanceof Row row) {
+            write(row.toMap(), out);
+        } else if (value instanceof Map<?, ?> map) {
             out.write("{");
             String separator = "";
             for (Map.Entry<?, ?> entry : map.entrySet()) {

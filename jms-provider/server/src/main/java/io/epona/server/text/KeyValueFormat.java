@@ -1,6 +1,7 @@
 package io.epona.server.text;
 
 import io.epona.logging.InertText;
+import io.epona.protocol.row.Row;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -11,6 +12,11 @@ public final class KeyValueFormat {
     private static final Pattern NEEDS_NO_QUOTES = Pattern.compile("[\\p{Alnum}._:/@+-]+");
 
     private KeyValueFormat() {}
+
+    /** Nested rows are flattened. */
+    public static String of(Row row) {
+        return of(row.toMap());
+    }
 
     /** Nested maps are flattened. */
     public static String of(Map<?, ?> fields) {
