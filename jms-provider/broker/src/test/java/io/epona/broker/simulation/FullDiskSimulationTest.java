@@ -232,17 +232,29 @@ class FullDiskSimulationTest {
         assertEquals(10, disk.exchangeNonPersistent(10));
     }
 
-    @Test
-    void shouldSpendLittleOnRollbacksAndNotCompactALogWithoutGarbage() {
-        FullDiskScenario disk = new FullDiskScenario(Seeds.any(), 12);
+    /** The first pass on a full disk measures the garbage. Depending on the disk's size, the sends or the first rollbacks start it. */
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seedsWithAnEarlyAndALatePass")
+    void shouldSpendLittleOnRollbacksAndCompactOnlyOnce(long seed) {
+        FullDiskScenario disk = new FullDiskScenario(seed, 12);
         disk.store(List.of(KEPT), 2_000, SEGMENT_LENGTH);
         disk.fill(List.of(FORGOTTEN), 5_000);
+        long filledEnd = disk.journal().appendPosition();
+        long filledLength = disk.journal().logLength();
+        disk.rollBack(KEPT, 100);
+        disk.settle();
         long oldest = disk.journal().oldestPosition();
 
-        disk.rollBack(KEPT, 500);
+        disk.rollBack(KEPT, 400);
 
         disk.settle();
         assertEquals(oldest, disk.journal().oldestPosition());
+        assertTrue(oldest < filledEnd + SEGMENT_LENGTH);
+        assertTrue(disk.journal().logLength() - filledLength < SEGMENT_LENGTH / 3);
+    }
+
+    static LongStream seedsWithAnEarlyAndALatePass() {
+        return Seeds.each(LongStream.of(1, 7, Seeds.any()));
     }
 
     @Test
