@@ -3,8 +3,8 @@
 <ejb-jar xmlns="https://jakarta.ee/xml/ns/jakartaee" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="https://jakarta.ee/xml/ns/jakartaee https://jakarta.ee/xml/ns/jakartaee/ejb-jar_4_0.xsd" version="4.0">
     <enterprise-beans>
         <message-driven>
-            <ejb-name>AnswerBean</ejb-name>
-            <ejb-class>io.epona.figures.AnswerBean</ejb-class>
+            <ejb-name>ReplyBean</ejb-name>
+            <ejb-class>io.epona.figures.ReplyBean</ejb-class>
             <messaging-type>jakarta.jms.MessageListener</messaging-type>
             <transaction-type>Container</transaction-type>
             <activation-config>

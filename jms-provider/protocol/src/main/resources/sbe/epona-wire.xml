@@ -287,7 +287,7 @@
         <field name="endsCredit" id="3" type="uint8" />
     </sbe:message>
     <!-- Returns prefetched deliveries that the application has not received -->
-    <sbe:message name="GiveBack" id="38" sinceVersion="8">
+    <sbe:message name="Release" id="38" sinceVersion="8">
         <field name="consumer" id="1" type="uint32" />
         <group name="ranges" id="2" dimensionType="groupSizeEncoding">
             <field name="from" id="1" type="int64" />
@@ -406,7 +406,7 @@
         <field name="checksum" id="7" type="checksum" sinceVersion="13" />
         <data name="message" id="6" type="data" />
     </sbe:message>
-    <sbe:message name="BrowseAnswered" id="33">
+    <sbe:message name="BrowseResponse" id="33">
         <field name="request" id="1" type="uint32" />
         <field name="session" id="2" type="uint32" />
         <field name="complete" id="3" type="uint8" />
@@ -456,7 +456,7 @@
         <data name="globalId" id="6" type="shortText" />
         <data name="qualifier" id="7" type="shortText" />
     </sbe:message>
-    <sbe:message name="BranchAnswered" id="53">
+    <sbe:message name="BranchResponse" id="53">
         <field name="request" id="1" type="uint32" />
         <field name="session" id="2" type="uint32" />
         <field name="code" id="3" type="int32" />

@@ -1,9 +1,9 @@
 package io.epona.cluster;
 
-import io.epona.broker.replica.Place;
+import io.epona.broker.replica.BatchId;
 
 /** Consecutive batches of one term, with both ends. */
-public record BatchRange(Place first, Place last) {
+public record BatchRange(BatchId first, BatchId last) {
     public long count() {
         return last.sequence() - first.sequence() + 1;
     }

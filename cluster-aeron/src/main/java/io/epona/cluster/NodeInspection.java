@@ -1,8 +1,8 @@
 package io.epona.cluster;
 
+import io.epona.broker.replica.BatchId;
 import io.epona.broker.replica.LastCommittedJournalBatch;
 import io.epona.broker.replica.OfflineReplicationPreview;
-import io.epona.broker.replica.Place;
 import io.epona.broker.replica.ResyncJournalFile;
 import io.epona.cluster.files.NodeDataDirectories;
 import io.epona.journal.JournalOpenException;
@@ -22,9 +22,9 @@ import java.util.stream.Stream;
  * @param problems damage, or why the Raft log does not continue the journal
  */
 public record NodeInspection(
-        Path directory, long clusterId, Place committed, List<BatchRange> raftLog, List<String> problems) {
+        Path directory, long clusterId, BatchId committed, List<BatchRange> raftLog, List<String> problems) {
     /** The journal's last batch after a conversion. */
-    public Place last() {
+    public BatchId last() {
         return raftLog.isEmpty() ? committed : raftLog.get(raftLog.size() - 1).last();
     }
 
@@ -70,6 +70,6 @@ public record NodeInspection(
     }
 
     private static NodeInspection unreadable(Path directory, String problem) {
-        return new NodeInspection(directory, 0, Place.START, List.of(), List.of(problem));
+        return new NodeInspection(directory, 0, BatchId.START, List.of(), List.of(problem));
     }
 }

@@ -1,8 +1,8 @@
 package io.epona.cluster;
 
+import io.epona.broker.replica.BatchId;
 import io.epona.broker.replica.LastCommittedJournalBatch;
 import io.epona.broker.replica.NodeResyncRequiredException;
-import io.epona.broker.replica.Place;
 import io.epona.broker.replica.ReplicationBatchAssembler;
 import io.epona.cluster.log.RaftEntryDecoder;
 import io.epona.cluster.log.RaftLogStartupRepair;
@@ -25,7 +25,7 @@ final class RaftTailReplay implements RaftEntryDecoder.Handler {
     @FunctionalInterface
     interface Target {
         /** @throws NodeResyncRequiredException if the batch does not continue the journal */
-        void apply(Place batchId, DirectBuffer batch, int length, long logPosition);
+        void apply(BatchId batchId, DirectBuffer batch, int length, long logPosition);
     }
 
     /** @param head of the journal */
@@ -64,7 +64,7 @@ final class RaftTailReplay implements RaftEntryDecoder.Handler {
     @Override
     public void onProposal(DirectBuffer buffer, int offset, int length, long position) {
         fragment.wrap(buffer, offset, length);
-        Place batchId = fragment.place();
+        BatchId batchId = fragment.batchId();
         if (assembler.accept(
                         batchId,
                         fragment.part(),

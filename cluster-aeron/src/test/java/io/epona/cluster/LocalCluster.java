@@ -152,7 +152,7 @@ final class LocalCluster implements AutoCloseable {
                 () -> running().allMatch(node -> view(node).self().role().isHealthy())
                         && running().anyMatch(node -> nodes[node].serving().isPresent() && isLeader(node))
                         && running()
-                                        .mapToObj(node -> nodes[node].place())
+                                        .mapToObj(node -> nodes[node].batchId())
                                         .distinct()
                                         .count()
                                 == 1,

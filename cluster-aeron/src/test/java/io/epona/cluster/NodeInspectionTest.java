@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.broker.replica.Place;
+import io.epona.broker.replica.BatchId;
 import io.epona.cluster.files.NodeDataDirectories;
 import io.epona.cluster.log.RaftVoteFile;
 import io.epona.testing.Extended;
@@ -62,12 +62,12 @@ class NodeInspectionTest {
         Path journal = cluster.data(first).resolve("journal");
         assertEquals(cluster.view(first).clusterId(), inspect(first).clusterId(), "while it runs");
         cluster.stop(first);
-        Place before = inspect(first).committed();
+        BatchId before = inspect(first).committed();
         LocalCluster.copy(journal, directory.resolve("journal"));
         cluster.start(first);
         cluster.send("second");
         cluster.awaitHealthy();
-        Place confirmed = cluster.node(first).place();
+        BatchId confirmed = cluster.node(first).batchId();
         cluster.stop(first);
         replace(journal, directory.resolve("journal"));
 
@@ -118,7 +118,7 @@ class NodeInspectionTest {
     @Test
     void shouldShowAndDetachTheFilesThatADivergedNodeHasKept() throws Exception {
         forgetACommittedMessage();
-        Place kept = inspect(leader).committed();
+        BatchId kept = inspect(leader).committed();
         cluster.start(leader);
         cluster.await(() -> cluster.view(leader).self().alarm().contains("diverged-"), "alarm");
         cluster.awaitHealthy();
@@ -137,7 +137,7 @@ class NodeInspectionTest {
         cluster.send("second");
         cluster.awaitHealthy();
         cluster.stop(first);
-        Place committed = inspect(first).committed();
+        BatchId committed = inspect(first).committed();
         LocalCluster.Spot.find(cluster.data(first).resolve("journal"), "the-first")
                 .flipBit();
 

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.epona.broker.replica.BatchId;
 import io.epona.broker.replica.NodeResyncReason;
 import io.epona.broker.replica.NodeResyncRequiredException;
-import io.epona.broker.replica.Place;
 import io.epona.cluster.LocalCluster.Spot;
 import io.epona.cluster.files.NodeDataDirectories;
 import io.epona.cluster.log.RaftLogPreallocator;
@@ -69,7 +69,7 @@ class RaftLogFilesTest {
 
     private long recover(long journalEnd) throws IOException {
         return new RaftLogStartupRepair(files)
-                .recover(Place.START, journalEnd)
+                .recover(BatchId.START, journalEnd)
                 .extent()
                 .end();
     }

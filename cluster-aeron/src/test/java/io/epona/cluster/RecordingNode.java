@@ -1,8 +1,8 @@
 package io.epona.cluster;
 
 import io.epona.broker.replica.Agreement;
+import io.epona.broker.replica.BatchId;
 import io.epona.broker.replica.LastCommittedJournalBatch;
-import io.epona.broker.replica.Place;
 import io.epona.broker.replica.ResyncPinnedJournal;
 import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import java.io.IOException;
@@ -17,7 +17,7 @@ class RecordingNode implements Agreement.Member {
 
     volatile long ledTerm = -1;
     volatile long snapshot;
-    volatile Place committed = Place.START;
+    volatile BatchId committed = BatchId.START;
     volatile int commonEffectsVersion = EffectsSchemaVersions.BASELINE;
     volatile Throwable failure;
     /** Runs for each batch, to stall the consensus thread. */
@@ -45,12 +45,12 @@ class RecordingNode implements Agreement.Member {
     }
 
     @Override
-    public void onCommitted(Place place) {
-        committed = place;
+    public void onCommitted(BatchId batchId) {
+        committed = batchId;
     }
 
     @Override
-    public void onBatch(Place place, DirectBuffer batch, int offset, int length, long logPosition) {
+    public void onBatch(BatchId batchId, DirectBuffer batch, int offset, int length, long logPosition) {
         burden.run();
         heard.add(new Heard(batch.getInt(offset), logPosition));
     }

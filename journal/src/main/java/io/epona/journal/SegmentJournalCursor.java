@@ -106,7 +106,7 @@ final class SegmentJournalCursor implements JournalCursor {
             verify(segment, length);
             record.point(view, index(), position);
         } catch (IOException e) {
-            throw new JournalFailedException("cannot read a record: " + place(segment), e);
+            throw new JournalFailedException("cannot read a record: " + location(segment), e);
         }
         if (bytes.capacity() > TransientRecordBuffers.MAX_KEPT_LENGTH) {
             transients.add(view);
@@ -129,7 +129,7 @@ final class SegmentJournalCursor implements JournalCursor {
                 position += Long.BYTES;
             } while (position < end && !isAtIntactRecord(segment, end));
         } catch (IOException e) {
-            throw new JournalFailedException("cannot read a record: " + place(segment), e);
+            throw new JournalFailedException("cannot read a record: " + location(segment), e);
         }
     }
 
@@ -167,7 +167,7 @@ final class SegmentJournalCursor implements JournalCursor {
 
     private void require(int segment, int length) throws IOException {
         if (!load(segment, length)) {
-            throw damaged("segment ends within a record: " + place(segment));
+            throw damaged("segment ends within a record: " + location(segment));
         }
     }
 
@@ -193,7 +193,7 @@ final class SegmentJournalCursor implements JournalCursor {
     private int checkedBodyLength(int segment) {
         int bodyLength = JournalRecordFormat.bodyLength(view, index());
         if (JournalRecordFormat.type(view, index()) == 0 || !fits(bodyLength, catalog.recordEnd(segment))) {
-            throw damaged("no record starts at this position: " + place(segment));
+            throw damaged("no record starts at this position: " + location(segment));
         }
         return bodyLength;
     }
@@ -202,7 +202,7 @@ final class SegmentJournalCursor implements JournalCursor {
         int expected = storedChecksum();
         int actual = computedChecksum(length);
         if (expected != actual) {
-            throw damaged("checksum of a record does not match: " + place(segment) + " expected="
+            throw damaged("checksum of a record does not match: " + location(segment) + " expected="
                     + Integer.toHexString(expected) + " actual=" + Integer.toHexString(actual));
         }
     }
@@ -212,7 +212,7 @@ final class SegmentJournalCursor implements JournalCursor {
         return JournalFailedException.damage(description);
     }
 
-    private String place(int segment) {
+    private String location(int segment) {
         return "segment=" + SegmentHeader.fileName(catalog.base(segment)) + " position=" + position;
     }
 

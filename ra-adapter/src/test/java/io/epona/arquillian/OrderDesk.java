@@ -12,7 +12,7 @@ import jakarta.jms.JMSContext;
 /** Sends orders to the sample application, each in a container-managed transaction. */
 @Stateless
 public class OrderDesk {
-    private static final int ANSWER_LIMIT_MS = 30_000;
+    private static final int REPLY_TIMEOUT_MS = 30_000;
 
     @Inject
     private JMSContext context;
@@ -35,9 +35,9 @@ public class OrderDesk {
     }
 
     /** Receives the next reply. */
-    public String answer() {
+    public String reply() {
         try (JMSConsumer consumer = context.createConsumer(context.createQueue("answers"))) {
-            return consumer.receiveBody(String.class, ANSWER_LIMIT_MS);
+            return consumer.receiveBody(String.class, REPLY_TIMEOUT_MS);
         }
     }
 }

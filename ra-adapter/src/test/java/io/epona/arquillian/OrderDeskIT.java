@@ -30,15 +30,15 @@ class OrderDeskIT {
         desk.orderAndRollBack("regretted");
 
         desk.order("first");
-        assertEquals("first", desk.answer());
+        assertEquals("first", desk.reply());
         desk.order("second");
-        assertEquals("second", desk.answer());
+        assertEquals("second", desk.reply());
     }
 
     @Test
     void shouldSendAtOnceWithoutTransaction() {
         desk.orderWithoutTransaction("third");
 
-        assertEquals("third", desk.answer());
+        assertEquals("third", desk.reply());
     }
 }

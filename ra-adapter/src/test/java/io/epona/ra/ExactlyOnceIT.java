@@ -83,7 +83,7 @@ class ExactlyOnceIT {
     }
 
     @Test
-    void shouldHaveOneRowAndOneAnswerForEachOrderWhateverIsKilled() throws Exception {
+    void shouldHaveOneRowAndOneReplyForEachOrderWhateverIsKilled() throws Exception {
         StringWriter output = new StringWriter();
         ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor();
         try (OrderProcessingScenario scenario =

@@ -90,7 +90,7 @@ class InboundTest {
         return received.poll(TIMEOUT_MS, TimeUnit.MILLISECONDS);
     }
 
-    private void answer(Message message) throws JMSException {
+    private void reply(Message message) throws JMSException {
         try (JMSContext context = factory.createContext()) {
             context.createProducer().send(context.createQueue("out"), message.getBody(String.class));
         }
@@ -113,7 +113,7 @@ class InboundTest {
 
     @Test
     void shouldReplyOnceAlthoughTheBeanFailsAfterSending() throws Exception {
-        deploy(new FakeEndpointFactory(server.transactions(), MANY, this::answer));
+        deploy(new FakeEndpointFactory(server.transactions(), MANY, this::reply));
 
         send("in", "order");
 
@@ -160,7 +160,7 @@ class InboundTest {
     @Test
     void shouldCauseNoTransactionManagerWarnings() throws Exception {
         try (TransactionManagerWarnings complaints = new TransactionManagerWarnings()) {
-            deploy(new FakeEndpointFactory(server.transactions(), MANY, this::answer));
+            deploy(new FakeEndpointFactory(server.transactions(), MANY, this::reply));
 
             send("in", "order");
 
@@ -184,7 +184,7 @@ class InboundTest {
 
     @Test
     void shouldRedeliverAfterAFailureWithoutATransaction() throws Exception {
-        deploy(new FakeEndpointFactory(null, MANY, this::answer));
+        deploy(new FakeEndpointFactory(null, MANY, this::reply));
 
         send("in", "order");
 

@@ -276,18 +276,18 @@ class OutboundTest {
     void shouldUseAdministeredObjectsAsDestinationAndReplyTo() throws Exception {
         AdministeredQueue orders = new AdministeredQueue();
         orders.setName("orders");
-        AdministeredTopic answers = new AdministeredTopic();
-        answers.setName("answers");
+        AdministeredTopic replies = new AdministeredTopic();
+        replies.setName("answers");
 
         try (JMSContext context = server.pool().createContext()) {
             JMSConsumer consumer = context.createConsumer(orders);
             assertNull(consumer.receiveNoWait());
-            context.createProducer().setJMSReplyTo(answers).send(orders, "1");
+            context.createProducer().setJMSReplyTo(replies).send(orders, "1");
             Message order = consumer.receive(TIMEOUT_MS);
             assertNotNull(order);
-            assertEquals(answers, order.getJMSReplyTo());
-            assertEquals(order.getJMSReplyTo(), answers);
-            assertEquals(Set.of(order.getJMSReplyTo()), Set.of(answers));
+            assertEquals(replies, order.getJMSReplyTo());
+            assertEquals(order.getJMSReplyTo(), replies);
+            assertEquals(Set.of(order.getJMSReplyTo()), Set.of(replies));
             assertNotEquals(order.getJMSReplyTo(), orders);
             assertFalse(context.getTransacted());
         }

@@ -17,7 +17,7 @@ final class RequestReplyLoad implements AutoCloseable {
     private static final int LENGTH = 1024;
     private static final int BATCH = 20;
     private static final int IN_FLIGHT = 1_000;
-    private static final long ANSWER_LIMIT_S = 60;
+    private static final long REPLY_TIMEOUT_S = 60;
     private static final long MAX_LATENCY_NS = TimeUnit.MINUTES.toNanos(10);
 
     private final Connection connection;
@@ -31,9 +31,9 @@ final class RequestReplyLoad implements AutoCloseable {
         connection.start();
     }
 
-    private void take(Message answer) {
+    private void take(Message reply) {
         try {
-            latencies.recordValue(Math.min(MAX_LATENCY_NS, System.nanoTime() - answer.getLongProperty("dueNs")));
+            latencies.recordValue(Math.min(MAX_LATENCY_NS, System.nanoTime() - reply.getLongProperty("dueNs")));
             room.release();
         } catch (JMSException e) {
             throw new IllegalStateException("answer has no time", e);
@@ -48,8 +48,8 @@ final class RequestReplyLoad implements AutoCloseable {
     }
 
     private void acquire(int count) throws InterruptedException {
-        if (!room.tryAcquire(count, ANSWER_LIMIT_S, TimeUnit.SECONDS)) {
-            throw new IllegalStateException("no answers: limitS=" + ANSWER_LIMIT_S);
+        if (!room.tryAcquire(count, REPLY_TIMEOUT_S, TimeUnit.SECONDS)) {
+            throw new IllegalStateException("no answers: limitS=" + REPLY_TIMEOUT_S);
         }
     }
 

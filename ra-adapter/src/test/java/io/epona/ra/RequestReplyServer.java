@@ -61,7 +61,7 @@ final class RequestReplyServer implements AutoCloseable {
     }
 
     private Path application(String descriptor) throws IOException {
-        String bean = "io/epona/figures/AnswerBean.class";
+        String bean = "io/epona/figures/ReplyBean.class";
         return CrashArchives.write(
                 directory.resolve("answers.jar"),
                 Map.of(

@@ -1,7 +1,7 @@
 package io.epona.cluster.log;
 
+import io.epona.broker.replica.BatchId;
 import io.epona.broker.replica.OfflineReplicationPreview;
-import io.epona.broker.replica.Place;
 import io.epona.broker.replica.ReplicationBatchAssembler;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -10,7 +10,7 @@ import org.agrona.DirectBuffer;
 /** Looks for a journal's last committed batch in another node's Raft log. Its running hash stands for all batches before it. */
 public final class CommittedBatchSearch implements RaftEntryDecoder.Handler {
     private final OfflineReplicationPreview journal;
-    private final Place wanted;
+    private final BatchId wanted;
     private final ReplicationBatchAssembler assembler;
     private final RaftProposalFragment fragment = new RaftProposalFragment();
     private boolean isInRange;
@@ -19,13 +19,13 @@ public final class CommittedBatchSearch implements RaftEntryDecoder.Handler {
     private CommittedBatchSearch(OfflineReplicationPreview journal, boolean isLogComplete) {
         this.journal = journal;
         wanted = journal.head().batchId();
-        assembler = ReplicationBatchAssembler.after(new Place(wanted.term(), wanted.sequence() - 1));
+        assembler = ReplicationBatchAssembler.after(new BatchId(wanted.term(), wanted.sequence() - 1));
         isInRange = isLogComplete;
     }
 
     /** Reads all of the log in a cluster directory. Returns false if that has the batch, or may have purged it. */
     public static boolean isMissing(OfflineReplicationPreview journal, Path cluster) throws IOException {
-        if (journal.head().batchId().equals(Place.START)) {
+        if (journal.head().batchId().equals(BatchId.START)) {
             return false;
         }
         RaftLogStartupRepair log = new RaftLogStartupRepair(cluster);
@@ -45,11 +45,11 @@ public final class CommittedBatchSearch implements RaftEntryDecoder.Handler {
     @Override
     public void onProposal(DirectBuffer buffer, int offset, int length, long position) {
         fragment.wrap(buffer, offset, length);
-        Place place = fragment.place();
-        isInRange |= place.compareTo(wanted) < 0 || place.equals(wanted) && fragment.part() == 0;
-        if (place.equals(wanted)
+        BatchId batchId = fragment.batchId();
+        isInRange |= batchId.compareTo(wanted) < 0 || batchId.equals(wanted) && fragment.part() == 0;
+        if (batchId.equals(wanted)
                 && assembler.accept(
-                        place,
+                        batchId,
                         fragment.part(),
                         fragment.isLast(),
                         buffer,

@@ -1,8 +1,8 @@
 package io.epona.cluster.log;
 
+import io.epona.broker.replica.BatchId;
 import io.epona.broker.replica.NodeResyncReason;
 import io.epona.broker.replica.NodeResyncRequiredException;
-import io.epona.broker.replica.Place;
 import io.epona.shaded.io.aeron.cluster.ConsensusModule;
 import io.epona.shaded.io.aeron.cluster.NodeStateFile;
 import io.epona.shaded.io.aeron.cluster.RecordingLog;
@@ -217,7 +217,7 @@ public final class RaftLogStartupRepair {
      * @param lastBatch in the journal
      * @param journalEnd how far the journal reaches in the log
      */
-    public Recovered recover(Place lastBatch, long journalEnd) throws IOException {
+    public Recovered recover(BatchId lastBatch, long journalEnd) throws IOException {
         if (lastBatch.term() > lastTermId() || log == null && journalEnd > 0) {
             throw damage("Raft log lacks a term that the journal has: term=" + lastBatch.term() + " lastTerm="
                     + lastTermId());
@@ -275,7 +275,7 @@ public final class RaftLogStartupRepair {
      * Whether the log agrees with the end of a journal. It does not if it was truncated below that, and continued by a later
      * leader. This reads the entries, since the list of terms may let an empty term begin too early.
      */
-    public boolean continues(Place lastBatch, long journalEnd) throws IOException {
+    public boolean continues(BatchId lastBatch, long journalEnd) throws IOException {
         if (log == null || lastBatch.term() > lastTermId() || journalEnd < log.start()) {
             return log == null && lastBatch.term() < 0;
         }

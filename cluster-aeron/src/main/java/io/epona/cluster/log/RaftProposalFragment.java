@@ -1,6 +1,6 @@
 package io.epona.cluster.log;
 
-import io.epona.broker.replica.Place;
+import io.epona.broker.replica.BatchId;
 import java.nio.ByteOrder;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
@@ -23,11 +23,11 @@ public final class RaftProposalFragment {
     private int offset;
     private int length;
 
-    public static void writeHeader(MutableDirectBuffer buffer, Place place, int part, boolean isLast) {
+    public static void writeHeader(MutableDirectBuffer buffer, BatchId batchId, int part, boolean isLast) {
         buffer.putInt(0, VERSION, ORDER);
         buffer.putInt(PART_OFFSET, isLast ? part | LAST : part, ORDER);
-        buffer.putLong(TERM_OFFSET, place.term(), ORDER);
-        buffer.putLong(SEQUENCE_OFFSET, place.sequence(), ORDER);
+        buffer.putLong(TERM_OFFSET, batchId.term(), ORDER);
+        buffer.putLong(SEQUENCE_OFFSET, batchId.sequence(), ORDER);
     }
 
     public void wrap(DirectBuffer newBuffer, int newOffset, int newLength) {
@@ -41,8 +41,9 @@ public final class RaftProposalFragment {
         }
     }
 
-    public Place place() {
-        return new Place(buffer.getLong(offset + TERM_OFFSET, ORDER), buffer.getLong(offset + SEQUENCE_OFFSET, ORDER));
+    public BatchId batchId() {
+        return new BatchId(
+                buffer.getLong(offset + TERM_OFFSET, ORDER), buffer.getLong(offset + SEQUENCE_OFFSET, ORDER));
     }
 
     public int part() {

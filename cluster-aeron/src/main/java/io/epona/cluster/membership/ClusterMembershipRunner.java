@@ -1,11 +1,11 @@
 package io.epona.cluster.membership;
 
 import io.epona.broker.replica.Agreement;
+import io.epona.broker.replica.BatchId;
 import io.epona.broker.replica.ClusterView.Role;
 import io.epona.broker.replica.LastCommittedJournalBatch;
 import io.epona.broker.replica.NodeResyncReason;
 import io.epona.broker.replica.NodeResyncRequiredException;
-import io.epona.broker.replica.Place;
 import io.epona.cluster.base.ChangedConditionLogger;
 import io.epona.cluster.base.ClusterNodeCounters;
 import io.epona.cluster.base.ClusterNodeThreads;
@@ -158,10 +158,10 @@ public final class ClusterMembershipRunner implements AutoCloseable {
         return current == null ? List.of() : current.stack();
     }
 
-    public void propose(Place place, byte[] batch) {
+    public void propose(BatchId batchId, byte[] batch) {
         AeronNodeLifecycle current = node;
         if (current != null) {
-            current.propose(place, batch);
+            current.propose(batchId, batch);
         }
     }
 
@@ -308,7 +308,7 @@ public final class ClusterMembershipRunner implements AutoCloseable {
             snapshotPolicy =
                     new RaftSnapshotPolicy(settings.logLength(), NodeSettings.LOG_FILE_LENGTH, log.snapshots());
             AeronNodeLifecycle next = new AeronNodeLifecycle(
-                    settings, sockets, errors, counters, peers::answersProbes, log, this::wake, member::onCommitted);
+                    settings, sockets, errors, counters, peers::echoesProbes, log, this::wake, member::onCommitted);
             next.start();
             node = next;
             hasStarted = true;
@@ -418,7 +418,7 @@ public final class ClusterMembershipRunner implements AutoCloseable {
     }
 
     private void apply(AeronNodeLifecycle current, RaftCommittedEventQueue.Batch batch) {
-        member.onBatch(batch.place(), batch.fragments().join(joined), 0, batch.length(), batch.logPosition());
+        member.onBatch(batch.batchId(), batch.fragments().join(joined), 0, batch.length(), batch.logPosition());
         // After a restart of Aeron the log is replayed from a snapshot.
         logPosition = Math.max(logPosition, batch.logPosition());
         snapshotIfDue(current);

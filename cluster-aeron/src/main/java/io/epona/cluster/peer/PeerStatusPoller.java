@@ -54,7 +54,7 @@ public final class PeerStatusPoller implements AutoCloseable {
         private PeerConnection connection;
 
         /** True until it is known otherwise, so that a member that never responds does not count as connected. */
-        private volatile boolean answersProbes = true;
+        private volatile boolean echoesProbes = true;
 
         private volatile Contact contact = new Contact(null, false, false, System.nanoTime());
 
@@ -73,7 +73,7 @@ public final class PeerStatusPoller implements AutoCloseable {
                 if (current.isEmpty() && wasConnected) {
                     throw new EOFException("connection was reset");
                 }
-                answersProbes = connection.hasReplication();
+                echoesProbes = connection.hasReplication();
                 contact = new Contact(
                         current.isPresent() ? current.get() : askEarlierRelease(),
                         true,
@@ -201,8 +201,8 @@ public final class PeerStatusPoller implements AutoCloseable {
     }
 
     /** Whether a member runs a release that echoes full-size probes, as far as is known. */
-    public boolean answersProbes(int node) {
-        return peers.get(node < settings.node() ? node : node - 1).answersProbes;
+    public boolean echoesProbes(int node) {
+        return peers.get(node < settings.node() ? node : node - 1).echoesProbes;
     }
 
     /**

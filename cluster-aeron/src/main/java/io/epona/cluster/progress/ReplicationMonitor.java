@@ -28,7 +28,7 @@ public final class ReplicationMonitor {
     private final List<String> endpoints;
     private final AeronUdpSocketSelector sockets;
     private final int datagramLength;
-    private final IntPredicate answersProbes;
+    private final IntPredicate echoesProbes;
     private final Subscription consensus;
     private final List<FollowerProgress> followers;
     private final FragmentHandler handler = this::onFragment;
@@ -42,7 +42,7 @@ public final class ReplicationMonitor {
      * Subscribes; the subscription ends with the client.
      *
      * @param endpoints the consensus endpoint of each member
-     * @param answersProbes by member; an earlier release would count a full-size probe as a foreign datagram
+     * @param echoesProbes by member; an earlier release would count a full-size probe as a foreign datagram
      */
     public ReplicationMonitor(
             Aeron client,
@@ -50,7 +50,7 @@ public final class ReplicationMonitor {
             List<String> endpoints,
             AeronUdpSocketSelector sockets,
             int datagramLength,
-            IntPredicate answersProbes) {
+            IntPredicate echoesProbes) {
         clock = client.context().nanoClock();
         unconfirmedNs = PeerProgress.unconfirmed(clock.nanoTime());
         probeDueNs = clock.nanoTime();
@@ -58,7 +58,7 @@ public final class ReplicationMonitor {
         this.endpoints = endpoints;
         this.sockets = sockets;
         this.datagramLength = datagramLength;
-        this.answersProbes = answersProbes;
+        this.echoesProbes = echoesProbes;
         followers =
                 Stream.generate(FollowerProgress::new).limit(endpoints.size()).toList();
         consensus = client.addSubscription(
@@ -86,7 +86,7 @@ public final class ReplicationMonitor {
         long nowNs = clock.nanoTime();
         if (nowNs - probeDueNs >= 0) {
             probeDueNs = nowNs + PROBE_INTERVAL_NS;
-            peers().filter(answersProbes).forEach(peer -> sockets.probe(endpoints.get(peer), datagramLength));
+            peers().filter(echoesProbes).forEach(peer -> sockets.probe(endpoints.get(peer), datagramLength));
         }
         return peers().mapToObj(peer -> new PeerProgress(
                         peer,

@@ -21,19 +21,19 @@ public record ReplicationStatus(Map<Integer, Long> lagsMs, Map<Integer, Long> ec
     /** Of a node on which Aeron does not run, or of an earlier release. */
     public static final ReplicationStatus NONE = new ReplicationStatus(Map.of(), Map.of());
 
-    /** @param answersProbes by member; the links to the others are assumed to work */
-    public static ReplicationStatus ofFollower(List<PeerProgress> peers, IntPredicate answersProbes, long nowNs) {
+    /** @param echoesProbes by member; the links to the others are assumed to work */
+    public static ReplicationStatus ofFollower(List<PeerProgress> peers, IntPredicate echoesProbes, long nowNs) {
         return new ReplicationStatus(
                 Map.of(),
                 peers.stream()
-                        .filter(peer -> answersProbes.test(peer.node()))
+                        .filter(peer -> echoesProbes.test(peer.node()))
                         .collect(Collectors.toMap(PeerProgress::node, peer -> ageMs(peer.echoNs(), nowNs))));
     }
 
     /** The leader's own lag is that of the slowest follower that a quorum needs, but no older than its term. */
     public static ReplicationStatus ofLeader(
-            int node, long electedNs, List<PeerProgress> peers, IntPredicate answersProbes, long nowNs) {
-        Map<Integer, Long> echoAgesMs = ofFollower(peers, answersProbes, nowNs).echoAgesMs();
+            int node, long electedNs, List<PeerProgress> peers, IntPredicate echoesProbes, long nowNs) {
+        Map<Integer, Long> echoAgesMs = ofFollower(peers, echoesProbes, nowNs).echoAgesMs();
         Map<Integer, Long> lagsMs = new HashMap<>();
         for (PeerProgress peer : peers) {
             lagsMs.put(

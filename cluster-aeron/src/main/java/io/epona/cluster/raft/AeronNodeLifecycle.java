@@ -2,8 +2,8 @@ package io.epona.cluster.raft;
 
 import io.aeron.Aeron;
 import io.aeron.driver.MediaDriver;
+import io.epona.broker.replica.BatchId;
 import io.epona.broker.replica.ClusterView.Role;
-import io.epona.broker.replica.Place;
 import io.epona.cluster.base.ClusterNodeCounters;
 import io.epona.cluster.base.ClusterNodeThreads;
 import io.epona.cluster.base.MemberEndpoints;
@@ -54,10 +54,10 @@ public final class AeronNodeLifecycle implements AutoCloseable {
     private final ClusterSocketFactory clusterSocketFactory;
     private final AeronErrorLogger errors;
     private final ClusterNodeCounters counters;
-    private final IntPredicate answersProbes;
+    private final IntPredicate echoesProbes;
     private final RaftCommittedEventQueue events;
     private final Runnable onChange;
-    private final Consumer<Place> onCommitted;
+    private final Consumer<BatchId> onCommitted;
     private final AeronUdpSocketSelector sockets;
     private final AeronAgentLoop loop;
     private final AeronAgentLauncher agents;
@@ -93,17 +93,17 @@ public final class AeronNodeLifecycle implements AutoCloseable {
             ClusterSocketFactory clusterSocketFactory,
             AeronErrorLogger errors,
             ClusterNodeCounters counters,
-            IntPredicate answersProbes,
+            IntPredicate echoesProbes,
             RaftLogStartupRepair.Recovered log,
             Runnable onChange,
-            Consumer<Place> onCommitted)
+            Consumer<BatchId> onCommitted)
             throws IOException {
         this(
                 settings,
                 clusterSocketFactory,
                 errors,
                 counters,
-                answersProbes,
+                echoesProbes,
                 log,
                 onChange,
                 onCommitted,
@@ -115,10 +115,10 @@ public final class AeronNodeLifecycle implements AutoCloseable {
             ClusterSocketFactory clusterSocketFactory,
             AeronErrorLogger errors,
             ClusterNodeCounters counters,
-            IntPredicate answersProbes,
+            IntPredicate echoesProbes,
             RaftLogStartupRepair.Recovered log,
             Runnable onChange,
-            Consumer<Place> onCommitted,
+            Consumer<BatchId> onCommitted,
             RaftPlatform platform)
             throws IOException {
         clock = platform.clock();
@@ -130,7 +130,7 @@ public final class AeronNodeLifecycle implements AutoCloseable {
         this.clusterSocketFactory = clusterSocketFactory;
         this.errors = errors;
         this.counters = counters;
-        this.answersProbes = answersProbes;
+        this.echoesProbes = echoesProbes;
         this.onChange = onChange;
         this.onCommitted = onCommitted;
         events = new RaftCommittedEventQueue(onChange);
@@ -209,7 +209,7 @@ public final class AeronNodeLifecycle implements AutoCloseable {
         archive = new RaftLogArchive(settings, agents, client, status.log());
         List<String> endpoints =
                 settings.members().stream().map(MemberEndpoints::consensus).toList();
-        replication = new ReplicationMonitor(client, module, endpoints, sockets, datagramLength, answersProbes);
+        replication = new ReplicationMonitor(client, module, endpoints, sockets, datagramLength, echoesProbes);
         IntSupplier consensus = agents.consensusCycle();
         loop.consensus.set(() -> {
             int work = consensus.getAsInt();
@@ -308,8 +308,8 @@ public final class AeronNodeLifecycle implements AutoCloseable {
         return fault;
     }
 
-    public void propose(Place place, byte[] batch) {
-        proposals.add(place, batch);
+    public void propose(BatchId batchId, byte[] batch) {
+        proposals.add(batchId, batch);
         loop.wake();
     }
 

@@ -5,7 +5,7 @@ import io.aeron.Publication;
 import io.aeron.exceptions.AeronException;
 import io.aeron.logbuffer.BufferClaim;
 import io.aeron.protocol.DataHeaderFlyweight;
-import io.epona.broker.replica.Place;
+import io.epona.broker.replica.BatchId;
 import io.epona.cluster.base.NodeSettings;
 import io.epona.cluster.log.RaftProposalFragment;
 import io.epona.shaded.io.aeron.cluster.client.AeronCluster;
@@ -48,13 +48,13 @@ final class PendingRaftProposals {
     private long term = AeronNodeLifecycle.NOT_LEADER;
 
     private static final class Proposal {
-        private final Place place;
+        private final BatchId batchId;
         private final byte[] batch;
         private int part;
         private int start;
 
-        Proposal(Place place, byte[] batch) {
-            this.place = place;
+        Proposal(BatchId batchId, byte[] batch) {
+            this.batchId = batchId;
             this.batch = batch;
         }
     }
@@ -65,20 +65,20 @@ final class PendingRaftProposals {
     }
 
     /** Any thread. */
-    void add(Place place, byte[] batch) {
-        incoming.add(new Proposal(place, batch));
+    void add(BatchId batchId, byte[] batch) {
+        incoming.add(new Proposal(batchId, batch));
     }
 
     /** A batch is committed, and with it all earlier ones. */
-    void onCommitted(Place place) {
-        removeUpTo(place, offered);
+    void onCommitted(BatchId batchId) {
+        removeUpTo(batchId, offered);
         if (offered.isEmpty()) {
-            removeUpTo(place, waiting);
+            removeUpTo(batchId, waiting);
         }
     }
 
-    private static void removeUpTo(Place place, ArrayDeque<Proposal> proposals) {
-        while (!proposals.isEmpty() && proposals.peekFirst().place.compareTo(place) <= 0) {
+    private static void removeUpTo(BatchId batchId, ArrayDeque<Proposal> proposals) {
+        while (!proposals.isEmpty() && proposals.peekFirst().batchId.compareTo(batchId) <= 0) {
             proposals.removeFirst();
         }
     }
@@ -97,7 +97,7 @@ final class PendingRaftProposals {
             offered.clear();
         }
         for (Proposal next = incoming.poll(); next != null; next = incoming.poll()) {
-            if (next.place.term() == term) {
+            if (next.batchId.term() == term) {
                 waiting.addLast(next);
             }
         }
@@ -161,7 +161,7 @@ final class PendingRaftProposals {
                 return result;
             }
             frame.wrap(claim.buffer(), claim.offset() + AeronCluster.SESSION_HEADER_LENGTH, fragmentLength);
-            RaftProposalFragment.writeHeader(frame, proposal.place, proposal.part, isLast);
+            RaftProposalFragment.writeHeader(frame, proposal.batchId, proposal.part, isLast);
             frame.putBytes(RaftProposalFragment.HEADER_LENGTH, proposal.batch, proposal.start, length);
             claim.commit();
             proposal.part++;

@@ -4,7 +4,7 @@ import io.aeron.ExclusivePublication;
 import io.aeron.Image;
 import io.aeron.Publication;
 import io.aeron.logbuffer.Header;
-import io.epona.broker.replica.Place;
+import io.epona.broker.replica.BatchId;
 import io.epona.broker.replica.ReplicationBatchAssembler;
 import io.epona.cluster.log.RaftProposalFragment;
 import io.epona.shaded.io.aeron.cluster.codecs.CloseReason;
@@ -28,14 +28,14 @@ final class RaftCommitReceiver implements ClusteredService {
     private static final int FRAGMENTS = 10;
 
     private final RaftCommittedEventQueue events;
-    private final Consumer<Place> onCommitted;
+    private final Consumer<BatchId> onCommitted;
     private final Consumer<Throwable> onFault;
     private final ReplicationBatchAssembler assembler = new ReplicationBatchAssembler();
     private final RaftProposalFragment fragment = new RaftProposalFragment();
     private Cluster cluster;
     private boolean isFaulty;
 
-    RaftCommitReceiver(RaftCommittedEventQueue events, Consumer<Place> onCommitted, Consumer<Throwable> onFault) {
+    RaftCommitReceiver(RaftCommittedEventQueue events, Consumer<BatchId> onCommitted, Consumer<Throwable> onFault) {
         this.onCommitted = onCommitted;
         this.events = events;
         this.onFault = onFault;
@@ -90,14 +90,14 @@ final class RaftCommitReceiver implements ClusteredService {
         guard(() -> {
             fragment.wrap(buffer, offset, length);
             if (assembler.accept(
-                    fragment.place(),
+                    fragment.batchId(),
                     fragment.part(),
                     fragment.isLast(),
                     buffer,
                     fragment.contentOffset(),
                     fragment.contentLength())) {
-                onCommitted.accept(fragment.place());
-                events.add(new RaftCommittedEventQueue.Batch(fragment.place(), assembler.take(), header.position()));
+                onCommitted.accept(fragment.batchId());
+                events.add(new RaftCommittedEventQueue.Batch(fragment.batchId(), assembler.take(), header.position()));
             }
         });
     }

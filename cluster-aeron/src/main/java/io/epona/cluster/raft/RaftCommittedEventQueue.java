@@ -1,6 +1,6 @@
 package io.epona.cluster.raft;
 
-import io.epona.broker.replica.Place;
+import io.epona.broker.replica.BatchId;
 import io.epona.broker.replica.ReplicationBatchAssembler;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -35,7 +35,8 @@ public final class RaftCommittedEventQueue {
     public record Term(long number) implements Event {}
 
     /** A batch is committed. */
-    public record Batch(Place place, ReplicationBatchAssembler.Fragments fragments, long logPosition) implements Event {
+    public record Batch(BatchId batchId, ReplicationBatchAssembler.Fragments fragments, long logPosition)
+            implements Event {
         @Override
         public int length() {
             return fragments.length();

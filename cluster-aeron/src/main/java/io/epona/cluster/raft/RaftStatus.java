@@ -31,11 +31,11 @@ public record RaftStatus(
     }
 
     /** @param node the number of this node */
-    public ReplicationStatus replication(int node, IntPredicate answersProbes) {
+    public ReplicationStatus replication(int node, IntPredicate echoesProbes) {
         long nowNs = System.nanoTime();
         return role == Role.LEADER
-                ? ReplicationStatus.ofLeader(node, electedNs, peers, answersProbes, nowNs)
-                : ReplicationStatus.ofFollower(peers, answersProbes, nowNs);
+                ? ReplicationStatus.ofLeader(node, electedNs, peers, echoesProbes, nowNs)
+                : ReplicationStatus.ofFollower(peers, echoesProbes, nowNs);
     }
 
     /** Where the entries of a term and all earlier ones end; {@link Long#MAX_VALUE} if no later term is known. */

@@ -1,6 +1,6 @@
 package io.epona.cluster.raft;
 
-import io.epona.broker.replica.Place;
+import io.epona.broker.replica.BatchId;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -21,14 +21,14 @@ final class RaftInvariants {
     private final int[] heldCounts;
 
     /** @param position where the log continues */
-    record Batch(Place place, long position, int checksum, byte[] stamp) {
+    record Batch(BatchId batchId, long position, int checksum, byte[] stamp) {
         boolean isSameAs(Batch other) {
-            return place.equals(other.place) && position == other.position && checksum == other.checksum;
+            return batchId.equals(other.batchId) && position == other.position && checksum == other.checksum;
         }
 
         @Override
         public String toString() {
-            return place + "@" + position;
+            return batchId + "@" + position;
         }
     }
 

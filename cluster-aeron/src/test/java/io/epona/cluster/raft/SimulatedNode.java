@@ -1,6 +1,6 @@
 package io.epona.cluster.raft;
 
-import io.epona.broker.replica.Place;
+import io.epona.broker.replica.BatchId;
 import io.epona.cluster.base.NodeSettings;
 import io.epona.cluster.log.RaftVoteFile;
 import io.epona.cluster.simulation.SimulatedDisk;
@@ -36,7 +36,7 @@ final class SimulatedNode {
     private long journalEnd;
 
     /** Of the term that it leads; null otherwise. */
-    private Place lastProposed;
+    private BatchId lastProposed;
 
     private long lastConfirmedSequence;
 
@@ -57,9 +57,9 @@ final class SimulatedNode {
     void start() throws Exception {
         cluster.trace(id, "starts");
         NodeSettings settings = cluster.settings(id, disk.directory());
-        Place last = journalCount == 0
-                ? Place.START
-                : invariants.batch(journalCount - 1).place();
+        BatchId last = journalCount == 0
+                ? BatchId.START
+                : invariants.batch(journalCount - 1).batchId();
         process = new SimulatedProcess(cluster, id);
         isElected = false;
         process.start(settings, cluster.platform(corrections), last, journalEnd);
@@ -142,11 +142,11 @@ final class SimulatedNode {
             journalCount = invariants.onApplied(
                     id,
                     journalCount,
-                    new RaftInvariants.Batch(batch.place(), batch.logPosition(), Arrays.hashCode(content), stamp));
+                    new RaftInvariants.Batch(batch.batchId(), batch.logPosition(), Arrays.hashCode(content), stamp));
             journalEnd = Math.max(journalEnd, batch.logPosition());
-            lastConfirmedSequence = batch.place().sequence();
+            lastConfirmedSequence = batch.batchId().sequence();
         } else if (event instanceof RaftCommittedEventQueue.Term term) {
-            lastProposed = term.number() == process.lifecycle().leaderTerm() ? new Place(term.number(), 0) : null;
+            lastProposed = term.number() == process.lifecycle().leaderTerm() ? new BatchId(term.number(), 0) : null;
             lastConfirmedSequence = 0;
         } else if (event instanceof RaftCommittedEventQueue.Snapshot snapshot) {
             journalEnd = Math.max(journalEnd, snapshot.logPosition());
@@ -172,7 +172,7 @@ final class SimulatedNode {
         int lastLength = blocks * RaftInvariants.STAMP_LENGTH + 8;
         byte[] batch = new byte[fullEntries * PendingRaftProposals.MAX_CONTENT + lastLength];
         random.nextBytes(batch);
-        lastProposed = new Place(lastProposed.term(), lastProposed.sequence() + 1);
+        lastProposed = new BatchId(lastProposed.term(), lastProposed.sequence() + 1);
         process.lifecycle().propose(lastProposed, batch);
     }
 

@@ -1,6 +1,6 @@
 package io.epona.cluster.raft;
 
-import io.epona.broker.replica.Place;
+import io.epona.broker.replica.BatchId;
 import io.epona.cluster.base.ClusterNodeCounters;
 import io.epona.cluster.base.NodeSettings;
 import io.epona.cluster.log.RaftLogStartupRepair;
@@ -39,7 +39,7 @@ final class SimulatedProcess {
     }
 
     /** Recovers the files and launches Aeron, as a node does. */
-    void start(NodeSettings settings, RaftPlatform platform, Place lastBatch, long journalEnd) throws Exception {
+    void start(NodeSettings settings, RaftPlatform platform, BatchId lastBatch, long journalEnd) throws Exception {
         RaftLogStartupRepair.Recovered log =
                 new RaftLogStartupRepair(settings.directory()).recover(lastBatch, journalEnd);
         enter(() -> {
@@ -51,7 +51,7 @@ final class SimulatedProcess {
                     peer -> false,
                     log,
                     () -> {},
-                    place -> {},
+                    batchId -> {},
                     platform);
             lifecycle.launch();
         });

@@ -3,7 +3,7 @@ package io.epona.cluster.raft;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.broker.replica.Place;
+import io.epona.broker.replica.BatchId;
 import io.epona.cluster.ClusterSettings;
 import io.epona.cluster.FreeMemberPorts;
 import io.epona.cluster.base.ClusterNodeCounters;
@@ -49,9 +49,9 @@ class UncorrectedAeronTest {
                     new AeronErrorLogger(() -> {}, System::nanoTime),
                     new ClusterNodeCounters(),
                     peer -> false,
-                    new RaftLogStartupRepair(directory).recover(Place.START, 0),
+                    new RaftLogStartupRepair(directory).recover(BatchId.START, 0),
                     () -> {},
-                    place -> {})) {
+                    batchId -> {})) {
                 node.start();
             }
         }

@@ -1,6 +1,7 @@
 package io.epona.broker;
 
 import io.epona.broker.replica.Agreement;
+import io.epona.broker.replica.BatchId;
 import io.epona.broker.replica.ClusterView;
 import io.epona.broker.replica.LeaderFollowerStateMachine;
 import io.epona.broker.replica.Place;
@@ -162,8 +163,15 @@ public final class BrokerNode implements AutoCloseable {
     /**
      * Returns the last committed batch of records that this node has. It is the same on all nodes of an idle cluster.
      */
-    public Place place() {
+    public BatchId batchId() {
         return stateMachine.batchId();
+    }
+
+    /** @deprecated use {@link #batchId} */
+    @Deprecated
+    public Place place() {
+        BatchId batchId = batchId();
+        return new Place(batchId.term(), batchId.sequence());
     }
 
     /** Blocks until the node is closed or has failed. */

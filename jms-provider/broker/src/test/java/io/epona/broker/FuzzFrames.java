@@ -20,7 +20,6 @@ import io.epona.protocol.wire.DestinationKind;
 import io.epona.protocol.wire.EndBranchEncoder;
 import io.epona.protocol.wire.ExpiredEncoder;
 import io.epona.protocol.wire.FailDeliveriesEncoder;
-import io.epona.protocol.wire.GiveBackEncoder;
 import io.epona.protocol.wire.HeldMoreEncoder;
 import io.epona.protocol.wire.ListBranchesEncoder;
 import io.epona.protocol.wire.LoadEncoder;
@@ -29,6 +28,7 @@ import io.epona.protocol.wire.MessageHeaderEncoder;
 import io.epona.protocol.wire.OpenConsumerEncoder;
 import io.epona.protocol.wire.OpenSessionEncoder;
 import io.epona.protocol.wire.RecoverEncoder;
+import io.epona.protocol.wire.ReleaseEncoder;
 import io.epona.protocol.wire.ResumeCompleteEncoder;
 import io.epona.protocol.wire.SendEncoder;
 import io.epona.protocol.wire.StartBranchEncoder;
@@ -129,7 +129,7 @@ final class FuzzFrames {
                         .consumer(consumer())
                         .endsCredit((short) values.random().nextInt(2))
                         .encodedLength());
-            case 21 -> giveBack();
+            case 21 -> release();
             case 22 ->
                 end(new ExpiredEncoder()
                         .wrapAndApplyHeader(buffer, 0, header)
@@ -278,9 +278,9 @@ final class FuzzFrames {
         return end(frame.encodedLength());
     }
 
-    private byte[] giveBack() {
-        GiveBackEncoder frame =
-                new GiveBackEncoder().wrapAndApplyHeader(buffer, 0, header).consumer(consumer());
+    private byte[] release() {
+        ReleaseEncoder frame =
+                new ReleaseEncoder().wrapAndApplyHeader(buffer, 0, header).consumer(consumer());
         frame.rangesCount(1).next().from(values.near(lastDelivery)).to(values.near(lastDelivery));
         return end(frame.encodedLength());
     }

@@ -136,7 +136,7 @@ final class LocalSessionScript implements SessionScript {
     private void drop() {
         transaction.forEach(each -> each.store(Outcome.NO));
         transaction.clear();
-        session.giveBack(isTransacted);
+        session.requeue(isTransacted);
     }
 
     private void recover() throws IOException {

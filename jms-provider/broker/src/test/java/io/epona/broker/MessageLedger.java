@@ -1,6 +1,6 @@
 package io.epona.broker;
 
-import io.epona.broker.WireClient.Place;
+import io.epona.broker.WireClient.ConsumerSource;
 import io.epona.protocol.wire.DestinationKind;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -42,10 +42,10 @@ final class MessageLedger {
             return new Source(name, "", "");
         }
 
-        Place place() {
+        ConsumerSource source() {
             return subscription.isEmpty()
-                    ? Place.queue(destination)
-                    : new Place(
+                    ? ConsumerSource.queue(destination)
+                    : new ConsumerSource(
                             DestinationKind.TOPIC,
                             destination,
                             subscription,
@@ -198,7 +198,7 @@ final class MessageLedger {
         }
 
         /** Records that a client releases the message unconsumed. */
-        void giveBack(SimulatedSession session) {
+        void requeue(SimulatedSession session) {
             if (holder == session) {
                 consumed = Outcome.NO;
                 holder = null;

@@ -2,7 +2,7 @@ package io.epona.broker;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.epona.protocol.wire.BrowseAnsweredDecoder;
+import io.epona.protocol.wire.BrowseResponseDecoder;
 import io.epona.protocol.wire.BrowsedDecoder;
 import io.epona.protocol.wire.ConsumerOpenedDecoder;
 import io.epona.protocol.wire.DeliveryDecoder;
@@ -67,7 +67,7 @@ class OlderProtocolsTest {
         client.browse(1, 10, 0, 0, queue);
         int count = 0;
         WireClient.Frame frame = client.read();
-        while (frame.template() != BrowseAnsweredDecoder.TEMPLATE_ID) {
+        while (frame.template() != BrowseResponseDecoder.TEMPLATE_ID) {
             count += frame.template() == BrowsedDecoder.TEMPLATE_ID ? 1 : 0;
             frame = client.read();
         }

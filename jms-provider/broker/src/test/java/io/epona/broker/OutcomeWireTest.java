@@ -148,7 +148,7 @@ class OutcomeWireTest {
     }
 
     @Test
-    void shouldNotAnswerTheOpenOfAnOldSocketOnANewOne() throws IOException {
+    void shouldNotRespondToTheOpenOfAnOldSocketOnANewOne() throws IOException {
         connect().send(1, "orders").socket.breakOff();
         new Link(true).open().socket.breakOff();
 

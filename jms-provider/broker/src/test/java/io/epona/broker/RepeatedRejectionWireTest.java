@@ -32,12 +32,12 @@ class RepeatedRejectionWireTest {
 
         try (EponaBroker broker = start();
                 WireClient client = open(broker, true)) {
-            int answer = client.send(1, 2, false, "full", "timed out").read().template();
-            while (answer != SendConfirmedDecoder.TEMPLATE_ID && answer != SendRejectedDecoder.TEMPLATE_ID) {
-                answer = client.read().template();
+            int response = client.send(1, 2, false, "full", "timed out").read().template();
+            while (response != SendConfirmedDecoder.TEMPLATE_ID && response != SendRejectedDecoder.TEMPLATE_ID) {
+                response = client.read().template();
             }
 
-            assertEquals(SendRejectedDecoder.TEMPLATE_ID, answer);
+            assertEquals(SendRejectedDecoder.TEMPLATE_ID, response);
         }
     }
 

@@ -3,7 +3,7 @@ package io.epona.broker;
 import io.epona.broker.MessageLedger.Source;
 import io.epona.broker.SimulatedBranch.Phase;
 import io.epona.protocol.Protocol;
-import io.epona.protocol.wire.BranchAnsweredDecoder;
+import io.epona.protocol.wire.BranchResponseDecoder;
 import io.epona.protocol.wire.DeliveryDecoder;
 import io.epona.testing.SeedTests;
 import io.epona.testing.Seeds;
@@ -124,8 +124,8 @@ class ResumeSimulationTest {
                 }
             }
             for (WireClient.Frame frame : converse("", wire -> branch.writeComplete(wire, 1, 1))) {
-                if (frame.template() == BranchAnsweredDecoder.TEMPLATE_ID) {
-                    branch.onAnswered(new BranchAnsweredDecoder()
+                if (frame.template() == BranchResponseDecoder.TEMPLATE_ID) {
+                    branch.onResponse(new BranchResponseDecoder()
                             .wrap(frame.buffer(), frame.body(), frame.blockLength(), frame.version())
                             .code());
                 }
@@ -136,7 +136,7 @@ class ResumeSimulationTest {
             List<String> texts = new ArrayList<>();
             List<WireClient.Frame> frames = converse(
                     source.clientId(),
-                    wire -> wire.openConsumer(1, 1, source.place(), 1, new long[0][], 0)
+                    wire -> wire.openConsumer(1, 1, source.source(), 1, new long[0][], 0)
                             .credit(1, Integer.MAX_VALUE));
             for (WireClient.Frame frame : frames) {
                 if (frame.template() == DeliveryDecoder.TEMPLATE_ID) {

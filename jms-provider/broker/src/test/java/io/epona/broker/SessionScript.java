@@ -21,7 +21,7 @@ interface SessionScript {
     default void onAcknowledged(long sequence) {}
 
     /** Called with the broker's response to a branch request. */
-    default void onBranchAnswered(long request, int code) {}
+    default void onBranchResponse(long request, int code) {}
 
     /** The application exits abruptly. */
     void vanish();

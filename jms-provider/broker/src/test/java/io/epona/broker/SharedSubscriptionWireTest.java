@@ -26,12 +26,12 @@ class SharedSubscriptionWireTest {
     }
 
     private static boolean opens(WireClient client) throws IOException {
-        WireClient.Frame answer =
+        WireClient.Frame response =
                 client.openSharedConsumer(1, 1, "u", "s", false).read();
-        while (answer.template() == HeartbeatDecoder.TEMPLATE_ID) {
-            answer = client.read();
+        while (response.template() == HeartbeatDecoder.TEMPLATE_ID) {
+            response = client.read();
         }
-        return answer.template() == ConsumerOpenedDecoder.TEMPLATE_ID;
+        return response.template() == ConsumerOpenedDecoder.TEMPLATE_ID;
     }
 
     @Test

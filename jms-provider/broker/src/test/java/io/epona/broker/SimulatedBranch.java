@@ -94,7 +94,7 @@ final class SimulatedBranch {
     }
 
     /** Handles the broker's response, an XA code. */
-    void onAnswered(int code) {
+    void onResponse(int code) {
         Phase next = next(code);
         if (next == null) {
             throw new AssertionError("answer is wrong: code=" + code + " branch=" + this);

@@ -3,7 +3,7 @@ package io.epona.broker;
 import io.epona.broker.MessageLedger.Source;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.AcknowledgeConfirmedDecoder;
-import io.epona.protocol.wire.BranchAnsweredDecoder;
+import io.epona.protocol.wire.BranchResponseDecoder;
 import io.epona.protocol.wire.ConsumerOpenedDecoder;
 import io.epona.protocol.wire.DeliveryDecoder;
 import io.epona.protocol.wire.DestinationKind;
@@ -218,9 +218,10 @@ final class SimulatedClient {
                 ProducerCreditDecoder credit = new ProducerCreditDecoder().wrap(frame.buffer(), body, length, version);
                 session(credit.session()).onSendCredit(credit.bytes());
             }
-            case BranchAnsweredDecoder.TEMPLATE_ID -> {
-                BranchAnsweredDecoder answer = new BranchAnsweredDecoder().wrap(frame.buffer(), body, length, version);
-                session(answer.session()).script().onBranchAnswered(answer.request(), answer.code());
+            case BranchResponseDecoder.TEMPLATE_ID -> {
+                BranchResponseDecoder response =
+                        new BranchResponseDecoder().wrap(frame.buffer(), body, length, version);
+                session(response.session()).script().onBranchResponse(response.request(), response.code());
             }
             case ResponseDecoder.TEMPLATE_ID -> {
                 ResponseDecoder response = new ResponseDecoder().wrap(frame.buffer(), body, length, version);

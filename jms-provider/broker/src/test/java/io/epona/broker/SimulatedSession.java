@@ -32,7 +32,7 @@ final class SimulatedSession {
     private final SessionScript script;
 
     private WireClient wire;
-    private int answersAwaited;
+    private int responsesAwaited;
     private int recoverRequest;
     private long sendCredit;
     private int credit;
@@ -88,17 +88,17 @@ final class SimulatedSession {
         wire = newWire;
         recoverRequest = 0;
         credit = 0;
-        answersAwaited = 2;
+        responsesAwaited = 2;
         wire.openSession(number, producerId);
         long[][] named = held.entrySet().stream()
                 .map(each -> new long[] {each.getKey(), each.getValue().messageNumber()})
                 .toArray(long[][]::new);
         lastDelivery = isResumed ? Math.max(1, lastDelivery) : 0;
-        wire.openConsumer(number, number, source.place(), lastDelivery + 1, named, 0);
+        wire.openConsumer(number, number, source.source(), lastDelivery + 1, named, 0);
     }
 
     boolean isOpen() {
-        return answersAwaited == 0;
+        return responsesAwaited == 0;
     }
 
     void onSessionOpened(SessionOpenedDecoder opened) throws IOException {
@@ -107,7 +107,7 @@ final class SimulatedSession {
         if (opened.rejected().hasNext()) {
             throw new AssertionError("rejected: " + this);
         }
-        answersAwaited--;
+        responsesAwaited--;
     }
 
     void onConsumerOpened(ConsumerOpenedDecoder opened) {
@@ -123,7 +123,7 @@ final class SimulatedSession {
         }
         held.values().forEach(each -> each.message().keep(this));
         client.ledger().add(source);
-        answersAwaited--;
+        responsesAwaited--;
     }
 
     /** Grants credit for a few more messages. */
@@ -227,11 +227,11 @@ final class SimulatedSession {
      *
      * @param isAll whether to release the settled ones too
      */
-    void giveBack(boolean isAll) {
+    void requeue(boolean isAll) {
         for (Iterator<Held> each = held.values().iterator(); each.hasNext(); ) {
             Held delivery = each.next();
             if (isAll || delivery.settledBy() == 0) {
-                delivery.message().giveBack(this);
+                delivery.message().requeue(this);
                 each.remove();
             }
         }

@@ -67,13 +67,13 @@ class WireAuthenticationTest {
                         .wrap(challenge.buffer(), challenge.body(), challenge.blockLength(), challenge.version())
                         .serverFirst(),
                 (salt, iterations) -> ScramKeys.derive(password.toCharArray(), salt, iterations));
-        WireClient.Frame answer = client.prove(proof).read();
-        if (answer.template() != AuthenticatedDecoder.TEMPLATE_ID) {
-            assertEquals(ErrorCode.AUTHENTICATION_FAILED, code(answer));
+        WireClient.Frame response = client.prove(proof).read();
+        if (response.template() != AuthenticatedDecoder.TEMPLATE_ID) {
+            assertEquals(ErrorCode.AUTHENTICATION_FAILED, code(response));
             return null;
         }
         String signature = new AuthenticatedDecoder()
-                .wrap(answer.buffer(), answer.body(), answer.blockLength(), answer.version())
+                .wrap(response.buffer(), response.body(), response.blockLength(), response.version())
                 .serverFinal();
         scram.checkServer(signature);
         return signature;
@@ -107,7 +107,7 @@ class WireAuthenticationTest {
     }
 
     @Test
-    void shouldAnswerNoRequestBeforeAuthentication() throws Exception {
+    void shouldServeNoRequestBeforeAuthentication() throws Exception {
         try (WireClient client = connect()) {
             assertEnded(ErrorCode.PROTOCOL_VIOLATION, client.openSession(1, 1));
         }

@@ -154,16 +154,16 @@ public final class WireClient implements AutoCloseable {
     WireClient resumeQueueConsumer(
             int session, int consumer, String queue, long nextDeliveryId, long[][] held, long heldMore)
             throws IOException {
-        return openConsumer(session, consumer, Place.queue(queue), nextDeliveryId, held, heldMore);
+        return openConsumer(session, consumer, ConsumerSource.queue(queue), nextDeliveryId, held, heldMore);
     }
 
     /** The kind of subscription. */
     record Terms(boolean isDurable, boolean isShared, boolean isNoLocal) {}
 
     /** The queue or subscription that a consumer reads. */
-    record Place(DestinationKind kind, String destination, String subscription, String selector, Terms terms) {
-        static Place queue(String name) {
-            return new Place(DestinationKind.QUEUE, name, "", "", new Terms(false, false, false));
+    record ConsumerSource(DestinationKind kind, String destination, String subscription, String selector, Terms terms) {
+        static ConsumerSource queue(String name) {
+            return new ConsumerSource(DestinationKind.QUEUE, name, "", "", new Terms(false, false, false));
         }
     }
 
@@ -173,14 +173,15 @@ public final class WireClient implements AutoCloseable {
      * @param nextDeliveryId 1 for a new one
      * @param held pairs of delivery id and message number
      */
-    WireClient openConsumer(int session, int consumer, Place place, long nextDeliveryId, long[][] held, long heldMore)
+    WireClient openConsumer(
+            int session, int consumer, ConsumerSource source, long nextDeliveryId, long[][] held, long heldMore)
             throws IOException {
         OpenConsumerEncoder frame = new OpenConsumerEncoder();
         frame.wrapAndApplyHeader(buffer, 0, header)
                 .request(100 + consumer)
                 .session(session)
                 .consumer(consumer)
-                .destinationKind(place.kind())
+                .destinationKind(source.kind())
                 .nextDeliveryId(nextDeliveryId)
                 .heldMore(heldMore)
                 .priority(0)
@@ -188,16 +189,16 @@ public final class WireClient implements AutoCloseable {
         frame.flags()
                 .clear()
                 .resumed(nextDeliveryId > 1)
-                .durable(place.terms().isDurable())
-                .shared(place.terms().isShared())
-                .noLocal(place.terms().isNoLocal());
+                .durable(source.terms().isDurable())
+                .shared(source.terms().isShared())
+                .noLocal(source.terms().isNoLocal());
         OpenConsumerEncoder.HeldEncoder group = frame.heldCount(held.length);
         for (long[] delivery : held) {
             group.next().deliveryId(delivery[0]).messageNumber(delivery[1]);
         }
-        frame.destination(place.destination())
-                .subscription(place.subscription())
-                .selector(place.selector());
+        frame.destination(source.destination())
+                .subscription(source.subscription())
+                .selector(source.selector());
         return write(frame.encodedLength());
     }
 
@@ -228,8 +229,8 @@ public final class WireClient implements AutoCloseable {
     WireClient openTopicConsumer(
             int session, int consumer, String topic, String subscription, String selector, Terms terms)
             throws IOException {
-        Place place = new Place(DestinationKind.TOPIC, topic, subscription, selector, terms);
-        return openConsumer(session, consumer, place, 1, new long[0][], 0);
+        ConsumerSource source = new ConsumerSource(DestinationKind.TOPIC, topic, subscription, selector, terms);
+        return openConsumer(session, consumer, source, 1, new long[0][], 0);
     }
 
     /** Requests the first messages of a queue, or the next page of a snapshot. */

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import io.epona.buffer.NioBuffer;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
-import io.epona.protocol.wire.BranchAnsweredDecoder;
 import io.epona.protocol.wire.BranchEnd;
+import io.epona.protocol.wire.BranchResponseDecoder;
 import io.epona.protocol.wire.BranchStart;
 import io.epona.protocol.wire.BranchVerb;
 import io.epona.protocol.wire.BranchesListedDecoder;
@@ -201,7 +201,7 @@ class WireLimitsTest {
                 .formatId(formatId)
                 .globalId("g");
         socket.send(frame);
-        return new BranchAnsweredDecoder()
+        return new BranchResponseDecoder()
                 .wrapAndApplyHeader(last(socket.take()), 0, new MessageHeaderDecoder())
                 .code();
     }

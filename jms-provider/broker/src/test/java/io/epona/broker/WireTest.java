@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.AcknowledgeConfirmedDecoder;
-import io.epona.protocol.wire.BrowseAnsweredDecoder;
+import io.epona.protocol.wire.BrowseResponseDecoder;
 import io.epona.protocol.wire.BrowsedDecoder;
 import io.epona.protocol.wire.ConsumerOpenedDecoder;
 import io.epona.protocol.wire.DeliveryDecoder;
@@ -217,12 +217,12 @@ class WireTest {
                 BrowsedDecoder message =
                         new BrowsedDecoder().wrap(frame.buffer(), frame.body(), frame.blockLength(), frame.version());
                 text.append(message.messageNumber() - before).append(' ');
-            } else if (frame.template() == BrowseAnsweredDecoder.TEMPLATE_ID) {
-                BrowseAnsweredDecoder answer = new BrowseAnsweredDecoder()
+            } else if (frame.template() == BrowseResponseDecoder.TEMPLATE_ID) {
+                BrowseResponseDecoder response = new BrowseResponseDecoder()
                         .wrap(frame.buffer(), frame.body(), frame.blockLength(), frame.version());
-                long after = answer.afterMessage() == 0 ? 0 : answer.afterMessage() - before;
-                return text + "| last=" + Math.min(6, answer.lastMessage() - before) + " after=" + after + " complete="
-                        + answer.complete();
+                long after = response.afterMessage() == 0 ? 0 : response.afterMessage() - before;
+                return text + "| last=" + Math.min(6, response.lastMessage() - before) + " after=" + after
+                        + " complete=" + response.complete();
             }
         }
     }

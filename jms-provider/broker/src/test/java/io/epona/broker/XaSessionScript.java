@@ -113,14 +113,14 @@ final class XaSessionScript implements SessionScript {
     }
 
     @Override
-    public void onBranchAnswered(long answered, int code) {
-        if (answered != request) {
+    public void onBranchResponse(long respondedRequest, int code) {
+        if (respondedRequest != request) {
             return;
         }
         client.onRemembered();
-        branch.onAnswered(code);
+        branch.onResponse(code);
         if (branch.phase() == Phase.ROLLED_BACK) {
-            branch.consumed().forEach(each -> each.giveBack(session));
+            branch.consumed().forEach(each -> each.requeue(session));
         }
         session.release(branchCount);
         if (branch.phase() != Phase.PREPARED) {
@@ -130,7 +130,7 @@ final class XaSessionScript implements SessionScript {
 
     @Override
     public void vanish() {
-        session.giveBack(false);
+        session.requeue(false);
         if (branch != null && branch.phase() != Phase.WORKING) {
             client.ledger().addUndecided(branch);
         }

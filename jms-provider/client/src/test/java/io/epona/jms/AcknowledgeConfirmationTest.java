@@ -107,7 +107,7 @@ class AcknowledgeConfirmationTest {
             return null;
         });
         awaitDealtWith("AskConfirmed session=1 sequence=1");
-        broker.answer(AcknowledgeDecoder.TEMPLATE_ID);
+        broker.respondTo(AcknowledgeDecoder.TEMPLATE_ID);
 
         broker.cut();
 

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.jms.FakeBroker.BrowseAnswer;
+import io.epona.jms.FakeBroker.BrowsePage;
 import io.epona.jms.destination.EponaQueue;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
@@ -39,8 +39,8 @@ class BrowseTest {
         return new EponaConnectionFactory(broker.uri(options)).createConnection();
     }
 
-    private void answer(boolean isWhole, boolean isComplete, long... numbers) {
-        broker.browseAnswers.add(new BrowseAnswer(isWhole, isComplete, numbers));
+    private void addPage(boolean isWhole, boolean isComplete, long... numbers) {
+        broker.browsePages.add(new BrowsePage(isWhole, isComplete, numbers));
     }
 
     private static String text(Object message) throws JMSException {
@@ -50,10 +50,10 @@ class BrowseTest {
     @Test
     void shouldRequestPagesUntilTheLastOne() throws JMSException {
         try (Connection connection = connect("prefetchMessages=2")) {
-            answer(true, false);
-            answer(true, false, 1, 2);
-            answer(true, false);
-            answer(true, true, 7);
+            addPage(true, false);
+            addPage(true, false, 1, 2);
+            addPage(true, false);
+            addPage(true, true, 7);
             Enumeration<?> messages =
                     connection.createSession().createBrowser(ORDERS, "a = 1").getEnumeration();
 
@@ -72,16 +72,16 @@ class BrowseTest {
     @Test
     void shouldNotRepeatMessagesAfterATruncatedResponse() throws Exception {
         try (Connection connection = connect("prefetchMessages=3")) {
-            answer(true, false);
-            answer(true, false, 1);
-            answer(false, false, 2, 3);
+            addPage(true, false);
+            addPage(true, false, 1);
+            addPage(false, false, 2, 3);
             Enumeration<?> messages =
                     connection.createSession().createBrowser(ORDERS).getEnumeration();
             assertEquals("m1", text(messages.nextElement()));
             CompletableFuture<Boolean> more = CompletableFuture.supplyAsync(messages::hasMoreElements);
             broker.awaitCount("Browse", 3);
 
-            answer(true, true, 2, 3, 4);
+            addPage(true, true, 2, 3, 4);
             broker.cut();
 
             assertTrue(more.get(10, TimeUnit.SECONDS));
@@ -115,8 +115,8 @@ class BrowseTest {
     @Test
     void shouldEndWhenTheConnectionFailsPermanently() throws Exception {
         try (Connection connection = connect("prefetchMessages=1&resumeTimeoutMs=1")) {
-            answer(true, false);
-            answer(true, false, 1);
+            addPage(true, false);
+            addPage(true, false, 1);
             Enumeration<?> messages =
                     connection.createSession().createBrowser(ORDERS).getEnumeration();
             assertEquals("m1", text(messages.nextElement()));

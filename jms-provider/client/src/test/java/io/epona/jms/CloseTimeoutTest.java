@@ -243,7 +243,7 @@ class CloseTimeoutTest {
         });
         broker.awaitCount("CloseSession", 1);
 
-        broker.answerDeferred();
+        broker.respondToDeferred();
 
         assertEquals("EPONA-5002", Await.result(opening));
         Await.result(close);
@@ -266,7 +266,7 @@ class CloseTimeoutTest {
         });
         broker.awaitCount("CloseSession", 1);
 
-        broker.answer(CloseSessionDecoder.TEMPLATE_ID).cut();
+        broker.respondTo(CloseSessionDecoder.TEMPLATE_ID).cut();
 
         Await.result(close);
         broker.awaitCount("CloseSession", 1);
@@ -292,9 +292,9 @@ class CloseTimeoutTest {
             session.close();
             return null;
         });
-        broker.answer(AcknowledgeDecoder.TEMPLATE_ID).answer(CloseConsumerDecoder.TEMPLATE_ID);
+        broker.respondTo(AcknowledgeDecoder.TEMPLATE_ID).respondTo(CloseConsumerDecoder.TEMPLATE_ID);
 
-        broker.answerDeferred();
+        broker.respondToDeferred();
 
         Await.result(close);
         broker.await("CloseConsumer consumer=2 deliveredTo=0");

@@ -62,8 +62,8 @@ class CompressionNegotiationTest {
         });
         broker.await("Send session=1 transacted=0 sequence=1 compressed");
         broker.acceptsCompression = false;
-        broker.session = new FakeBroker.SessionAnswer(0, TEXT.length(), Map.of());
-        broker.answer(SendDecoder.TEMPLATE_ID);
+        broker.session = new FakeBroker.SessionState(0, TEXT.length(), Map.of());
+        broker.respondTo(SendDecoder.TEMPLATE_ID);
 
         broker.cut();
 

@@ -44,7 +44,7 @@ class DuringOutageTest {
         assertTrue(EponaJms.isConnected(connection));
         cut();
         assertFalse(EponaJms.isConnected(connection));
-        broker.answerDeferred();
+        broker.respondToDeferred();
         Await.await(() -> EponaJms.isConnected(connection), "connected again");
         connection.close();
         assertFalse(EponaJms.isConnected(connection));
@@ -68,14 +68,14 @@ class DuringOutageTest {
         cut();
         CompletableFuture<String> commit = Await.startBlocked(
                 () -> assertThrows(JMSException.class, session::commit).getErrorCode());
-        broker.ignore(OpenSessionDecoder.TEMPLATE_ID).answerDeferred();
+        broker.ignore(OpenSessionDecoder.TEMPLATE_ID).respondToDeferred();
         broker.awaitCount("OpenSession", 1);
         CompletableFuture<Object> close = Await.startBlocked(() -> {
             session.close();
             return null;
         });
 
-        broker.answer(OpenSessionDecoder.TEMPLATE_ID).cut();
+        broker.respondTo(OpenSessionDecoder.TEMPLATE_ID).cut();
 
         Await.result(close);
         assertEquals("EPONA-5002", Await.result(commit));

@@ -47,20 +47,20 @@ import java.util.concurrent.CopyOnWriteArrayList;
  */
 public final class FakeBroker implements AutoCloseable {
     /** The broker's state for a session that is being opened. */
-    record SessionAnswer(long lastSequence, long creditBytes, Map<Long, ErrorCode> rejected, long unknownTo) {
-        SessionAnswer(long lastSequence, long creditBytes, Map<Long, ErrorCode> rejected) {
+    record SessionState(long lastSequence, long creditBytes, Map<Long, ErrorCode> rejected, long unknownTo) {
+        SessionState(long lastSequence, long creditBytes, Map<Long, ErrorCode> rejected) {
             this(lastSequence, creditBytes, rejected, 0);
         }
     }
 
     /** A page of browsed messages, by message number. {@code isWhole}: whether the closing frame is sent too. */
-    record BrowseAnswer(boolean isWhole, boolean isComplete, long... messageNumbers) {}
+    record BrowsePage(boolean isWhole, boolean isComplete, long... messageNumbers) {}
 
     /** A delivery to send to the client. */
     record FakeDelivery(long consumer, long id, long messageNumber, int count, boolean isPersistent, byte[] message) {}
 
     final List<String> frames = new CopyOnWriteArrayList<>();
-    volatile SessionAnswer session = new SessionAnswer(0, 1_000_000, Map.of());
+    volatile SessionState session = new SessionState(0, 1_000_000, Map.of());
     volatile List<Long> refusedDeliveries = List.of();
     /** Whether to report that the reservation of a reopened consumer's unacknowledged messages has expired. */
     volatile boolean hasHoldEnded;
@@ -72,15 +72,15 @@ public final class FakeBroker implements AutoCloseable {
     volatile int protocolVersion = Protocol.VERSION;
     volatile boolean acceptsCompression = true;
     /** Responses to browse requests, in order. */
-    final Queue<BrowseAnswer> browseAnswers = new ConcurrentLinkedQueue<>();
+    final Queue<BrowsePage> browsePages = new ConcurrentLinkedQueue<>();
     /** The error with which to reject the handshake; null to accept it. */
     volatile ErrorCode helloRefusal;
 
-    private final Set<Integer> unanswered = ConcurrentHashMap.newKeySet();
+    private final Set<Integer> ignored = ConcurrentHashMap.newKeySet();
     /** Guarded by the deferred responses, as is responding. */
     private final Set<Integer> deferred = new HashSet<>();
 
-    private final Queue<Runnable> deferredAnswers = new ArrayDeque<>();
+    private final Queue<Runnable> deferredResponses = new ArrayDeque<>();
     private final Map<Integer, ErrorCode> refused = new ConcurrentHashMap<>();
     private final ServerSocket server;
     /** Request id of the consumer being opened. */
@@ -116,28 +116,28 @@ public final class FakeBroker implements AutoCloseable {
 
     /** Records frames of this template without responding. */
     FakeBroker ignore(int templateId) {
-        unanswered.add(templateId);
+        ignored.add(templateId);
         return this;
     }
 
-    FakeBroker answer(int templateId) {
-        unanswered.remove(templateId);
+    FakeBroker respondTo(int templateId) {
+        ignored.remove(templateId);
         return this;
     }
 
-    /** Defers responses to frames of this template until {@link #answerDeferred} is called. */
+    /** Defers responses to frames of this template until {@link #respondToDeferred} is called. */
     FakeBroker defer(int templateId) {
-        synchronized (deferredAnswers) {
+        synchronized (deferredResponses) {
             deferred.add(templateId);
         }
         return this;
     }
 
-    void answerDeferred() {
-        synchronized (deferredAnswers) {
+    void respondToDeferred() {
+        synchronized (deferredResponses) {
             deferred.clear();
-            for (Runnable answer = deferredAnswers.poll(); answer != null; answer = deferredAnswers.poll()) {
-                answer.run();
+            for (Runnable response = deferredResponses.poll(); response != null; response = deferredResponses.poll()) {
+                response.run();
             }
         }
     }
@@ -221,20 +221,20 @@ public final class FakeBroker implements AutoCloseable {
         for (NioBuffer frame = from.read(); frame != null; frame = from.read()) {
             int template = new MessageHeaderDecoder().wrap(frame, 0).templateId();
             // Decide before the test sees the frame, so that its later changes apply only to later frames.
-            boolean isAnswered = !unanswered.contains(template);
+            boolean isResponding = !ignored.contains(template);
             frames.add(FrameText.of(frame));
             NioBuffer received = frame;
-            synchronized (deferredAnswers) {
+            synchronized (deferredResponses) {
                 if (deferred.contains(template)) {
-                    deferredAnswers.add(() -> answer(from, template, received));
-                } else if (isAnswered) {
-                    answer(from, template, frame);
+                    deferredResponses.add(() -> respondTo(from, template, received));
+                } else if (isResponding) {
+                    respondTo(from, template, frame);
                 }
             }
         }
     }
 
-    private void answer(FakePeer to, int template, NioBuffer frame) {
+    private void respondTo(FakePeer to, int template, NioBuffer frame) {
         MessageHeaderDecoder header = new MessageHeaderDecoder();
         switch (template) {
             case HelloDecoder.TEMPLATE_ID -> greet(to, new HelloDecoder().wrapAndApplyHeader(frame, 0, header));
@@ -301,15 +301,15 @@ public final class FakeBroker implements AutoCloseable {
         if (isRefused(to, BrowseDecoder.TEMPLATE_ID, browse.request())) {
             return;
         }
-        BrowseAnswer answer = browseAnswers.poll();
-        if (answer == null) {
+        BrowsePage response = browsePages.poll();
+        if (response == null) {
             return;
         }
-        for (long number : answer.messageNumbers()) {
+        for (long number : response.messageNumbers()) {
             to.browsed(browse.request(), browse.session(), number);
         }
-        if (answer.isWhole()) {
-            to.browseAnswered(browse.request(), browse.session(), answer);
+        if (response.isWhole()) {
+            to.browseResponse(browse.request(), browse.session(), response);
         }
     }
 

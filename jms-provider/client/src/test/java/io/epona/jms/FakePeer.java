@@ -6,7 +6,7 @@ import io.epona.protocol.MessageBatch;
 import io.epona.protocol.MessageChecksum;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.AcknowledgeConfirmedEncoder;
-import io.epona.protocol.wire.BrowseAnsweredEncoder;
+import io.epona.protocol.wire.BrowseResponseEncoder;
 import io.epona.protocol.wire.BrowsedEncoder;
 import io.epona.protocol.wire.ConsumerOpenedEncoder;
 import io.epona.protocol.wire.DeliveryEncoder;
@@ -145,18 +145,18 @@ final class FakePeer {
         write(disconnect.encodedLength());
     }
 
-    synchronized void sessionOpened(long request, long session, FakeBroker.SessionAnswer answer) {
+    synchronized void sessionOpened(long request, long session, FakeBroker.SessionState response) {
         SessionOpenedEncoder opened =
                 new SessionOpenedEncoder().wrapAndApplyHeader(buffer, Protocol.LENGTH_PREFIX, header);
         opened.request(request)
                 .session(session)
-                .lastSequence(answer.lastSequence())
-                .creditBytes(answer.creditBytes())
-                .unknownTo(answer.unknownTo())
+                .lastSequence(response.lastSequence())
+                .creditBytes(response.creditBytes())
+                .unknownTo(response.unknownTo())
                 .retentionMs(Protocol.MIN_PRODUCER_RETENTION_MS);
         SessionOpenedEncoder.RejectedEncoder rejected =
-                opened.rejectedCount(answer.rejected().size());
-        for (Map.Entry<Long, ErrorCode> each : answer.rejected().entrySet()) {
+                opened.rejectedCount(response.rejected().size());
+        for (Map.Entry<Long, ErrorCode> each : response.rejected().entrySet()) {
             rejected.next().sequence(each.getKey()).code(each.getValue().number());
         }
         write(opened.encodedLength());
@@ -222,17 +222,17 @@ final class FakePeer {
         write(browsed.encodedLength());
     }
 
-    synchronized void browseAnswered(long request, long session, FakeBroker.BrowseAnswer answer) {
-        BrowseAnsweredEncoder answered =
-                new BrowseAnsweredEncoder().wrapAndApplyHeader(buffer, Protocol.LENGTH_PREFIX, header);
-        long[] numbers = answer.messageNumbers();
-        answered.request(request)
+    synchronized void browseResponse(long request, long session, FakeBroker.BrowsePage response) {
+        BrowseResponseEncoder encoder =
+                new BrowseResponseEncoder().wrapAndApplyHeader(buffer, Protocol.LENGTH_PREFIX, header);
+        long[] numbers = response.messageNumbers();
+        encoder.request(request)
                 .session(session)
-                .complete((short) (answer.isComplete() ? 1 : 0))
+                .complete((short) (response.isComplete() ? 1 : 0))
                 .priority((short) 4)
                 .lastMessage(99)
                 .afterMessage(numbers.length == 0 ? 0 : numbers[numbers.length - 1]);
-        write(answered.encodedLength());
+        write(encoder.encodedLength());
     }
 
     synchronized void deliver(FakeBroker.FakeDelivery delivery) {

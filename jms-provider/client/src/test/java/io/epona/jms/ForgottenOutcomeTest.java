@@ -62,7 +62,7 @@ class ForgottenOutcomeTest implements CompletionListener {
             producer.send(session.createMessage(), this);
         }
         broker.awaitCount("Send", 4);
-        broker.session = new FakeBroker.SessionAnswer(4, 1_000_000, Map.of(3L, ErrorCode.RESOURCES_EXHAUSTED), 2);
+        broker.session = new FakeBroker.SessionState(4, 1_000_000, Map.of(3L, ErrorCode.RESOURCES_EXHAUSTED), 2);
 
         broker.cut();
 
@@ -75,8 +75,8 @@ class ForgottenOutcomeTest implements CompletionListener {
     @Test
     void shouldReportAForgottenCommitAsUnknownUntilARollback() throws Exception {
         Session session = open(Session.SESSION_TRANSACTED, "clientId=c");
-        CompletableFuture<Object> commit = startUnansweredCommit(session);
-        broker.session = new FakeBroker.SessionAnswer(1, 1_000_000, Map.of(), 1);
+        CompletableFuture<Object> commit = startPendingCommit(session);
+        broker.session = new FakeBroker.SessionState(1, 1_000_000, Map.of(), 1);
 
         broker.cut();
 
@@ -92,15 +92,15 @@ class ForgottenOutcomeTest implements CompletionListener {
     void shouldReportARejectedCommitEvenIfTheRecoverTimesOut() throws Exception {
         Session session = open(Session.SESSION_TRANSACTED, "requestTimeoutMs=2000");
         broker.defer(RecoverDecoder.TEMPLATE_ID);
-        CompletableFuture<Object> commit = startUnansweredCommit(session);
+        CompletableFuture<Object> commit = startPendingCommit(session);
 
         broker.peer().sendRejected(1, 1, ErrorCode.RESOURCES_EXHAUSTED);
 
         assertThrows(TransactionRolledBackException.class, () -> Await.result(commit));
-        broker.answerDeferred();
+        broker.respondToDeferred();
     }
 
-    private CompletableFuture<Object> startUnansweredCommit(Session session) throws JMSException {
+    private CompletableFuture<Object> startPendingCommit(Session session) throws JMSException {
         broker.ignore(CommitDecoder.TEMPLATE_ID);
         session.createProducer(ORDERS).send(session.createMessage());
         CompletableFuture<Object> commit = Await.start(() -> {

@@ -11,7 +11,6 @@ import io.epona.protocol.wire.ConsumerCreditDecoder;
 import io.epona.protocol.wire.CreateTemporaryDecoder;
 import io.epona.protocol.wire.DeleteTemporaryDecoder;
 import io.epona.protocol.wire.DisconnectDecoder;
-import io.epona.protocol.wire.GiveBackDecoder;
 import io.epona.protocol.wire.HeartbeatDecoder;
 import io.epona.protocol.wire.HeldMoreDecoder;
 import io.epona.protocol.wire.HelloDecoder;
@@ -21,6 +20,7 @@ import io.epona.protocol.wire.MessageHeaderDecoder;
 import io.epona.protocol.wire.OpenConsumerDecoder;
 import io.epona.protocol.wire.OpenSessionDecoder;
 import io.epona.protocol.wire.RecoverDecoder;
+import io.epona.protocol.wire.ReleaseDecoder;
 import io.epona.protocol.wire.ResumeCompleteDecoder;
 import io.epona.protocol.wire.SendDecoder;
 import io.epona.protocol.wire.UnsubscribeDecoder;
@@ -67,7 +67,7 @@ final class FrameText {
             case AcknowledgeDecoder.TEMPLATE_ID ->
                 acknowledge(new AcknowledgeDecoder().wrap(frame, BODY, block, version));
             case LookDecoder.TEMPLATE_ID -> look(new LookDecoder().wrap(frame, BODY, block, version));
-            case GiveBackDecoder.TEMPLATE_ID -> giveBack(new GiveBackDecoder().wrap(frame, BODY, block, version));
+            case ReleaseDecoder.TEMPLATE_ID -> release(new ReleaseDecoder().wrap(frame, BODY, block, version));
             case RecoverDecoder.TEMPLATE_ID -> recover(new RecoverDecoder().wrap(frame, BODY, block, version));
             case CommitDecoder.TEMPLATE_ID -> commit(new CommitDecoder().wrap(frame, BODY, block, version));
             case BrowseDecoder.TEMPLATE_ID -> browse(new BrowseDecoder().wrap(frame, BODY, block, version));
@@ -156,10 +156,10 @@ final class FrameText {
         return "Look consumer=" + look.consumer() + " endsCredit=" + look.endsCredit();
     }
 
-    private static String giveBack(GiveBackDecoder giveBack) {
+    private static String release(ReleaseDecoder release) {
         StringJoiner ranges = new StringJoiner(",");
-        String start = "GiveBack consumer=" + giveBack.consumer();
-        for (GiveBackDecoder.RangesDecoder range : giveBack.ranges()) {
+        String start = "Release consumer=" + release.consumer();
+        for (ReleaseDecoder.RangesDecoder range : release.ranges()) {
             ranges.add(range.from() + "-" + range.to());
         }
         return start + " ranges=" + ranges;

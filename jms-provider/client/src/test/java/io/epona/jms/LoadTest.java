@@ -110,13 +110,13 @@ class LoadTest {
     }
 
     @Test
-    void shouldKeepAndReloadMessagesOfAnUnansweredLoad() throws JMSException {
+    void shouldKeepAndReloadMessagesOfAPendingLoad() throws JMSException {
         broker.ignore(LoadDecoder.TEMPLATE_ID);
         consume();
         broker.deliver(1, 1);
         broker.awaitCount("Load", 1);
         assertEquals(List.of(), heard);
-        broker.answer(LoadDecoder.TEMPLATE_ID);
+        broker.respondTo(LoadDecoder.TEMPLATE_ID);
 
         broker.cut();
 
@@ -127,12 +127,12 @@ class LoadTest {
     }
 
     @Test
-    void shouldForgetWhatAnUnansweredLoadHasMoved() throws JMSException {
+    void shouldForgetWhatAPendingLoadHasMoved() throws JMSException {
         broker.ignore(LoadDecoder.TEMPLATE_ID);
         consume();
         broker.deliver(1, 1);
         broker.awaitCount("Load", 1);
-        broker.answer(LoadDecoder.TEMPLATE_ID);
+        broker.respondTo(LoadDecoder.TEMPLATE_ID);
         broker.refusedDeliveries = List.of(1L);
 
         broker.cut();
@@ -166,11 +166,11 @@ class LoadTest {
         consume();
         broker.deliver(1, 1);
         broker.await("AskConfirmed session=1 sequence=1");
-        broker.answer(AcknowledgeDecoder.TEMPLATE_ID).defer(OpenConsumerDecoder.TEMPLATE_ID);
+        broker.respondTo(AcknowledgeDecoder.TEMPLATE_ID).defer(OpenConsumerDecoder.TEMPLATE_ID);
 
         broker.cut();
         broker.await("Acknowledge session=1 sequence=1 ranges=2:1-1");
-        broker.answerDeferred();
+        broker.respondToDeferred();
 
         broker.await("ResumeComplete");
         broker.await("CloseConsumer consumer=2 deliveredTo=1");

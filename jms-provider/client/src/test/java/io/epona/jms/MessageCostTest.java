@@ -87,7 +87,7 @@ class MessageCostTest implements CompletionListener {
         broker.awaitCount("Send ", 2 * COUNT);
 
         // The client resends them all at once. The first time, the frames depend on when its event loop runs.
-        broker.answer(SendDecoder.TEMPLATE_ID).cut();
+        broker.respondTo(SendDecoder.TEMPLATE_ID).cut();
         broker.awaitCount("Send ", 2 * COUNT);
 
         assertBatched();

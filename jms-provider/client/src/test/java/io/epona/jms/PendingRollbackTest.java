@@ -49,7 +49,7 @@ class PendingRollbackTest {
 
     @AfterEach
     void close() throws Exception {
-        broker.answerDeferred();
+        broker.respondToDeferred();
         connection.close();
         broker.close();
     }
@@ -61,21 +61,21 @@ class PendingRollbackTest {
             return null;
         });
 
-        broker.answerDeferred();
+        broker.respondToDeferred();
 
         Await.result(commit);
         assertEquals(List.of(), broker.starting("Commit"));
     }
 
     @Test
-    void shouldNotSendBeforeItIsAnswered() throws Exception {
+    void shouldNotSendBeforeItsResponse() throws Exception {
         CompletableFuture<Object> send = Await.startBlocked(() -> {
             producer.send(session.createMessage());
             return null;
         });
         assertEquals(List.of(), broker.starting("Send"));
 
-        broker.answerDeferred();
+        broker.respondToDeferred();
 
         Await.result(send);
         session.commit();

@@ -95,7 +95,7 @@ class ResumeConsumerTest {
         broker.deliver(1, 1, 2);
         assertEquals("m1", receive());
         broker.awaitCount("Acknowledge", 1);
-        broker.answer(AcknowledgeDecoder.TEMPLATE_ID);
+        broker.respondTo(AcknowledgeDecoder.TEMPLATE_ID);
 
         broker.cut();
 
@@ -213,7 +213,7 @@ class ResumeConsumerTest {
 
         broker.cut();
 
-        broker.await("GiveBack consumer=1 ranges=2-3");
+        broker.await("Release consumer=1 ranges=2-3");
         broker.await("ResumeComplete");
         assertNull(consumer.receiveNoWait());
         session.commit();
@@ -243,8 +243,8 @@ class ResumeConsumerTest {
 
     @Test
     void shouldRepeatACommitThatTheBrokerLacks() throws Exception {
-        CompletableFuture<Object> commit = commitUnanswered();
-        broker.answer(CommitDecoder.TEMPLATE_ID);
+        CompletableFuture<Object> commit = startPendingCommit();
+        broker.respondTo(CommitDecoder.TEMPLATE_ID);
 
         broker.cut();
 
@@ -258,8 +258,8 @@ class ResumeConsumerTest {
 
     @Test
     void shouldNotRepeatACommitThatTheBrokerHas() throws Exception {
-        CompletableFuture<Object> commit = commitUnanswered();
-        broker.session = new FakeBroker.SessionAnswer(1, 1_000_000, Map.of());
+        CompletableFuture<Object> commit = startPendingCommit();
+        broker.session = new FakeBroker.SessionState(1, 1_000_000, Map.of());
 
         broker.cut();
 
@@ -270,8 +270,8 @@ class ResumeConsumerTest {
 
     @Test
     void shouldVoidACommitWhoseMessageWasReassigned() throws Exception {
-        CompletableFuture<Object> commit = commitUnanswered();
-        broker.answer(CommitDecoder.TEMPLATE_ID).refusedDeliveries = List.of(1L);
+        CompletableFuture<Object> commit = startPendingCommit();
+        broker.respondTo(CommitDecoder.TEMPLATE_ID).refusedDeliveries = List.of(1L);
 
         broker.cut();
 
@@ -283,19 +283,19 @@ class ResumeConsumerTest {
 
     @Test
     void shouldVoidACommitWhoseMessageWasReassignedInAnInterruptedResume() throws Exception {
-        CompletableFuture<Object> commit = commitUnanswered();
-        broker.answer(CommitDecoder.TEMPLATE_ID).refusedDeliveries = List.of(1L);
+        CompletableFuture<Object> commit = startPendingCommit();
+        broker.respondTo(CommitDecoder.TEMPLATE_ID).refusedDeliveries = List.of(1L);
         broker.ignore(OpenSessionDecoder.TEMPLATE_ID);
         broker.cut();
         broker.awaitCount("OpenConsumer", 1);
-        broker.answer(OpenSessionDecoder.TEMPLATE_ID);
+        broker.respondTo(OpenSessionDecoder.TEMPLATE_ID);
 
         broker.cut();
 
         assertThrows(TransactionRolledBackException.class, () -> Await.result(commit));
     }
 
-    private CompletableFuture<Object> commitUnanswered() throws JMSException {
+    private CompletableFuture<Object> startPendingCommit() throws JMSException {
         consume(Session.SESSION_TRANSACTED);
         session.createProducer(ORDERS).send(session.createTextMessage("1"));
         broker.deliver(1, 1);
@@ -355,11 +355,11 @@ class ResumeConsumerTest {
             return null;
         });
         broker.awaitCount("Commit", 1);
-        broker.defer(OpenConsumerDecoder.TEMPLATE_ID).session = new FakeBroker.SessionAnswer(1, 1_000_000, Map.of());
+        broker.defer(OpenConsumerDecoder.TEMPLATE_ID).session = new FakeBroker.SessionState(1, 1_000_000, Map.of());
 
         broker.cut();
         assertNull(Await.result(commit));
-        broker.answerDeferred();
+        broker.respondToDeferred();
 
         broker.await("ResumeComplete");
         broker.await("CloseConsumer consumer=1 deliveredTo=1");
@@ -377,12 +377,12 @@ class ResumeConsumerTest {
             return null;
         });
         broker.awaitCount("Commit", 1);
-        broker.answer(CommitDecoder.TEMPLATE_ID).defer(OpenConsumerDecoder.TEMPLATE_ID).session =
-                new FakeBroker.SessionAnswer(1, 1_000_000, Map.of());
+        broker.respondTo(CommitDecoder.TEMPLATE_ID).defer(OpenConsumerDecoder.TEMPLATE_ID).session =
+                new FakeBroker.SessionState(1, 1_000_000, Map.of());
 
         broker.cut();
         assertNull(Await.result(acknowledgement));
-        broker.answerDeferred();
+        broker.respondToDeferred();
 
         broker.await("ResumeComplete");
         broker.await("CloseConsumer consumer=1 deliveredTo=1");

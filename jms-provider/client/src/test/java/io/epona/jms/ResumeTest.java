@@ -96,8 +96,8 @@ class ResumeTest {
             producer.send(session.createTextMessage("m" + i), listener("m" + i));
         }
         broker.awaitCount("Send", 4);
-        broker.answer(SendDecoder.TEMPLATE_ID);
-        broker.session = new FakeBroker.SessionAnswer(2, 1_000_000, Map.of(2L, ErrorCode.RESOURCES_EXHAUSTED));
+        broker.respondTo(SendDecoder.TEMPLATE_ID);
+        broker.session = new FakeBroker.SessionState(2, 1_000_000, Map.of(2L, ErrorCode.RESOURCES_EXHAUSTED));
 
         broker.cut();
 
@@ -116,7 +116,7 @@ class ResumeTest {
         producer.send(session.createTextMessage("m1"), listener("m1"));
         producer.send(session.createTextMessage("m2"), listener("m2"));
         broker.awaitCount("Send", 2);
-        broker.session = new FakeBroker.SessionAnswer(0, 1, Map.of());
+        broker.session = new FakeBroker.SessionState(0, 1, Map.of());
         broker.cut();
         broker.awaitCount("Send", 1);
         assertEquals(List.of(), broker.starting("ResumeComplete"));
@@ -141,7 +141,7 @@ class ResumeTest {
         producer.setDeliveryMode(DeliveryMode.NON_PERSISTENT);
         producer.send(session.createTextMessage("m2"), listener("m2"));
         broker.await("Send session=1 transacted=0 sequence=2");
-        broker.answer(SendDecoder.TEMPLATE_ID);
+        broker.respondTo(SendDecoder.TEMPLATE_ID);
         broker.runId = 2;
 
         broker.cut();
@@ -160,7 +160,7 @@ class ResumeTest {
             return null;
         });
         broker.awaitCount("Send", 1);
-        broker.answer(SendDecoder.TEMPLATE_ID);
+        broker.respondTo(SendDecoder.TEMPLATE_ID);
 
         broker.cut();
 
@@ -168,12 +168,12 @@ class ResumeTest {
     }
 
     @Test
-    void shouldRetryUnansweredRequests() throws Exception {
+    void shouldRetryPendingRequests() throws Exception {
         Session session = connection.createSession();
         broker.ignore(OpenConsumerDecoder.TEMPLATE_ID);
         CompletableFuture<Object> open = Await.start(() -> session.createConsumer(ORDERS));
         broker.awaitCount("OpenConsumer", 1);
-        broker.answer(OpenConsumerDecoder.TEMPLATE_ID);
+        broker.respondTo(OpenConsumerDecoder.TEMPLATE_ID);
 
         broker.cut();
 
@@ -191,7 +191,7 @@ class ResumeTest {
         });
         broker.await("Unsubscribe subscription=s");
         broker.refuse(UnsubscribeDecoder.TEMPLATE_ID, ErrorCode.NO_SUCH_SUBSCRIPTION)
-                .answer(UnsubscribeDecoder.TEMPLATE_ID);
+                .respondTo(UnsubscribeDecoder.TEMPLATE_ID);
 
         broker.cut();
 

@@ -35,7 +35,7 @@ class SendDuringOutageTest {
 
     @AfterEach
     void close() throws Exception {
-        broker.answerDeferred();
+        broker.respondToDeferred();
         connection.close();
         broker.close();
     }
@@ -76,7 +76,7 @@ class SendDuringOutageTest {
         send("3");
         assertEquals(List.of(), outcomes);
 
-        broker.answerDeferred();
+        broker.respondToDeferred();
 
         awaitOutcomes("1", "2", "3");
         assertEquals(
@@ -95,7 +95,7 @@ class SendDuringOutageTest {
         send("2");
         awaitOutcomes("1", "2");
 
-        broker.answerDeferred();
+        broker.respondToDeferred();
         session.commit();
 
         assertEquals(
@@ -108,7 +108,7 @@ class SendDuringOutageTest {
 
     @Test
     void shouldWaitForReconnectWhenTheBufferIsFull() throws Exception {
-        broker.session = new FakeBroker.SessionAnswer(0, 1, Map.of());
+        broker.session = new FakeBroker.SessionState(0, 1, Map.of());
         open(Session.AUTO_ACKNOWLEDGE);
         cut();
         send("exceeds the room");
@@ -117,9 +117,9 @@ class SendDuringOutageTest {
             return null;
         });
         assertFalse(late.isDone());
-        broker.session = new FakeBroker.SessionAnswer(0, 1_000_000, Map.of());
+        broker.session = new FakeBroker.SessionState(0, 1_000_000, Map.of());
 
-        broker.answerDeferred();
+        broker.respondToDeferred();
 
         Await.result(late);
         awaitOutcomes("exceeds the room", "late");
@@ -131,8 +131,8 @@ class SendDuringOutageTest {
         cut();
         send("1");
         send("2");
-        broker.session = new FakeBroker.SessionAnswer(0, 1, Map.of());
-        broker.answerDeferred();
+        broker.session = new FakeBroker.SessionState(0, 1, Map.of());
+        broker.respondToDeferred();
         broker.awaitCount("Send", 1);
 
         send("3");

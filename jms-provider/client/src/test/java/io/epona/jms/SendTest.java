@@ -187,7 +187,7 @@ class SendTest {
     /** One message may exceed the credit, the next has to wait. */
     private void useUpCredit(String options) throws JMSException {
         connection.close();
-        broker.session = new FakeBroker.SessionAnswer(0, 1, Map.of());
+        broker.session = new FakeBroker.SessionState(0, 1, Map.of());
         broker.frames.clear();
         open(options);
         producer.send(session.createTextMessage("exceeds the credit"));
@@ -203,7 +203,7 @@ class SendTest {
         assertTrue(Thread.interrupted());
         assertEquals("EPONA-5005", e.getErrorCode());
         broker.await("Send session=1 transacted=0 sequence=1");
-        broker.answer(SendDecoder.TEMPLATE_ID);
+        broker.respondTo(SendDecoder.TEMPLATE_ID);
         producer.send(session.createTextMessage("y"));
     }
 

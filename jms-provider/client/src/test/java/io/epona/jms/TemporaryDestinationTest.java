@@ -67,7 +67,7 @@ class TemporaryDestinationTest {
         CompletableFuture<Void> deletion = CompletableFuture.runAsync(() -> assertDoesNotThrow(queue::delete));
         broker.awaitCount("DeleteTemporary", 1);
         broker.refuse(DeleteTemporaryDecoder.TEMPLATE_ID, ErrorCode.INVALID_DESTINATION)
-                .answer(DeleteTemporaryDecoder.TEMPLATE_ID);
+                .respondTo(DeleteTemporaryDecoder.TEMPLATE_ID);
 
         broker.cut();
 

@@ -149,7 +149,7 @@ class BackpressureTest {
     }
 
     @Test
-    void shouldAnswerEveryFrameOfAClientThatReadsItsReceiptsLate() throws Exception {
+    void shouldRespondToEveryFrameOfAClientThatReadsItsReceiptsLate() throws Exception {
         RawClient client = connectWithSmallBuffer();
         String receipt = "r".repeat(20_000);
         String frames = frame("BEGIN", "", "transaction:t", "receipt:" + receipt) + frame("ABORT", "", "transaction:t");

@@ -20,7 +20,7 @@ final class MachineProbe {
     private static final int FILE_LENGTH = 16 * 1024 * 1024;
     private static final int SYNCS = 3_000;
     private static final int ROUND_TRIPS = 20_000;
-    private static final int ANSWER_LENGTH = 16;
+    private static final int RESPONSE_LENGTH = 16;
 
     private MachineProbe() {}
 
@@ -46,17 +46,17 @@ final class MachineProbe {
         Histogram times = new Histogram(SIGNIFICANT_DIGITS);
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 Socket client = new Socket(server.getInetAddress(), server.getLocalPort())) {
-            Thread peer = new Thread(() -> answer(server, length), "loopback-peer");
+            Thread peer = new Thread(() -> respond(server, length), "loopback-peer");
             peer.start();
             client.setTcpNoDelay(true);
             OutputStream out = client.getOutputStream();
             DataInputStream in = new DataInputStream(client.getInputStream());
             byte[] question = new byte[length];
-            byte[] answer = new byte[ANSWER_LENGTH];
+            byte[] response = new byte[RESPONSE_LENGTH];
             for (int i = 0; i < 2 * ROUND_TRIPS; i++) {
                 long startNs = System.nanoTime();
                 out.write(question);
-                in.readFully(answer);
+                in.readFully(response);
                 if (i >= ROUND_TRIPS) {
                     times.recordValue(System.nanoTime() - startNs);
                 }
@@ -67,14 +67,14 @@ final class MachineProbe {
         return times;
     }
 
-    private static void answer(ServerSocket server, int length) {
+    private static void respond(ServerSocket server, int length) {
         try (Socket socket = server.accept()) {
             socket.setTcpNoDelay(true);
             DataInputStream in = new DataInputStream(socket.getInputStream());
             byte[] question = new byte[length];
             while (true) {
                 in.readFully(question);
-                socket.getOutputStream().write(new byte[ANSWER_LENGTH]);
+                socket.getOutputStream().write(new byte[RESPONSE_LENGTH]);
             }
         } catch (EOFException e) {
             // The other side has finished measuring.

@@ -34,7 +34,7 @@ public final class SegmentBlockCache {
         long segmentBase = catalog.base(segment);
         long start = segmentBase + (position - segmentBase) / BLOCK_LENGTH * BLOCK_LENGTH;
         long end = Math.min(start + BLOCK_LENGTH, segmentBase + catalog.length(segment));
-        Block block = place(start);
+        Block block = blockAt(start);
         boolean isStale = block.limit < end && block.limit < durablePosition;
         if (block.start != start || isStale) {
             load(block, segment, start, end, durablePosition);
@@ -43,7 +43,7 @@ public final class SegmentBlockCache {
         return block;
     }
 
-    private Block place(long start) {
+    private Block blockAt(long start) {
         int first = (int) (start / BLOCK_LENGTH % setCount) * WAYS;
         int best = first;
         for (int i = first; i < first + WAYS; i++) {

@@ -155,14 +155,14 @@ final class SearchBenchmarkCommand implements Callable<Integer> {
         URI uri = URI.create("http://127.0.0.1:" + port + "/api/messages/find?destination=queue://perf_stock&" + key
                 + "=" + URLEncoder.encode(value, StandardCharsets.UTF_8));
         long startNs = System.nanoTime();
-        HttpResponse<String> answer =
+        HttpResponse<String> response =
                 client.send(HttpRequest.newBuilder(uri).timeout(TIMEOUT).build(), HttpResponse.BodyHandlers.ofString());
         long tookNs = System.nanoTime() - startNs;
-        if (!answer.body().replace(" ", "").contains("\"total\":" + expected + ",")) {
+        if (!response.body().replace(" ", "").contains("\"total\":" + expected + ",")) {
             throw new PerfCommandException(
                     PerfExitCode.NOT_VERIFIED,
                     "unexpected number of search results: " + key + "=" + value + " expected=" + expected + " answer="
-                            + answer.body(),
+                            + response.body(),
                     null);
         }
         return tookNs;

@@ -74,7 +74,7 @@ final class WorkloadOptions {
             names = {"--queues", "--destinations"},
             defaultValue = "1",
             description = "Number of queues or topics (default: ${DEFAULT-VALUE}).")
-    private int places;
+    private int destinationCount;
 
     @Option(
             names = "--size",
@@ -228,7 +228,7 @@ final class WorkloadOptions {
             return new BenchmarkWorkload(
                     new ProducerSettings(producers, ratePerS, window, transaction, !isNonPersistent, limit),
                     new ConsumerSettings(consumers, chosen, settled, !usesReceive && !settlesItself, usesSelectors),
-                    new BenchmarkDestinationSettings(isTopic, places, isPartitioned),
+                    new BenchmarkDestinationSettings(isTopic, destinationCount, isPartitioned),
                     new MessageSettings(
                             MessageSizeDistribution.parse(size), priorities, groups, hotPercent, customers, body),
                     durations(),

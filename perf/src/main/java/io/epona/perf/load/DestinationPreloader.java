@@ -38,13 +38,17 @@ public final class DestinationPreloader {
      * @return the ids of that many evenly spaced messages
      */
     public static List<String> fill(
-            ConnectionSupplier connector, DestinationSupplier place, MessageSupplier recipe, long count, int samples)
+            ConnectionSupplier connector,
+            DestinationSupplier destination,
+            MessageSupplier recipe,
+            long count,
+            int samples)
             throws JMSException {
         List<String> ids = new ArrayList<>();
         Connection connection = connector.connect();
         try {
             Session session = connection.createSession(Session.SESSION_TRANSACTED);
-            MessageProducer producer = session.createProducer(place.of(session));
+            MessageProducer producer = session.createProducer(destination.of(session));
             for (long number = 0; number < count; number++) {
                 Message message = recipe.make(session, number);
                 producer.send(message);

@@ -26,10 +26,10 @@ final class MessageHeader {
     }
 
     /** Writes a stamp at the start of a body. */
-    static void write(ByteBuffer body, int run, int producer, int place, long sequence, long intendedNs) {
+    static void write(ByteBuffer body, int run, int producer, int destination, long sequence, long intendedNs) {
         body.putInt(0, run)
                 .putInt(4, producer)
-                .putInt(8, place)
+                .putInt(8, destination)
                 .putInt(12, body.limit())
                 .putLong(16, sequence)
                 .putLong(24, intendedNs);

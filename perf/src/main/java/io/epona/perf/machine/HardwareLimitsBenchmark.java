@@ -105,14 +105,14 @@ public final class HardwareLimitsBenchmark {
         }
     }
 
-    private Histogram loopback(Step beforeAnswer) throws IOException {
+    private Histogram loopback(Step beforeResponse) throws IOException {
         InetAddress loopback = InetAddress.getLoopbackAddress();
         try (ServerSocket server = new ServerSocket(0, 1, loopback);
                 Socket near = new Socket(loopback, server.getLocalPort());
                 Socket far = server.accept()) {
             near.setTcpNoDelay(true);
             far.setTcpNoDelay(true);
-            Thread echo = echo(far, beforeAnswer);
+            Thread echo = echo(far, beforeResponse);
             DataInputStream in = new DataInputStream(near.getInputStream());
             DataOutputStream out = new DataOutputStream(near.getOutputStream());
             byte[] message = new byte[MESSAGE_LENGTH];
@@ -203,14 +203,14 @@ public final class HardwareLimitsBenchmark {
         return nowNs;
     }
 
-    private static Thread echo(Socket socket, Step beforeAnswer) {
+    private static Thread echo(Socket socket, Step beforeResponse) {
         Thread thread = new Thread(
                 () -> {
                     byte[] message = new byte[MESSAGE_LENGTH];
                     try (socket) {
                         InputStream in = socket.getInputStream();
                         while (in.readNBytes(message, 0, MESSAGE_LENGTH) == MESSAGE_LENGTH) {
-                            beforeAnswer.run();
+                            beforeResponse.run();
                             socket.getOutputStream().write(message);
                         }
                     } catch (IOException e) {

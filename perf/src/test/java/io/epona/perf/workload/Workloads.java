@@ -7,7 +7,7 @@ import java.util.List;
 public record Workloads(
         ProducerSettings producerSettings,
         ConsumerSettings consuming,
-        BenchmarkDestinationSettings places,
+        BenchmarkDestinationSettings destinationSettings,
         MessageSettings messageSettings,
         DurationSettings durations,
         boolean isXa) {
@@ -24,17 +24,18 @@ public record Workloads(
 
     /** The workload. */
     public BenchmarkWorkload build() {
-        return new BenchmarkWorkload(producerSettings, consuming, places, messageSettings, durations, isXa, 0);
+        return new BenchmarkWorkload(
+                producerSettings, consuming, destinationSettings, messageSettings, durations, isXa, 0);
     }
 
     /** Replaces the producer settings. */
     public Workloads with(ProducerSettings other) {
-        return new Workloads(other, consuming, places, messageSettings, durations, isXa);
+        return new Workloads(other, consuming, destinationSettings, messageSettings, durations, isXa);
     }
 
     /** Replaces the consumer settings. */
     public Workloads with(ConsumerSettings other) {
-        return new Workloads(producerSettings, other, places, messageSettings, durations, isXa);
+        return new Workloads(producerSettings, other, destinationSettings, messageSettings, durations, isXa);
     }
 
     /** Replaces the destinations. */
@@ -44,12 +45,12 @@ public record Workloads(
 
     /** Replaces the message content. */
     public Workloads with(MessageSettings other) {
-        return new Workloads(producerSettings, consuming, places, other, durations, isXa);
+        return new Workloads(producerSettings, consuming, destinationSettings, other, durations, isXa);
     }
 
     /** Replaces the span. */
     public Workloads with(DurationSettings other) {
-        return new Workloads(producerSettings, consuming, places, messageSettings, other, isXa);
+        return new Workloads(producerSettings, consuming, destinationSettings, messageSettings, other, isXa);
     }
 
     /** Uses XA transactions of this many messages for both producers and consumers. */
@@ -57,7 +58,7 @@ public record Workloads(
         return new Workloads(
                 new ProducerSettings(1, 0, 0, batch, true, 0),
                 new ConsumerSettings(1, Acknowledge.TRANSACTED, batch, false, false),
-                places,
+                destinationSettings,
                 messageSettings,
                 durations,
                 true);

@@ -178,10 +178,10 @@ class HeaderFieldsTest extends ConformanceTest {
         Session session = session();
         Message request = session.createMessage();
         Message receivedRequest = sendAndReceive(session, request);
-        Message answer = session.createMessage();
-        answer.setJMSCorrelationID(receivedRequest.getJMSMessageID());
+        Message reply = session.createMessage();
+        reply.setJMSCorrelationID(receivedRequest.getJMSMessageID());
 
-        assertEquals(request.getJMSMessageID(), sendAndReceive(session, answer).getJMSCorrelationID());
+        assertEquals(request.getJMSMessageID(), sendAndReceive(session, reply).getJMSCorrelationID());
     }
 
     @Test

@@ -44,22 +44,22 @@ class TemporaryDestinationTest extends ConformanceTest {
     }
 
     @Test
-    void shouldBeAddressesForAnswers() throws Exception {
+    void shouldBeAddressesForReplies() throws Exception {
         Queue requests = queue();
         Session asking = session();
-        TemporaryQueue answers = asking.createTemporaryQueue();
+        TemporaryQueue replies = asking.createTemporaryQueue();
         TextMessage request = asking.createTextMessage("question");
-        request.setJMSReplyTo(answers);
+        request.setJMSReplyTo(replies);
         asking.createProducer(requests).send(request);
-        Session answering = session();
-        Message received = receive(answering.createConsumer(requests));
-        assertEquals(answers, received.getJMSReplyTo());
-        TextMessage answer = answering.createTextMessage("answer");
-        answer.setJMSCorrelationID(received.getJMSMessageID());
+        Session responding = session();
+        Message received = receive(responding.createConsumer(requests));
+        assertEquals(replies, received.getJMSReplyTo());
+        TextMessage reply = responding.createTextMessage("answer");
+        reply.setJMSCorrelationID(received.getJMSMessageID());
 
-        answering.createProducer(received.getJMSReplyTo()).send(answer);
+        responding.createProducer(received.getJMSReplyTo()).send(reply);
 
-        Message got = receive(asking.createConsumer(answers));
+        Message got = receive(asking.createConsumer(replies));
         assertEquals(request.getJMSMessageID(), got.getJMSCorrelationID());
     }
 
@@ -172,36 +172,36 @@ class TemporaryDestinationTest extends ConformanceTest {
     }
 
     @Test
-    void shouldLetARequestorWaitForTheAnswer() throws Exception {
+    void shouldLetARequestorWaitForTheReply() throws Exception {
         Queue queue = queue();
-        answer(queue);
+        reply(queue);
         QueueConnection connection = closing(provider().queueConnectionFactory().createQueueConnection());
         connection.start();
         QueueSession session = connection.createQueueSession(false, Session.AUTO_ACKNOWLEDGE);
         QueueRequestor requestor = new QueueRequestor(session, queue);
 
-        TextMessage answer = (TextMessage) requestor.request(session.createTextMessage("question"));
+        TextMessage reply = (TextMessage) requestor.request(session.createTextMessage("question"));
 
-        assertEquals("answer to question", answer.getText());
+        assertEquals("answer to question", reply.getText());
         requestor.close();
     }
 
     @Test
-    void shouldLetARequestorOfATopicWaitForTheAnswer() throws Exception {
+    void shouldLetARequestorOfATopicWaitForTheReply() throws Exception {
         Topic topic = topic();
-        answer(topic);
+        reply(topic);
         TopicConnection connection = closing(provider().topicConnectionFactory().createTopicConnection());
         connection.start();
         TopicSession session = connection.createTopicSession(false, Session.AUTO_ACKNOWLEDGE);
         TopicRequestor requestor = new TopicRequestor(session, topic);
 
-        TextMessage answer = (TextMessage) requestor.request(session.createTextMessage("question"));
+        TextMessage reply = (TextMessage) requestor.request(session.createTextMessage("question"));
 
-        assertEquals("answer to question", answer.getText());
+        assertEquals("answer to question", reply.getText());
         requestor.close();
     }
 
-    private void answer(jakarta.jms.Destination requests) throws JMSException {
+    private void reply(jakarta.jms.Destination requests) throws JMSException {
         Session session = session();
         session.createConsumer(requests).setMessageListener(request -> {
             try {

@@ -199,10 +199,10 @@ class ConsumerTest extends ConformanceTest {
     void shouldUseTheSessionInItsListener() throws Exception {
         Session session = session(Session.SESSION_TRANSACTED);
         Queue queue = queue();
-        Queue answers = queue();
+        Queue replies = queue();
         session.createConsumer(queue).setMessageListener(message -> {
             try {
-                send(session, answers, "answer to " + text(message));
+                send(session, replies, "answer to " + text(message));
                 session.commit();
             } catch (JMSException e) {
                 throw new AssertionError(e);
@@ -211,7 +211,7 @@ class ConsumerTest extends ConformanceTest {
 
         send(session(), queue, "question");
 
-        assertEquals("answer to question", receiveText(session().createConsumer(answers)));
+        assertEquals("answer to question", receiveText(session().createConsumer(replies)));
     }
 
     @Test

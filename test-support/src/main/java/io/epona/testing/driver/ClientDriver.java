@@ -50,7 +50,7 @@ public interface ClientDriver {
     List<ObservedDelivery> takeDeliveries();
 
     /** Returns a delivery that the application has not seen, perhaps because it had expired at the client. */
-    void giveBack(ObservedDelivery delivery, boolean isExpired);
+    void release(ObservedDelivery delivery, boolean isExpired);
 
     /** Forgets deliveries whose messages no longer exist. */
     void forget(List<ObservedDelivery> deliveries);

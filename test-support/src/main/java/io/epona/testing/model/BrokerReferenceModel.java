@@ -137,7 +137,7 @@ public final class BrokerReferenceModel {
                 disconnected.add(consumer.session().client());
             }
             consumers.close(consumer, List.of());
-            consumer.held().forEach(consumers::giveBack);
+            consumer.held().forEach(consumers::requeue);
         }
         topology.delete(modelDestinationName);
         transactions.onDeleted(modelDestinationName);
@@ -187,7 +187,7 @@ public final class BrokerReferenceModel {
         for (int client : lostClients) {
             for (ModelConsumer consumer : consumers.ofClient(client)) {
                 consumer.held.forEach(copy -> copy.isMarked = true);
-                consumer.held().forEach(consumers::giveBack);
+                consumer.held().forEach(consumers::requeue);
             }
             replaceClient(client);
         }

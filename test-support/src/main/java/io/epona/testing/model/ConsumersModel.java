@@ -123,17 +123,17 @@ public final class ConsumersModel {
         consumer.isClosed = true;
         consumer.credit = 0;
         source.consumers.remove(consumer);
-        consumer.held().stream().filter(copy -> !seen.contains(copy)).forEach(this::giveBack);
+        consumer.held().stream().filter(copy -> !seen.contains(copy)).forEach(this::requeue);
         if (source.spec != null && !source.isDurable() && source.consumers.isEmpty()) {
             source.inDeliveryOrder().stream()
                     .filter(copy -> copy.holder != null)
-                    .forEach(this::giveBack);
+                    .forEach(this::requeue);
             topology.remove(source);
         }
     }
 
     /** Requeues a message that the application has not seen. */
-    public void giveBack(ModelMessageCopy copy) {
+    public void requeue(ModelMessageCopy copy) {
         lifecycle.requeue(copy, MessageLifecycleModel.Return.UNSEEN);
     }
 

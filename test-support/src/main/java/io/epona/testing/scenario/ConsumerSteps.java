@@ -209,7 +209,7 @@ final class ConsumerSteps {
         }
     }
 
-    static void giveBack(RunContext run) {
+    static void release(RunContext run) {
         ModelMessageCopy copy = run.pick(openConsumers(run).stream().flatMap(consumer -> consumer.held().stream()));
         if (copy == null) {
             return;
@@ -217,8 +217,8 @@ final class ConsumerSteps {
         long expirationMs = copy.message().expirationMs();
         boolean isExpired = expirationMs != 0 && expirationMs <= run.faults.nowMs() && run.oneIn(2);
         run.note((isExpired ? "expire " : "give back ") + copy.delivery());
-        run.clients.giveBack(copy.delivery(), isExpired);
-        run.model.consumers().giveBack(copy);
+        run.clients.release(copy.delivery(), isExpired);
+        run.model.consumers().requeue(copy);
     }
 
     /** A connection consumer gets one message of a group at a time, which the others here do not; so no group is loaded. */

@@ -18,7 +18,7 @@ enum OperationKind {
     CLOSE_CONSUMER(4, ConsumerSteps::close),
     RECEIVE(20, ConsumerSteps::receive),
     GRANT_CREDIT(6, ConsumerSteps::grantCredit, ModelTestFeature.PREFETCH),
-    GIVE_BACK(3, ConsumerSteps::giveBack, ModelTestFeature.PREFETCH),
+    RELEASE(3, ConsumerSteps::release, ModelTestFeature.PREFETCH),
     LOAD(2, ConsumerSteps::load, ModelTestFeature.CONNECTION_CONSUMERS),
     BROWSE(3, ConsumerSteps::browse),
     UNSUBSCRIBE(1, ConsumerSteps::unsubscribe, ModelTestFeature.TOPICS),

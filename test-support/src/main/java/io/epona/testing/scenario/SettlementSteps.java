@@ -116,7 +116,7 @@ final class SettlementSteps {
         run.model.transactions().rollBack(session, seen);
         if (session.mode() != ModelSessionId.Mode.XA) {
             for (ModelConsumer consumer : run.model.consumers().of(session)) {
-                consumer.held().forEach(run.model.consumers()::giveBack);
+                consumer.held().forEach(run.model.consumers()::requeue);
                 consumer.setCredit(0);
             }
         }

@@ -210,7 +210,7 @@ class BrokerReferenceModelTest {
         consumer.setCredit(4);
         settle(grouped("m1", 1), grouped("m2", 1), grouped("m3", 1), seen("m4", ORDERS, 1, Map.of()));
         List<ModelMessageCopy> held = new ArrayList<>(consumer.held());
-        model.consumers().giveBack(held.remove(2));
+        model.consumers().requeue(held.remove(2));
         model.transactions().rollBack(SESSION, held);
         consumer.setCredit(4);
         settle();

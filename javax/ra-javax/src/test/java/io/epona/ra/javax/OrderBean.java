@@ -27,9 +27,9 @@ public class OrderBean implements MessageListener {
     @Override
     public void onMessage(Message order) {
         try {
-            String answer = order.getBody(String.class) + " delivery=" + order.getIntProperty("JMSXDeliveryCount")
+            String reply = order.getBody(String.class) + " delivery=" + order.getIntProperty("JMSXDeliveryCount")
                     + " jms=" + context.getMetaData().getJMSVersion();
-            context.createProducer().send(order.getJMSReplyTo(), answer);
+            context.createProducer().send(order.getJMSReplyTo(), reply);
             if (order.getBooleanProperty("rollback") && !order.getJMSRedelivered()) {
                 container.setRollbackOnly();
             }

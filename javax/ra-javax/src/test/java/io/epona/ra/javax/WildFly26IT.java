@@ -24,7 +24,7 @@ class WildFly26IT {
 
     private JMSContext context;
     private JMSProducer producer;
-    private JMSConsumer answers;
+    private JMSConsumer replies;
 
     @Deployment(testable = false)
     static WebArchive application() {
@@ -38,7 +38,7 @@ class WildFly26IT {
         context = new EponaConnectionFactory(System.getProperty("epona.brokerUrl")).createContext();
         Queue replyTo = context.createTemporaryQueue();
         producer = context.createProducer().setJMSReplyTo(replyTo);
-        answers = context.createConsumer(replyTo);
+        replies = context.createConsumer(replyTo);
     }
 
     @AfterEach
@@ -47,28 +47,28 @@ class WildFly26IT {
     }
 
     @Test
-    void shouldDeliverToABeanThatAnswersThroughTheInjectedContext() {
+    void shouldDeliverToABeanThatRepliesThroughTheInjectedContext() {
         producer.send(context.createQueue("orders"), "a horse");
 
-        assertEquals("a horse delivery=1 jms=2.0", answers.receiveBody(String.class, TIMEOUT_MS));
+        assertEquals("a horse delivery=1 jms=2.0", replies.receiveBody(String.class, TIMEOUT_MS));
     }
 
     @Test
-    void shouldDiscardTheAnswerAndRedeliverAfterRollback() {
+    void shouldDiscardTheReplyAndRedeliverAfterRollback() {
         producer.setProperty("rollback", true).send(context.createQueue("orders"), "a cart");
 
-        assertEquals("a cart delivery=2 jms=2.0", answers.receiveBody(String.class, TIMEOUT_MS));
+        assertEquals("a cart delivery=2 jms=2.0", replies.receiveBody(String.class, TIMEOUT_MS));
     }
 
     /** The bean subscribes in the background, so the first publications may have no subscriber. */
     @Test
     void shouldDeliverToADurableSubscriberThatUsesTheDefaultFactory() {
-        String answer = null;
-        for (int i = 0; answer == null && i < TIMEOUT_MS / POLL_MS; i++) {
+        String reply = null;
+        for (int i = 0; reply == null && i < TIMEOUT_MS / POLL_MS; i++) {
             producer.send(context.createTopic("news"), "a foal");
-            answer = answers.receiveBody(String.class, POLL_MS);
+            reply = replies.receiveBody(String.class, POLL_MS);
         }
 
-        assertEquals("a foal", answer);
+        assertEquals("a foal", reply);
     }
 }

@@ -18,7 +18,7 @@ import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;
 import io.epona.journal.JournalFailedException;
 import io.epona.protocol.ErrorCode;
-import io.epona.protocol.text.Beginning;
+import io.epona.protocol.text.StartPosition;
 import io.epona.protocol.wire.DestinationKind;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -179,11 +179,11 @@ public final class SubscriptionSeekHandler {
                             + subscription.queue().lockedCount());
         }
         long after = request.get(() -> catchUp.locate(subscription.topic(), from));
-        if (from == Beginning.NOW) {
+        if (from == StartPosition.NOW) {
             catchUp.seekToEnd(subscription);
             request.doneWhenDurable();
         } else {
-            catchUp.seek(subscription, after, from != Beginning.OLDEST, gap -> respondToSeek(request, gap));
+            catchUp.seek(subscription, after, from != StartPosition.OLDEST, gap -> respondToSeek(request, gap));
         }
         request.authorizer()
                 .audit("sought", "destination", topic, "clientId", clientId, "subscription", name, "from", from);

@@ -160,9 +160,9 @@ public final class BrokerRecovery implements JournalRecoveryHandler {
             apply(type, buffer, offset, position);
             logStart.onEffect(type, buffer, offset);
         } catch (RuntimeException e) {
-            String place = position == 0 ? "checkpoint (without it, the log is read)" : "log";
+            String location = position == 0 ? "checkpoint (without it, the log is read)" : "log";
             throw new IllegalStateException(
-                    "cannot apply effect: recordType=" + type + " position=" + position + " in=" + place + " cause="
+                    "cannot apply effect: recordType=" + type + " position=" + position + " in=" + location + " cause="
                             + e.getMessage(),
                     e);
         }

@@ -74,8 +74,8 @@ public final class LargeTransactionRecovery {
     private void add(DirectBuffer buffer, int offset, long position) {
         added.wrap(PendingAddedDecoder.TEMPLATE_ID, buffer, offset);
         LargeTransaction transaction = transaction(added.transaction());
-        long place = added.number();
-        transaction.resumeAfter(place);
+        long ordinal = added.number();
+        transaction.resumeAfter(ordinal);
         if (!added.isSpilled()) {
             int length = added.stored().size();
             bodies.restoreReference(added);
@@ -84,10 +84,10 @@ public final class LargeTransactionRecovery {
             long dueMs = message.dueMs();
             MessageQueue messages = transaction.part(added.destination()).messages();
             int traits = QueueEntryAttributes.of(1, false, 0);
-            messages.recovery().restore(place, position, length, priority, message.expirationMs(), dueMs, traits);
+            messages.recovery().restore(ordinal, position, length, priority, message.expirationMs(), dueMs, traits);
             long group = groups.groupOf(message);
             if (group != MessageGroupKey.NONE) {
-                messages.recovery().restoreGroup(place, priority, group);
+                messages.recovery().restoreGroup(ordinal, priority, group);
             }
         }
     }

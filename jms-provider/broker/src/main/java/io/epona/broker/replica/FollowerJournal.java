@@ -82,7 +82,7 @@ final class FollowerJournal {
 
     /** Checks that a batch continues this journal, and moves to its first effect. */
     private LastCommittedJournalBatch follow(
-            Place batchId, DirectBuffer buffer, int offset, int length, long logPosition) {
+            BatchId batchId, DirectBuffer buffer, int offset, int length, long logPosition) {
         if (!tail.isEmpty()) {
             batch.wrap(buffer, offset, length);
             tail.match(batch);
@@ -97,7 +97,7 @@ final class FollowerJournal {
      *
      * @throws NodeResyncRequiredException if it does not continue this journal; then nothing of it is applied
      */
-    void onBatch(Place batchId, DirectBuffer buffer, int offset, int length, long logPosition) {
+    void onBatch(BatchId batchId, DirectBuffer buffer, int offset, int length, long logPosition) {
         if (batchId.compareTo(progress.batchId()) <= 0) {
             // After a restart, batches that the journal already has are delivered again.
             return;
@@ -134,7 +134,7 @@ final class FollowerJournal {
     }
 
     /** A position up to which the leader has dropped the log with this batch; -1 if that is nothing new. */
-    private long endOf(Place dropped) {
+    private long endOf(BatchId dropped) {
         long indexed = progress.batchIndex().takeUpTo(dropped);
         if (indexed < 0) {
             return finder.endUpTo(dropped);

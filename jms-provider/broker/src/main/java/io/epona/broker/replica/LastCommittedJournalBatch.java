@@ -7,9 +7,9 @@ package io.epona.broker.replica;
  * @param clusterId 0 until the cluster has activated effects version 8
  * @param hash over the contents of all batches since then, in their order
  */
-public record LastCommittedJournalBatch(Place batchId, long logPosition, long clusterId, long hash) {
+public record LastCommittedJournalBatch(BatchId batchId, long logPosition, long clusterId, long hash) {
     /** Of a journal that has no batch of its cluster yet. */
-    public static final LastCommittedJournalBatch START = new LastCommittedJournalBatch(Place.START, 0, 0, 0);
+    public static final LastCommittedJournalBatch START = new LastCommittedJournalBatch(BatchId.START, 0, 0, 0);
 
     /**
      * The head after the next batch.
@@ -17,7 +17,7 @@ public record LastCommittedJournalBatch(Place batchId, long logPosition, long cl
      * @param link null if that batch has none
      * @throws NodeResyncRequiredException if it continues another history
      */
-    LastCommittedJournalBatch followedBy(Place nextId, ReplicationBatchHeader link, long nextPosition) {
+    LastCommittedJournalBatch followedBy(BatchId nextId, ReplicationBatchHeader link, long nextPosition) {
         boolean isContinued = link == null
                 ? clusterId == 0
                 : link.previousHash() == hash && (clusterId == 0 || clusterId == link.clusterId());

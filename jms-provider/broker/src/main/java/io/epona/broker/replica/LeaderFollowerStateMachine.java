@@ -50,7 +50,7 @@ public final class LeaderFollowerStateMachine implements Agreement.Member, AutoC
     private FollowerJournal followerJournal;
 
     private DurabilityListener broker;
-    private Place batchId = Place.START;
+    private BatchId batchId = BatchId.START;
     private int lossCount;
     /** The journal position that must be fsynced for the last snapshot, and the matching Raft log position. */
     private long snapshotEnd;
@@ -258,7 +258,7 @@ public final class LeaderFollowerStateMachine implements Agreement.Member, AutoC
     }
 
     /** The last batch that this node has. */
-    public synchronized Place batchId() {
+    public synchronized BatchId batchId() {
         return batchId;
     }
 
@@ -298,7 +298,7 @@ public final class LeaderFollowerStateMachine implements Agreement.Member, AutoC
     }
 
     @Override
-    public void onCommitted(Place committed) {
+    public void onCommitted(BatchId committed) {
         ReplicatingLeaderJournal journal = leaderJournal;
         if (journal != null) {
             journal.confirm(committed);
@@ -306,7 +306,7 @@ public final class LeaderFollowerStateMachine implements Agreement.Member, AutoC
     }
 
     @Override
-    public synchronized void onBatch(Place newBatchId, DirectBuffer batch, int offset, int length, long logPosition) {
+    public synchronized void onBatch(BatchId newBatchId, DirectBuffer batch, int offset, int length, long logPosition) {
         if (!awaitOpenJournal()) {
             return;
         } else if (leaderJournal != null) {

@@ -47,7 +47,7 @@ public final class OfflineReplicationApplier implements AutoCloseable {
      *
      * @throws NodeResyncRequiredException if it does not continue the journal
      */
-    public void apply(Place batchId, DirectBuffer batch, int length, long logPosition) {
+    public void apply(BatchId batchId, DirectBuffer batch, int length, long logPosition) {
         follower.onBatch(batchId, batch, 0, length, logPosition);
     }
 

@@ -55,7 +55,7 @@ public final class OfflineReplicationPreview {
      *
      * @throws NodeResyncRequiredException if it does not continue the journal
      */
-    public void apply(Place batchId, DirectBuffer batch, int length, long logPosition) {
+    public void apply(BatchId batchId, DirectBuffer batch, int length, long logPosition) {
         reader.wrap(batch, 0, length);
         head = head.followedBy(batchId, reader.readLink(), logPosition);
     }

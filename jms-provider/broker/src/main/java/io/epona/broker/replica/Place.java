@@ -1,20 +1,26 @@
 package io.epona.broker.replica;
 
 /**
- * Identifies a replicated batch by its leader's term and its sequence number in that term, from 1. All nodes apply
- * batches in this order.
+ * The result of {@code BrokerNode.place()}, kept for programs that call it.
+ *
+ * @deprecated use {@link BatchId}
  */
+@Deprecated
 public record Place(long term, long sequence) implements Comparable<Place> {
     /** Before all batches. */
-    public static final Place START = new Place(-1, 0);
+    public static final Place START = new Place(BatchId.START.term(), BatchId.START.sequence());
 
     @Override
     public int compareTo(Place other) {
-        return term == other.term ? Long.compare(sequence, other.sequence) : Long.compare(term, other.term);
+        return batchId().compareTo(other.batchId());
     }
 
     @Override
     public String toString() {
-        return term + "/" + sequence;
+        return batchId().toString();
+    }
+
+    private BatchId batchId() {
+        return new BatchId(term, sequence);
     }
 }

@@ -57,7 +57,7 @@ final class ReplicatingLeaderJournal implements Journal {
     private long spareCapacity;
     private boolean hasSeenRoom;
     private long sealedPosition;
-    private Place dropped = Place.START;
+    private BatchId dropped = BatchId.START;
     private int claimedType;
     private int claimedVersion;
     private int claimedLength;
@@ -165,7 +165,7 @@ final class ReplicatingLeaderJournal implements Journal {
     }
 
     private void propose() {
-        Place batchId = new Place(term, ++sequence);
+        BatchId batchId = new BatchId(term, ++sequence);
         ReplicationBatchEncoder.Content content = batch.take(
                 clock.time(), dropped, nextClusterId(), progress.head().hash());
         ReplicationBatchHeader header = content.link();
@@ -225,7 +225,7 @@ final class ReplicatingLeaderJournal implements Journal {
     }
 
     /** Reports a committed batch and all earlier ones as durable, unless it is of another term. Any thread. */
-    void confirm(Place batchId) {
+    void confirm(BatchId batchId) {
         synchronized (unconfirmed) {
             if (batchId.term() != term || batchId.sequence() <= committedSequence) {
                 return;
@@ -240,7 +240,7 @@ final class ReplicatingLeaderJournal implements Journal {
     }
 
     /** The next proposed batch is committed, and may be written. Not called once the journal is closing. */
-    void onCommitted(Place batchId, long newLogPosition) {
+    void onCommitted(BatchId batchId, long newLogPosition) {
         ProposedBatch agreed = proposed.remove();
         if (batchId.term() != term || batchId.sequence() != agreed.sequence()) {
             throw new IllegalStateException("committed batch differs from the proposed one: agreed=" + batchId
@@ -400,8 +400,8 @@ final class ReplicatingLeaderJournal implements Journal {
     /** Followers drop their segments when the next batch reports this. */
     @Override
     public void dropBefore(long position) {
-        Place indexed = progress.batchIndex().lastBefore(position);
-        Place last = indexed.equals(Place.START) ? finder.lastBefore(position) : indexed;
+        BatchId indexed = progress.batchIndex().lastBefore(position);
+        BatchId last = indexed.equals(BatchId.START) ? finder.lastBefore(position) : indexed;
         journal.dropBefore(position);
         if (last.compareTo(dropped) > 0) {
             dropped = last;

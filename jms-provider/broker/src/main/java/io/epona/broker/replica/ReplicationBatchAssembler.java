@@ -19,8 +19,8 @@ public final class ReplicationBatchAssembler {
     private static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
     private static final int STATE_LENGTH = 4 * Long.BYTES;
 
-    private long term = Place.START.term();
-    private Place last = Place.START;
+    private long term = BatchId.START.term();
+    private BatchId last = BatchId.START;
     private int nextPart;
     private final List<byte[]> fragments = new ArrayList<>();
 
@@ -28,7 +28,7 @@ public final class ReplicationBatchAssembler {
     public ReplicationBatchAssembler() {}
 
     /** Continues after a complete batch. */
-    public static ReplicationBatchAssembler after(Place batchId) {
+    public static ReplicationBatchAssembler after(BatchId batchId) {
         ReplicationBatchAssembler assembler = new ReplicationBatchAssembler();
         assembler.term = batchId.term();
         assembler.last = batchId;
@@ -49,7 +49,7 @@ public final class ReplicationBatchAssembler {
      * @param isLast whether it is the batch's last fragment
      * @return whether the next batch is complete, and can be {@linkplain #take taken}
      */
-    public boolean accept(Place batchId, int part, boolean isLast, DirectBuffer buffer, int offset, int length) {
+    public boolean accept(BatchId batchId, int part, boolean isLast, DirectBuffer buffer, int offset, int length) {
         long next = last.term() == term ? last.sequence() + 1 : 1;
         if (batchId.term() != term || batchId.sequence() != next || part != nextPart) {
             return false;
@@ -128,7 +128,7 @@ public final class ReplicationBatchAssembler {
         NioBuffer state = new NioBuffer();
         state.wrap(bytes);
         term = state.getLong(0, ORDER);
-        last = new Place(state.getLong(Long.BYTES, ORDER), state.getLong(2 * Long.BYTES, ORDER));
+        last = new BatchId(state.getLong(Long.BYTES, ORDER), state.getLong(2 * Long.BYTES, ORDER));
         nextPart = (int) state.getLong(3 * Long.BYTES, ORDER);
         fragments.clear();
         fragments.add(Arrays.copyOfRange(bytes, STATE_LENGTH, bytes.length));

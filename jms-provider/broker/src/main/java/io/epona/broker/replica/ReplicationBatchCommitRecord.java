@@ -43,7 +43,7 @@ final class ReplicationBatchCommitRecord {
         decoder.wrapAndApplyHeader(buffer, offset, headerDecoder);
         boolean isLinked = headerDecoder.version() >= ReplicationBatchHeader.SINCE_VERSION;
         return new LastCommittedJournalBatch(
-                new Place(decoder.term(), decoder.sequence()),
+                new BatchId(decoder.term(), decoder.sequence()),
                 decoder.logPosition(),
                 isLinked ? decoder.clusterId() : 0,
                 isLinked ? decoder.hash() : 0);

@@ -70,7 +70,7 @@ final class ReplicationBatchEncoder {
      *
      * @param clusterId 0 if the effects version does not allow a {@link ReplicationBatchHeader} yet
      */
-    Content take(long timeMs, Place dropped, long clusterId, long previousHash) {
+    Content take(long timeMs, BatchId dropped, long clusterId, long previousHash) {
         int recordsOffset = HEADER_LENGTH + (clusterId == 0 ? 0 : PREFIX_LENGTH + ReplicationBatchHeader.LENGTH);
         int batchLength = recordsOffset + length;
         for (int i = 0; i < longBodies.size(); i++) {

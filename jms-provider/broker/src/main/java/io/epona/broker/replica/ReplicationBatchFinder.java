@@ -17,27 +17,27 @@ final class ReplicationBatchFinder {
     private final ReplicationProgress progress;
     private final ReplicationBatchCommitRecord commitRecord = new ReplicationBatchCommitRecord();
     private final JournalRecordView view = new JournalRecordView();
-    private Place searched = Place.START;
+    private BatchId searched = BatchId.START;
 
-    private record Found(Place batchId, long position) {}
+    private record Found(BatchId batchId, long position) {}
 
     ReplicationBatchFinder(Journal journal, ReplicationProgress progress) {
         this.journal = journal;
         this.progress = progress;
     }
 
-    /** A batch that ends in the last segment before a position, or {@link Place#START}. */
-    Place lastBefore(long position) {
+    /** A batch that ends in the last segment before a position, or {@link BatchId#START}. */
+    BatchId lastBefore(long position) {
         return position <= journal.oldestPosition()
-                ? Place.START
+                ? BatchId.START
                 : firstIn(journal.segment(position - 1))
                         .filter(found -> found.position() < position)
                         .map(Found::batchId)
-                        .orElse(Place.START);
+                        .orElse(BatchId.START);
     }
 
     /** The end position of a batch up to this one, in the latest segment that has one; -1 if none is new. */
-    long endUpTo(Place batchId) {
+    long endUpTo(BatchId batchId) {
         long end = -1;
         long position = journal.oldestPosition();
         while (batchId.compareTo(searched) > 0 && position < journal.appendPosition()) {
@@ -54,7 +54,7 @@ final class ReplicationBatchFinder {
     }
 
     /** The index has answered for this batch. */
-    void skipUpTo(Place batchId) {
+    void skipUpTo(BatchId batchId) {
         searched = batchId.compareTo(searched) > 0 ? batchId : searched;
     }
 

@@ -10,7 +10,7 @@ final class ReplicationBatchIndex {
     private final ArrayDeque<Mark> marks = new ArrayDeque<>();
     private final int spacing;
 
-    private record Mark(Place batchId, long position) {}
+    private record Mark(BatchId batchId, long position) {}
 
     /** @param spacing the minimum distance between two entries, in bytes */
     ReplicationBatchIndex(int spacing) {
@@ -18,8 +18,8 @@ final class ReplicationBatchIndex {
     }
 
     /** Records the end position of the newest batch. */
-    void add(Place batchId, long position) {
-        if (batchId.equals(Place.START)) {
+    void add(BatchId batchId, long position) {
+        if (batchId.equals(BatchId.START)) {
             // The journal has become the initial state of a new cluster.
             marks.clear();
         } else if (marks.isEmpty() || position - marks.getLast().position() >= spacing) {
@@ -27,9 +27,9 @@ final class ReplicationBatchIndex {
         }
     }
 
-    /** The last indexed batch that ends before a position, or {@link Place#START}. */
-    Place lastBefore(long position) {
-        Place found = Place.START;
+    /** The last indexed batch that ends before a position, or {@link BatchId#START}. */
+    BatchId lastBefore(long position) {
+        BatchId found = BatchId.START;
         for (Mark mark : marks) {
             if (mark.position() >= position) {
                 break;
@@ -40,7 +40,7 @@ final class ReplicationBatchIndex {
     }
 
     /** Removes the entries up to and including a batch, and returns the end position of the last one, or -1. */
-    long takeUpTo(Place batchId) {
+    long takeUpTo(BatchId batchId) {
         long position = -1;
         while (!marks.isEmpty() && marks.getFirst().batchId().compareTo(batchId) <= 0) {
             position = marks.removeFirst().position();

@@ -37,8 +37,8 @@ final class ReplicationBatchReader {
     }
 
     /** The batch up to which the leader has dropped its log. */
-    Place dropped() {
-        return new Place(
+    BatchId dropped() {
+        return new BatchId(
                 batch.getLong(ReplicationBatchEncoder.DROPPED_TERM_OFFSET, ReplicationBatchEncoder.ORDER),
                 batch.getLong(ReplicationBatchEncoder.DROPPED_SEQUENCE_OFFSET, ReplicationBatchEncoder.ORDER));
     }

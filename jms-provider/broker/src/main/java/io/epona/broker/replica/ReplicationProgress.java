@@ -36,7 +36,7 @@ final class ReplicationProgress implements JournalRecoveryHandler {
         return head;
     }
 
-    Place batchId() {
+    BatchId batchId() {
         return head.batchId();
     }
 

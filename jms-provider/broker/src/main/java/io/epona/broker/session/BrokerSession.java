@@ -153,7 +153,7 @@ public final class BrokerSession implements XaParticipantSession {
 
     @Override
     public void requeue(DeliveryIdRange range) {
-        acknowledger.giveBack(range);
+        acknowledger.requeue(range);
     }
 
     /**

@@ -26,7 +26,7 @@ import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
-import io.epona.protocol.text.Beginning;
+import io.epona.protocol.text.StartPosition;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 import org.agrona.concurrent.EpochClock;
 
@@ -66,7 +66,7 @@ public final class ConsumerRequestHandler {
      *
      * @param mayReplace whether a durable subscription with another definition is replaced, or the request rejected
      * @param isAutoDelete whether a queue is to be deleted once it has neither consumers nor messages
-     * @param from the start position if a subscription is created, see {@link Beginning#position}
+     * @param from the start position if a subscription is created, see {@link StartPosition#position}
      */
     public record ConsumerKind(
             boolean isTopic,
@@ -225,24 +225,24 @@ public final class ConsumerRequestHandler {
     public void poll(BrokerConnection connection, long request, int number, boolean endsCredit) {
         BrokerConsumer consumer = connection.consumers().find(number);
         int generation = connection.generation();
-        Runnable answer = () -> {
+        Runnable respond = () -> {
             // After a resume the client resends the request.
             if (connection.generation() == generation) {
                 responses.done(connection, request);
             }
         };
         if (consumer == null || consumer.isClosed()) {
-            answer.run();
+            respond.run();
         } else if (consumer.isActive()) {
-            poll(consumer, endsCredit, answer);
+            poll(consumer, endsCredit, respond);
         } else {
             // The consumer becomes active once everything appended so far is durable.
-            responses.whenDurable(() -> poll(consumer, endsCredit, answer));
+            responses.whenDurable(() -> poll(consumer, endsCredit, respond));
         }
     }
 
-    private void poll(BrokerConsumer consumer, boolean endsCredit, Runnable answer) {
-        catchUp.afterProgress(consumer.queue(), () -> consumer.poll(endsCredit, answer));
+    private void poll(BrokerConsumer consumer, boolean endsCredit, Runnable respond) {
+        catchUp.afterProgress(consumer.queue(), () -> consumer.poll(endsCredit, respond));
     }
 
     private BrokerConsumer add(BrokerConnection connection, BrokerSession session, OpenRequest request)
@@ -334,7 +334,7 @@ public final class ConsumerRequestHandler {
     }
 
     private static void requireNow(OpenRequest request) throws RequestRejectedException {
-        if (request.kind().from() != Beginning.NOW) {
+        if (request.kind().from() != StartPosition.NOW) {
             throw new RequestRejectedException(
                     ErrorCode.INVALID_DESTINATION,
                     "queue consumers cannot have a start position: queue=" + request.destination()

@@ -62,7 +62,7 @@ final class NonDurableSubscriptionRegistry {
     /**
      * Returns the shared subscription of this name, creating it if needed.
      *
-     * @param from the start position if it is created, see {@link io.epona.protocol.text.Beginning#position}
+     * @param from the start position if it is created, see {@link io.epona.protocol.text.StartPosition#position}
      */
     NonDurableSubscription share(SubscriptionKey key, Topic topic, MessageSelector selector, long from)
             throws RequestRejectedException {

@@ -76,9 +76,9 @@ public final class QueueBrowseHandler {
             long last,
             QueueIterator iterator,
             MessageSelector selector) {
-        Consumer<ClientSocket> answer = present -> responses.readOnly(
+        Consumer<ClientSocket> respond = present -> responses.readOnly(
                 connection, request.request(), () -> respond(connection, present, request, last, iterator, selector));
-        pending.add(new Pending(connection, generation, request.session(), answer));
+        pending.add(new Pending(connection, generation, request.session(), respond));
         schedule(0);
     }
 
@@ -106,16 +106,16 @@ public final class QueueBrowseHandler {
                         .queue();
     }
 
-    private record Pending(BrokerConnection connection, int generation, int session, Consumer<ClientSocket> answer) {
+    private record Pending(BrokerConnection connection, int generation, int session, Consumer<ClientSocket> respond) {
         /** Returns false if the client's socket is not writable. */
-        boolean tryAnswer() {
+        boolean tryRespond() {
             ClientSocket socket = connection.clientSocket();
             if (socket == null || connection.generation() != generation) {
                 return true;
             }
             boolean isWritable = socket.isWritable(session);
             if (isWritable) {
-                answer.accept(socket);
+                respond.accept(socket);
             }
             return isWritable;
         }
@@ -132,7 +132,7 @@ public final class QueueBrowseHandler {
         isScheduled = false;
         for (int left = pending.size(); left > 0; left--) {
             Pending next = pending.remove();
-            if (next.tryAnswer()) {
+            if (next.tryRespond()) {
                 schedule(0);
                 return;
             }
@@ -179,6 +179,6 @@ public final class QueueBrowseHandler {
                 bytes += Math.max(length, message.length());
             }
         }
-        responses.frames().browseAnswered(socket, request.request(), request.session(), iterator, last);
+        responses.frames().browseResponse(socket, request.request(), request.session(), iterator, last);
     }
 }

@@ -55,11 +55,11 @@ public final class ResponseSender {
      * Responds once everything appended so far is durable. A client that has resumed meanwhile gets no response: it
      * resends the request.
      */
-    public void whenDurable(BrokerConnection connection, Consumer<ClientSocket> answer) {
+    public void whenDurable(BrokerConnection connection, Consumer<ClientSocket> response) {
         int generation = connection.generation();
         whenDurable(() -> {
             if (connection.generation() == generation) {
-                connection.write(answer);
+                connection.write(response);
             }
         });
     }

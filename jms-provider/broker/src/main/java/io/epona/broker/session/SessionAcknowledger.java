@@ -97,7 +97,7 @@ public final class SessionAcknowledger implements LocalTransactionCommitter.Unac
     }
 
     /** Requeues messages that were delivered to the application. */
-    void giveBack(DeliveryIdRange range) {
+    void requeue(DeliveryIdRange range) {
         BrokerConsumer consumer = consumers.get(range.consumer());
         if (consumer != null) {
             consumer.requeue(range.from(), range.to(), RequeueReason.DELIVERED);

@@ -84,9 +84,9 @@ public final class XaRequestExecutor {
     }
 
     /** Responds immediately: neither start nor end promises durability. */
-    private void respond(BrokerConnection connection, BrokerSession session, long request, XaBranchResult answer) {
+    private void respond(BrokerConnection connection, BrokerSession session, long request, XaBranchResult result) {
         if (request != NO_REQUEST) {
-            connection.write(socket -> frames.branchAnswered(socket, request, session.number(), answer));
+            connection.write(socket -> frames.branchResponse(socket, request, session.number(), result));
         }
     }
 
@@ -133,7 +133,7 @@ public final class XaRequestExecutor {
             BrokerConnection connection, BrokerSession session, long request, XaCompleteRequest requested) {
         BranchVerb verb = requested.verb();
         BranchXid xid = requested.xid();
-        XaBranchResult answer = verb == BranchVerb.ROLLBACK && XaBranchAssociations.isAssociated(session, xid)
+        XaBranchResult result = verb == BranchVerb.ROLLBACK && XaBranchAssociations.isAssociated(session, xid)
                 ? XaBranchResult.protocol("a session is still associated with the branch: xid=" + xid)
                 : authorizeAndComplete(connection, requested);
         if (requested.shards() != 0) {
@@ -144,9 +144,9 @@ public final class XaRequestExecutor {
             resolver.watch();
         }
         if (isHeuristic(verb)) {
-            connection.authorizer().audit("decided", "xid", xid, "as", verb, "xaCode", answer.code());
+            connection.authorizer().audit("decided", "xid", xid, "as", verb, "xaCode", result.code());
         }
-        session.afterDurable(socket -> frames.branchAnswered(socket, request, session.number(), answer));
+        session.afterDurable(socket -> frames.branchResponse(socket, request, session.number(), result));
     }
 
     private XaBranchResult authorizeAndComplete(BrokerConnection connection, XaCompleteRequest requested) {

@@ -41,12 +41,12 @@ record PermissionRule(
      */
     boolean decides(PermissionScope scope) {
         boolean isPattern = scope.kind() == PermissionScope.Kind.TOPIC && NamePattern.isPattern(scope.name());
-        for (DestinationPattern place : destinations) {
+        for (DestinationPattern destinationPattern : destinations) {
             boolean touches = isPattern
                     && !isAllowing
-                    && place.kind() == scope.kind()
-                    && place.pattern().overlaps(scope.name());
-            if (touches || place.holdsAll(scope, isPattern)) {
+                    && destinationPattern.kind() == scope.kind()
+                    && destinationPattern.pattern().overlaps(scope.name());
+            if (touches || destinationPattern.holdsAll(scope, isPattern)) {
                 return true;
             }
         }

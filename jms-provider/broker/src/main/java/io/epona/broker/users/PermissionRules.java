@@ -82,13 +82,13 @@ public final class PermissionRules {
         }
         Set<String> roles = roles(words.get(1), isAllowing);
         Set<Permission> rights = rights(words.get(2));
-        List<PermissionRule.DestinationPattern> places = new ArrayList<>();
+        List<PermissionRule.DestinationPattern> patterns = new ArrayList<>();
         for (String word : words.subList(MIN_WORDS - 1, words.size())) {
             for (String destination : word.split(NEXT_DESTINATION)) {
-                places.add(place(PermissionScope.parse(destination), rights));
+                patterns.add(destinationPattern(PermissionScope.parse(destination), rights));
             }
         }
-        return new PermissionRule(line, String.join(" ", text.split("\\s+")), isAllowing, roles, rights, places);
+        return new PermissionRule(line, String.join(" ", text.split("\\s+")), isAllowing, roles, rights, patterns);
     }
 
     /** Splits a line into words. A comma-separated list may have spaces after its commas. */
@@ -133,7 +133,7 @@ public final class PermissionRules {
         return rights;
     }
 
-    private static PermissionRule.DestinationPattern place(PermissionScope scope, Set<Permission> rights) {
+    private static PermissionRule.DestinationPattern destinationPattern(PermissionScope scope, Set<Permission> rights) {
         if (scope == PermissionScope.BROKER && !rights.contains(Permission.ADMINISTER)) {
             throw new IllegalArgumentException(
                     "only the administer permission applies to the broker: rights=" + rights);
@@ -173,8 +173,8 @@ public final class PermissionRules {
     private static List<String> suspectPatterns(List<PermissionRule> rules) {
         List<String> warnings = new ArrayList<>();
         for (PermissionRule rule : rules) {
-            for (PermissionRule.DestinationPattern place : rule.destinations()) {
-                Wildcards.findMistake(place.pattern().text())
+            for (PermissionRule.DestinationPattern destinationPattern : rule.destinations()) {
+                Wildcards.findMistake(destinationPattern.pattern().text())
                         .ifPresent(mistake -> warnings.add(mistake + " line=" + rule.line()));
             }
         }
@@ -186,9 +186,9 @@ public final class PermissionRules {
         for (PermissionRule rule : rules) {
             boolean decides = rule.appliesTo(roles, permission)
                     && rule.destinations().stream()
-                            .filter(place -> place.kind() == kind)
-                            .anyMatch(place ->
-                                    !rule.isAllowing() || place.pattern().covers(Wildcards.ANY_WORDS));
+                            .filter(destinationPattern -> destinationPattern.kind() == kind)
+                            .anyMatch(destinationPattern -> !rule.isAllowing()
+                                    || destinationPattern.pattern().covers(Wildcards.ANY_WORDS));
             if (decides) {
                 return rule.isAllowing();
             }

@@ -33,7 +33,7 @@ class BatchChainTest {
                     0,
                     text.length());
         }
-        return batch.take(0, Place.START, clusterId, previousHash);
+        return batch.take(0, BatchId.START, clusterId, previousHash);
     }
 
     private static NioBuffer wrap(byte[] bytes) {
@@ -46,7 +46,7 @@ class BatchChainTest {
     private LastCommittedJournalBatch apply(long sequence, ReplicationBatchEncoder.Content batch)
             throws JournalOpenException {
         try (OfflineReplicationApplier replica = new OfflineReplicationApplier(directory)) {
-            replica.apply(new Place(0, sequence), wrap(batch.bytes()), batch.bytes().length, sequence);
+            replica.apply(new BatchId(0, sequence), wrap(batch.bytes()), batch.bytes().length, sequence);
             return replica.head();
         }
     }
@@ -105,6 +105,6 @@ class BatchChainTest {
         }
 
         assertEquals(NodeResyncReason.DIVERGED, rejection(2, batch(CLUSTER, hash, "x", "c")));
-        assertEquals(new Place(0, 2), apply(2, batch(CLUSTER, hash, "b", "c")).batchId());
+        assertEquals(new BatchId(0, 2), apply(2, batch(CLUSTER, hash, "b", "c")).batchId());
     }
 }

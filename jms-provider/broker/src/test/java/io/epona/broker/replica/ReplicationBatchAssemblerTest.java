@@ -16,7 +16,7 @@ class ReplicationBatchAssemblerTest {
         byte[] bytes = text.getBytes(StandardCharsets.US_ASCII);
         NioBuffer buffer = new NioBuffer();
         buffer.wrap(bytes);
-        if (assembler.accept(new Place(term, sequence), part, isLast, buffer, 0, bytes.length)) {
+        if (assembler.accept(new BatchId(term, sequence), part, isLast, buffer, 0, bytes.length)) {
             byte[] batch = assembler.take().join().byteArray();
             batches.add(new String(batch, StandardCharsets.US_ASCII));
         }

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.ShardSets;
-import io.epona.protocol.wire.BranchAnsweredDecoder;
 import io.epona.protocol.wire.BranchEnd;
+import io.epona.protocol.wire.BranchResponseDecoder;
 import io.epona.protocol.wire.BranchVerb;
 import io.epona.protocol.wire.CompleteBranchEncoder;
 import io.epona.protocol.wire.SetShardMapEncoder;
@@ -105,8 +105,8 @@ class CrossShardTimeoutTest {
                         .qualifier(WireSession.QUALIFIER)
                         .limit())
                 .accepted();
-        BranchAnsweredDecoder answer =
-                new BranchAnsweredDecoder().wrapAndApplyHeader(frame.buffer(), 0, frame.header());
-        return answer.code() == 0;
+        BranchResponseDecoder response =
+                new BranchResponseDecoder().wrapAndApplyHeader(frame.buffer(), 0, frame.header());
+        return response.code() == 0;
     }
 }

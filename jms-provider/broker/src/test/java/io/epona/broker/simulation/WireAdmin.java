@@ -1,7 +1,7 @@
 package io.epona.broker.simulation;
 
 import io.epona.broker.settings.Route;
-import io.epona.protocol.wire.BrowseAnsweredDecoder;
+import io.epona.protocol.wire.BrowseResponseDecoder;
 import io.epona.protocol.wire.BrowseSubscriptionEncoder;
 import io.epona.protocol.wire.CreateDestinationEncoder;
 import io.epona.protocol.wire.CreateScheduleEncoder;
@@ -129,13 +129,13 @@ final class WireAdmin implements AdminDriver {
             Cursor cursor = new Cursor((short) TOP_PRIORITY, 0, 0, Math.min(limit, SWEEP_MESSAGES));
             while (true) {
                 Cursor from = cursor;
-                MessagesHandledDecoder answer = handled(wire.ask(request -> step.encode(request, from)));
-                count += answer.count();
-                if (answer.complete() != 0 || count >= limit) {
+                MessagesHandledDecoder response = handled(wire.ask(request -> step.encode(request, from)));
+                count += response.count();
+                if (response.complete() != 0 || count >= limit) {
                     return new BrokerResponse(count, null);
                 }
                 int left = (int) Math.min(limit - count, SWEEP_MESSAGES);
-                cursor = new Cursor(answer.priority(), answer.lastMessage(), answer.afterMessage(), left);
+                cursor = new Cursor(response.priority(), response.lastMessage(), response.afterMessage(), left);
             }
         });
     }
@@ -221,11 +221,11 @@ final class WireAdmin implements AdminDriver {
         }
         long replay = handled(begun).lastMessage();
         long count = 0;
-        MessagesHandledDecoder answer = null;
-        while (answer == null || answer.complete() == 0) {
-            long afterMessage = answer == null ? 0 : answer.afterMessage();
-            answer = handled(simulation.repeating(() -> step.ask(replay, afterMessage, false)));
-            count += answer.count();
+        MessagesHandledDecoder response = null;
+        while (response == null || response.complete() == 0) {
+            long afterMessage = response == null ? 0 : response.afterMessage();
+            response = handled(simulation.repeating(() -> step.ask(replay, afterMessage, false)));
+            count += response.count();
         }
         simulation.repeating(() -> step.ask(replay, 0, true));
         return new BrokerResponse(count, null);
@@ -246,9 +246,9 @@ final class WireAdmin implements AdminDriver {
     public List<ObservedDelivery> browseSubscription(String clientId, String subscription, ModelSelector selector) {
         WireApplication client = simulation.admin();
         client.browsed.clear();
-        BrowseAnsweredDecoder answer = null;
-        while (answer == null || answer.complete() == 0) {
-            BrowseAnsweredDecoder last = answer;
+        BrowseResponseDecoder response = null;
+        while (response == null || response.complete() == 0) {
+            BrowseResponseDecoder last = response;
             WireConnection.Frame frame = wire.ask(request -> new BrowseSubscriptionEncoder()
                     .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
                     .request(request)
@@ -262,7 +262,7 @@ final class WireAdmin implements AdminDriver {
                     .subscription(subscription)
                     .selector(selector.text())
                     .limit());
-            answer = new BrowseAnsweredDecoder()
+            response = new BrowseResponseDecoder()
                     .wrapAndApplyHeader(frame.accepted().buffer(), 0, frame.header());
         }
         return List.copyOf(client.browsed);
@@ -387,10 +387,10 @@ final class WireAdmin implements AdminDriver {
     public boolean isStored(ModelMessage message) {
         // It needs the permission to receive, which the operator lacks. This client never uses a gateway.
         WireConnection application = simulation.client(2).wire;
-        MessagesHandledDecoder answer = null;
-        while (answer == null || answer.complete() == 0 && answer.count() == 0) {
-            long afterMessage = answer == null ? 0 : answer.afterMessage();
-            answer = handled(application.ask(request -> new LocateMessageEncoder()
+        MessagesHandledDecoder response = null;
+        while (response == null || response.complete() == 0 && response.count() == 0) {
+            long afterMessage = response == null ? 0 : response.afterMessage();
+            response = handled(application.ask(request -> new LocateMessageEncoder()
                     .wrapAndApplyHeader(application.buffer(), 0, WireConnection.HEADER)
                     .request(request)
                     .kind(WireMessages.kind(message.destination()))
@@ -399,7 +399,7 @@ final class WireAdmin implements AdminDriver {
                     .messageId(WireMessages.messageId(message))
                     .limit()));
         }
-        return answer.count() == 1;
+        return response.count() == 1;
     }
 
     /** The broker lists its reports when asked for an unknown one, so new reports are covered too. */

@@ -2,14 +2,14 @@ package io.epona.broker.simulation;
 
 import io.epona.protocol.wire.BranchEnd;
 import io.epona.protocol.wire.BranchVerb;
-import io.epona.protocol.wire.BrowseAnsweredDecoder;
 import io.epona.protocol.wire.BrowseEncoder;
+import io.epona.protocol.wire.BrowseResponseDecoder;
 import io.epona.protocol.wire.ConsumerCreditEncoder;
 import io.epona.protocol.wire.DeleteTemporaryEncoder;
 import io.epona.protocol.wire.ExpiredEncoder;
-import io.epona.protocol.wire.GiveBackEncoder;
 import io.epona.protocol.wire.LoadEncoder;
 import io.epona.protocol.wire.LookEncoder;
+import io.epona.protocol.wire.ReleaseEncoder;
 import io.epona.protocol.wire.UnsubscribeEncoder;
 import io.epona.testing.driver.BrokerResponse;
 import io.epona.testing.driver.ClientDriver;
@@ -228,7 +228,7 @@ final class WireClients implements ClientDriver {
     }
 
     @Override
-    public void giveBack(ObservedDelivery delivery, boolean isExpired) {
+    public void release(ObservedDelivery delivery, boolean isExpired) {
         WireApplication client = simulation.ownerOf(delivery.consumer());
         WireConnection wire = client.wire;
         if (isExpired) {
@@ -238,7 +238,7 @@ final class WireClients implements ClientDriver {
                     .deliveryId(delivery.tag())
                     .limit());
         } else {
-            GiveBackEncoder frame = new GiveBackEncoder()
+            ReleaseEncoder frame = new ReleaseEncoder()
                     .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
                     .consumer(delivery.consumer());
             frame.rangesCount(1).next().from(delivery.tag()).to(delivery.tag());
@@ -286,9 +286,9 @@ final class WireClients implements ClientDriver {
     public List<ObservedDelivery> browse(ModelDestinationName queue, ModelSelector selector) {
         WireApplication client = simulation.admin();
         client.browsed.clear();
-        BrowseAnsweredDecoder answer = null;
-        while (answer == null || answer.complete() == 0) {
-            BrowseAnsweredDecoder last = answer;
+        BrowseResponseDecoder response = null;
+        while (response == null || response.complete() == 0) {
+            BrowseResponseDecoder last = response;
             WireConnection.Frame frame = client.wire.ask(request -> new BrowseEncoder()
                     .wrapAndApplyHeader(client.wire.buffer(), 0, WireConnection.HEADER)
                     .request(request)
@@ -304,7 +304,7 @@ final class WireClients implements ClientDriver {
             if (frame.error() != null) {
                 return List.of();
             }
-            answer = new BrowseAnsweredDecoder().wrapAndApplyHeader(frame.buffer(), 0, frame.header());
+            response = new BrowseResponseDecoder().wrapAndApplyHeader(frame.buffer(), 0, frame.header());
         }
         return List.copyOf(client.browsed);
     }

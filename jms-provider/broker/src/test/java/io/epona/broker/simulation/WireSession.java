@@ -5,8 +5,8 @@ import io.epona.protocol.MessageChecksum;
 import io.epona.protocol.TransactionStatusCheckProtocol;
 import io.epona.protocol.wire.AcknowledgeConfirmedDecoder;
 import io.epona.protocol.wire.AcknowledgeEncoder;
-import io.epona.protocol.wire.BranchAnsweredDecoder;
 import io.epona.protocol.wire.BranchEnd;
+import io.epona.protocol.wire.BranchResponseDecoder;
 import io.epona.protocol.wire.BranchStart;
 import io.epona.protocol.wire.BranchVerb;
 import io.epona.protocol.wire.BranchesListedDecoder;
@@ -330,7 +330,7 @@ final class WireSession {
             wire.write(encodeStart(0, BranchStart.REPLAY, part(), producerId, firstPart()));
             return;
         }
-        BrokerResponse started = answer(wire.ask(request -> encodeStart(request, start, part(), 0, 0)));
+        BrokerResponse started = response(wire.ask(request -> encodeStart(request, start, part(), 0, 0)));
         if (!started.isAccepted()) {
             throw new AssertionError("branch does not start: " + started);
         }
@@ -403,7 +403,7 @@ final class WireSession {
 
     private BrokerResponse complete(String branch, BranchVerb verb, long firstProducerId, int firstPart) {
         wire.coverage().verbs.add(verb);
-        return answer(wire.ask(request -> new CompleteBranchEncoder()
+        return response(wire.ask(request -> new CompleteBranchEncoder()
                 .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
                 .request(request)
                 .session(number())
@@ -418,12 +418,12 @@ final class WireSession {
                 .limit()));
     }
 
-    private static BrokerResponse answer(WireConnection.Frame frame) {
-        BranchAnsweredDecoder answer =
-                new BranchAnsweredDecoder().wrapAndApplyHeader(frame.accepted().buffer(), 0, frame.header());
-        return answer.code() == 0
+    private static BrokerResponse response(WireConnection.Frame frame) {
+        BranchResponseDecoder response =
+                new BranchResponseDecoder().wrapAndApplyHeader(frame.accepted().buffer(), 0, frame.header());
+        return response.code() == 0
                 ? BrokerResponse.ACCEPTED
-                : BrokerResponse.rejected("XA " + answer.code() + " " + answer.text());
+                : BrokerResponse.rejected("XA " + response.code() + " " + response.text());
     }
 
     Set<String> preparedBranches() {

@@ -13,7 +13,7 @@ import io.epona.jms.link.ClientSession;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.shard.ShardMap;
-import io.epona.protocol.text.Beginning;
+import io.epona.protocol.text.StartPosition;
 import io.epona.protocol.wire.CloseConnectionEncoder;
 import io.epona.protocol.wire.CreateDestinationEncoder;
 import io.epona.protocol.wire.CreateScheduleEncoder;
@@ -394,7 +394,7 @@ final class AdminRequests {
 
     void seek(String clientId, String subscription, String point) throws JMSException {
         requireVersion(Protocol.START_POSITION_VERSION);
-        long position = sender.position(DestinationKind.TOPIC, "", Beginning.parse(point));
+        long position = sender.position(DestinationKind.TOPIC, "", StartPosition.parse(point));
         sender.call(
                 "seek subscription=" + subscription,
                 List.of(clientId, subscription),

@@ -4,7 +4,7 @@ import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.shard.ShardSets;
-import io.epona.protocol.text.Beginning;
+import io.epona.protocol.text.StartPosition;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import java.util.ArrayList;
@@ -138,7 +138,7 @@ public final class DurableSubscriptions {
                         .findFirst();
         if (topic.isEmpty()) {
             shards.entry().seek(clientId, name, point);
-        } else if (Beginning.parse(point).messageId() != null) {
+        } else if (StartPosition.parse(point).messageId() != null) {
             shards.whole(topic.get(), false, "seek to a message id").seek(clientId, name, point);
         } else {
             for (AdminRequests shard : shards.all()) {

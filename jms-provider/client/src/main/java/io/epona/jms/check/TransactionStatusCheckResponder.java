@@ -50,19 +50,19 @@ final class TransactionStatusCheckResponder implements MessageListener {
     /** Always ends the session's transaction: a request left in it would be consumed by the next commit. */
     @Override
     public void onMessage(Message request) {
-        boolean isAnswered = false;
+        boolean hasResponded = false;
         try {
-            isAnswered = respond(request);
+            hasResponded = respond(request);
         } catch (JMSException e) {
             LOG.warn("transaction check failed: group={}", settings.group(), e);
         } finally {
-            settle(isAnswered);
+            settle(hasResponded);
         }
     }
 
-    private void settle(boolean isAnswered) {
+    private void settle(boolean hasResponded) {
         try {
-            if (isAnswered) {
+            if (hasResponded) {
                 session.commit();
             } else {
                 session.rollback();

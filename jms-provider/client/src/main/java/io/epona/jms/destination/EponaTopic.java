@@ -2,6 +2,7 @@ package io.epona.jms.destination;
 
 import io.epona.protocol.Wildcards;
 import io.epona.protocol.text.Beginning;
+import io.epona.protocol.text.StartPosition;
 import jakarta.jms.Topic;
 
 /** A topic, known by its name. Immutable, safe for use by any thread. */
@@ -9,7 +10,7 @@ public sealed class EponaTopic extends EponaDestination implements Topic permits
     private static final long serialVersionUID = 1L;
 
     private final boolean isPattern;
-    /** The start position of new subscriptions, in the syntax of {@link Beginning#parse}; null for the current end. */
+    /** The start position of new subscriptions, in the syntax of {@link StartPosition#parse}; null for the current end. */
     private final String from;
 
     /**
@@ -41,13 +42,20 @@ public sealed class EponaTopic extends EponaDestination implements Topic permits
      * @throws IllegalArgumentException if the position is invalid
      */
     public final EponaTopic from(String point) {
-        Beginning.parse(point);
+        StartPosition.parse(point);
         return new EponaTopic(new TopicNameWithStartPosition(name(), point));
     }
 
     /** The start position of new subscriptions. */
+    public final StartPosition startPosition() {
+        return from == null ? StartPosition.AT_END : StartPosition.parse(from);
+    }
+
+    /** @deprecated use {@link #startPosition} */
+    @Deprecated
     public final Beginning beginning() {
-        return from == null ? Beginning.AT_END : Beginning.parse(from);
+        StartPosition start = startPosition();
+        return new Beginning(start.position(), start.messageId());
     }
 
     @Override

@@ -1,7 +1,7 @@
 package io.epona.jms.destination;
 
 import io.epona.protocol.SpellingSuggestion;
-import io.epona.protocol.text.Beginning;
+import io.epona.protocol.text.StartPosition;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -24,7 +24,7 @@ record TopicNameWithStartPosition(String name, String from) {
             throw new IllegalArgumentException("unknown topic option: option=" + matcher.group(2) + " nearest="
                     + SpellingSuggestion.closest(matcher.group(2), Stream.of(FROM)) + " topic=" + text);
         }
-        Beginning.parse(matcher.group(3));
+        StartPosition.parse(matcher.group(3));
         return new TopicNameWithStartPosition(matcher.group(1), matcher.group(3));
     }
 

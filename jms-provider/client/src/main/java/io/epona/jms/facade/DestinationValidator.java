@@ -8,8 +8,8 @@ import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.receive.ConsumerDestinationSpec;
 import io.epona.jms.receive.SubscriptionOptions;
 import io.epona.protocol.ErrorCode;
-import io.epona.protocol.text.Beginning;
 import io.epona.protocol.text.JmsNameValidator;
+import io.epona.protocol.text.StartPosition;
 import io.epona.protocol.wire.DestinationKind;
 import jakarta.jms.Destination;
 import jakarta.jms.JMSException;
@@ -88,16 +88,16 @@ public final class DestinationValidator {
     }
 
     /** The start position of a new subscription to this destination. */
-    private static Beginning startPosition(EponaDestination destination) throws JMSException {
+    private static StartPosition startPosition(EponaDestination destination) throws JMSException {
         if (destination instanceof EponaTopic topic) {
-            return topic.beginning();
+            return topic.startPosition();
         } else if (destination.name().contains("?from=")) {
             throw JmsExceptionFactory.of(
                     ErrorCode.INVALID_DESTINATION,
                     "a queue consumer cannot have a start position, since consumers share the queue: destination="
                             + destination + " remedy=\"epona messages replay\"");
         }
-        return Beginning.AT_END;
+        return StartPosition.AT_END;
     }
 
     /** @throws jakarta.jms.InvalidDestinationException if the name is invalid */

@@ -9,7 +9,7 @@ import io.epona.jms.session.RequestsAwaitingResponse;
 import io.epona.jms.session.SessionLock;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
-import io.epona.protocol.text.Beginning;
+import io.epona.protocol.text.StartPosition;
 import io.epona.protocol.text.Utf8;
 import io.epona.protocol.wire.DestinationKind;
 import io.epona.protocol.wire.DestinationsListedDecoder;
@@ -101,28 +101,29 @@ public final class AdminRequestSender {
      * @throws JMSException if the broker no longer has the message, or is too old
      */
     public ConsumerDestinationSpec resolveStartPosition(ConsumerDestinationSpec spec) throws JMSException {
-        Beginning beginning = spec.options().startPosition();
-        if (beginning.equals(Beginning.AT_END)) {
+        StartPosition startPosition = spec.options().startPosition();
+        if (startPosition.equals(StartPosition.AT_END)) {
             return spec;
         }
-        return spec.from(new Beginning(position(spec.kind(), spec.destination(), beginning), null));
+        return spec.from(new StartPosition(position(spec.kind(), spec.destination(), startPosition), null));
     }
 
     /** Returns the number of the message after which a subscription starts. Blocks like {@link #resolveStartPosition}. */
-    public long position(DestinationKind kind, String destination, Beginning beginning) throws JMSException {
+    public long position(DestinationKind kind, String destination, StartPosition startPosition) throws JMSException {
         if (transport.protocolVersion() < Protocol.START_POSITION_VERSION) {
             throw JmsExceptionFactory.of(
                     ErrorCode.NOT_SUPPORTED,
                     "broker is too old for subscriptions with a start position: protocolVersion="
                             + transport.protocolVersion());
-        } else if (beginning.messageId() == null) {
-            return beginning.position();
+        } else if (startPosition.messageId() == null) {
+            return startPosition.position();
         }
-        BulkStepResult handled = locate(kind, destination, beginning.messageId());
+        BulkStepResult handled = locate(kind, destination, startPosition.messageId());
         if (handled.count() == 0) {
             throw JmsExceptionFactory.of(
                     ErrorCode.ILLEGAL_STATE,
-                    "message not found in the log: messageId=" + beginning.messageId() + " destination=" + destination);
+                    "message not found in the log: messageId=" + startPosition.messageId() + " destination="
+                            + destination);
         }
         // A subscription starts after its position.
         return handled.cursor().lastMessage() - 1;

@@ -42,7 +42,7 @@ final class DialLimiter {
         private long connectedCount;
 
         /** The attempts that have ended other than by a timeout. */
-        private long answeredCount;
+        private long responseCount;
     }
 
     DialLimiter(ClientLoop loop) {
@@ -73,7 +73,7 @@ final class DialLimiter {
         private final Runnable onTurn;
         private final long enteredNs = loop.nowNs();
         private final long connectedBefore;
-        private long answeredBefore;
+        private long responseCountBefore;
         private boolean isQueued = true;
         private long startedNs;
         private long queuedNs;
@@ -84,7 +84,7 @@ final class DialLimiter {
             this.slowNs = TimeUnit.MILLISECONDS.toNanos(timeoutMs) / SLOW_PARTS;
             this.onTurn = onTurn;
             connectedBefore = endpoint.connectedCount;
-            answeredBefore = endpoint.answeredCount;
+            responseCountBefore = endpoint.responseCount;
         }
 
         private void start() {
@@ -100,8 +100,8 @@ final class DialLimiter {
 
         /** Whether the endpoint has answered another attempt since the last call, or since this one entered. */
         boolean takeProgress() {
-            boolean hasProgressed = endpoint.answeredCount > answeredBefore;
-            answeredBefore = endpoint.answeredCount;
+            boolean hasProgressed = endpoint.responseCount > responseCountBefore;
+            responseCountBefore = endpoint.responseCount;
             return hasProgressed;
         }
 
@@ -117,7 +117,7 @@ final class DialLimiter {
                 return;
             }
             endpoint.activeCount--;
-            endpoint.answeredCount += outcome == Outcome.TIMED_OUT ? 0 : 1;
+            endpoint.responseCount += outcome == Outcome.TIMED_OUT ? 0 : 1;
             endpoint.connectedCount += outcome == Outcome.CONNECTED ? 1 : 0;
             if (loop.nowNs() - startedNs > slowNs) {
                 endpoint.limit = Math.max(MIN_LIMIT, endpoint.limit / 2);

@@ -16,9 +16,9 @@ import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.wire.AcknowledgeConfirmedDecoder;
 import io.epona.protocol.wire.BackupBegunDecoder;
 import io.epona.protocol.wire.BackupReadDecoder;
-import io.epona.protocol.wire.BranchAnsweredDecoder;
+import io.epona.protocol.wire.BranchResponseDecoder;
 import io.epona.protocol.wire.BranchesListedDecoder;
-import io.epona.protocol.wire.BrowseAnsweredDecoder;
+import io.epona.protocol.wire.BrowseResponseDecoder;
 import io.epona.protocol.wire.BrowsedDecoder;
 import io.epona.protocol.wire.ConsumerOpenedDecoder;
 import io.epona.protocol.wire.DeliveryBatchDecoder;
@@ -94,8 +94,8 @@ final class InboundFrameRouter {
                 onHeldRefused(new HeldRefusedDecoder().wrapAndApplyHeader(buffer, offset, header));
             case BrowsedDecoder.TEMPLATE_ID ->
                 onBrowsed(new BrowsedDecoder().wrapAndApplyHeader(buffer, offset, header));
-            case BrowseAnsweredDecoder.TEMPLATE_ID ->
-                onBrowseAnswered(new BrowseAnsweredDecoder().wrapAndApplyHeader(buffer, offset, header));
+            case BrowseResponseDecoder.TEMPLATE_ID ->
+                onBrowseResponse(new BrowseResponseDecoder().wrapAndApplyHeader(buffer, offset, header));
             case DestinationsListedDecoder.TEMPLATE_ID ->
                 onListed(new DestinationsListedDecoder().wrapAndApplyHeader(buffer, offset, header));
             case InspectedDecoder.TEMPLATE_ID ->
@@ -108,8 +108,8 @@ final class InboundFrameRouter {
                 onBackupRead(new BackupReadDecoder().wrapAndApplyHeader(buffer, offset, header));
             case ResponseDecoder.TEMPLATE_ID ->
                 onResponse(new ResponseDecoder().wrapAndApplyHeader(buffer, offset, header));
-            case BranchAnsweredDecoder.TEMPLATE_ID ->
-                onBranchAnswered(new BranchAnsweredDecoder().wrapAndApplyHeader(buffer, offset, header));
+            case BranchResponseDecoder.TEMPLATE_ID ->
+                onBranchResponse(new BranchResponseDecoder().wrapAndApplyHeader(buffer, offset, header));
             case BranchesListedDecoder.TEMPLATE_ID ->
                 onBranchesListed(new BranchesListedDecoder().wrapAndApplyHeader(buffer, offset, header));
             default -> {
@@ -264,7 +264,7 @@ final class InboundFrameRouter {
         }
     }
 
-    private void onBrowseAnswered(BrowseAnsweredDecoder frame) {
+    private void onBrowseResponse(BrowseResponseDecoder frame) {
         ClientSession session = routingTable.takeRequest(frame.request());
         if (session != null) {
             session.browsing()
@@ -318,7 +318,7 @@ final class InboundFrameRouter {
         }
     }
 
-    private void onBranchAnswered(BranchAnsweredDecoder frame) {
+    private void onBranchResponse(BranchResponseDecoder frame) {
         ClientSession session = routingTable.takeRequest(frame.request());
         if (session != null) {
             int code = frame.code();

@@ -15,7 +15,7 @@ import io.epona.protocol.wire.SessionOpenedDecoder;
 /** Applies connection events and broker responses to a session. Event loop; takes the session lock. */
 final class SessionEventHandler {
     /** One part in this many of the request timeout is reserved for the response. */
-    private static final int ANSWER_PART = 8;
+    private static final int RESPONSE_MARGIN_DIVISOR = 8;
 
     private final SessionLink link;
     private final SessionLock lock;
@@ -48,11 +48,11 @@ final class SessionEventHandler {
     private static int brokerSendTimeoutMs(EponaUri uri) {
         int sendMs = uri.option(UriOption.SEND_TIMEOUT_MS);
         int requestMs = uri.option(UriOption.REQUEST_TIMEOUT_MS);
-        int answeredMs = Math.max(1, requestMs - requestMs / ANSWER_PART);
+        int brokerTimeoutMs = Math.max(1, requestMs - requestMs / RESPONSE_MARGIN_DIVISOR);
         if (requestMs == 0) {
             return sendMs;
         }
-        return sendMs == 0 ? answeredMs : Math.min(sendMs, answeredMs);
+        return sendMs == 0 ? brokerTimeoutMs : Math.min(sendMs, brokerTimeoutMs);
     }
 
     /** Opens the session on a new link. */
@@ -115,7 +115,7 @@ final class SessionEventHandler {
         locked(() -> {
             sends.onOpened(opened, requests.isCloseSent());
             requests.complete(openRequest, null);
-            opener.onSessionAnswered();
+            opener.onSessionResponse();
             signal();
         });
     }

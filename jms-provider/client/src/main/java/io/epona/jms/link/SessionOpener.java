@@ -30,7 +30,7 @@ final class SessionOpener {
     private final LocalTransactionState transaction;
     private final UnpreparedXaWork unprepared;
     private boolean hasOpened;
-    private boolean isSessionAnswered;
+    private boolean hasSessionResponse;
 
     SessionOpener(
             FrameWriter writer,
@@ -50,7 +50,7 @@ final class SessionOpener {
         this.requests = requests;
         this.transaction = transaction;
         this.unprepared = unprepared;
-        consumers.onEachAnswer(this::proceed);
+        consumers.onEachResponse(this::proceed);
     }
 
     /** Whether a broker may know the session. */
@@ -73,7 +73,7 @@ final class SessionOpener {
      */
     void reopen(OutgoingFrame openSession, boolean isSameRun) {
         link.moveTo(LinkState.OPENING);
-        isSessionAnswered = false;
+        hasSessionResponse = false;
         hasOpened = true;
         if (!isSameRun) {
             sends.onBrokerRestarted();
@@ -84,13 +84,13 @@ final class SessionOpener {
     }
 
     /** Called after the broker's outcomes have been applied to the send log and the credit has been set. */
-    void onSessionAnswered() {
-        isSessionAnswered = true;
+    void onSessionResponse() {
+        hasSessionResponse = true;
         proceed();
     }
 
     private void proceed() {
-        if (link.state() == LinkState.OPENING && isSessionAnswered && consumers.isAnswered()) {
+        if (link.state() == LinkState.OPENING && hasSessionResponse && consumers.hasAllResponses()) {
             // A commit is resent only once it is known that the session still owns all the deliveries in it.
             List<DeliveryLostInOutage> refused = new ArrayList<>(consumers.takeLostDeliveries());
             refused.removeIf(unprepared::onRefused);

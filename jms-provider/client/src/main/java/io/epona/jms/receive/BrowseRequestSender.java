@@ -125,7 +125,7 @@ public final class BrowseRequestSender {
         try {
             BrowserSnapshot snapshot = awaited.remove(request);
             if (snapshot != null) {
-                snapshot.onAnswered(lastMessage, priority, afterMessage, isComplete);
+                snapshot.onResponse(lastMessage, priority, afterMessage, isComplete);
             }
             requests.complete(request, null);
         } finally {

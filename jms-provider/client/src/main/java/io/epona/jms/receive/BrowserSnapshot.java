@@ -66,7 +66,7 @@ public final class BrowserSnapshot {
     }
 
     /** Completes a batch and advances the cursor. */
-    void onAnswered(long newLastMessage, int newPriority, long newAfterMessage, boolean isLast) {
+    void onResponse(long newLastMessage, int newPriority, long newAfterMessage, boolean isLast) {
         waiting.addAll(arriving.values());
         arriving.clear();
         lastMessage = newLastMessage;

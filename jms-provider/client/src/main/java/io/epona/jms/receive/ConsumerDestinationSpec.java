@@ -1,7 +1,7 @@
 package io.epona.jms.receive;
 
 import io.epona.protocol.Protocol;
-import io.epona.protocol.text.Beginning;
+import io.epona.protocol.text.StartPosition;
 import io.epona.protocol.wire.DestinationKind;
 
 /**
@@ -36,9 +36,9 @@ public record ConsumerDestinationSpec(
     }
 
     /** Returns a copy with another start position. */
-    public ConsumerDestinationSpec from(Beginning beginning) {
+    public ConsumerDestinationSpec from(StartPosition startPosition) {
         return new ConsumerDestinationSpec(
-                kind, destination, subscription, selector, options.from(beginning), isLoading);
+                kind, destination, subscription, selector, options.from(startPosition), isLoading);
     }
 
     /** Whether the queue or subscription survives a broker restart. */

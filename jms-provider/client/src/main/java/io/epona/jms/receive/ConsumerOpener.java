@@ -24,9 +24,9 @@ public final class ConsumerOpener {
     private final ConsumerFlowControl flow;
     private final RequestsAwaitingResponse requests;
     private final Consumer<ErrorCodeAndText> onConsumerLost;
-    private final Set<ClientConsumer> unanswered = new LinkedHashSet<>();
+    private final Set<ClientConsumer> pending = new LinkedHashSet<>();
     private final List<DeliveryLostInOutage> lostDeliveries = new ArrayList<>();
-    private Runnable onAnswer = () -> {};
+    private Runnable onEachResponse = () -> {};
 
     /** @param onConsumerLost notified when the broker refuses to reopen a consumer that the application still uses */
     public ConsumerOpener(
@@ -48,13 +48,13 @@ public final class ConsumerOpener {
         this.onConsumerLost = onConsumerLost;
     }
 
-    public void onEachAnswer(Runnable action) {
-        onAnswer = action;
+    public void onEachResponse(Runnable action) {
+        onEachResponse = action;
     }
 
     public void onLost() {
         // The lost deliveries stay: the next resume does not declare them, so the broker cannot reject them again.
-        unanswered.clear();
+        pending.clear();
         for (ClientConsumer consumer : consumers.all()) {
             consumer.setOpenOnLink(false);
             consumer.prefetch().revoke();
@@ -91,10 +91,10 @@ public final class ConsumerOpener {
         assert lock.isHeld();
         RequestsAwaitingResponse.Request request = consumer.openRequest();
         if (request == null || request.isComplete()) {
-            request = requests.addFrameless(() -> onAnswered(consumer));
+            request = requests.addFrameless(() -> onResponse(consumer));
             consumer.openWith(request);
         }
-        unanswered.add(consumer);
+        pending.add(consumer);
         DeliveriesReclaimedOnResume held =
                 isHolding ? consumer.deliveries().toReclaim() : DeliveriesReclaimedOnResume.NONE;
         DeliveriesReclaimedOnResume.Piece piece = held.first(PIECE_COUNT);
@@ -106,13 +106,13 @@ public final class ConsumerOpener {
         }
     }
 
-    public boolean isAnswered() {
-        return unanswered.isEmpty();
+    public boolean hasAllResponses() {
+        return pending.isEmpty();
     }
 
     /** Whether the response to this consumer's open request is pending. */
     boolean isAwaiting(ClientConsumer consumer) {
-        return unanswered.contains(consumer);
+        return pending.contains(consumer);
     }
 
     /** Whether a resume that is under way has taken a delivery from the current transaction, which is not yet rollback-only. */
@@ -153,15 +153,15 @@ public final class ConsumerOpener {
         lostDeliveries.add(new DeliveryLostInOutage(consumer, deliveryId, wasAcknowledged));
     }
 
-    private void onAnswered(ClientConsumer consumer) {
+    private void onResponse(ClientConsumer consumer) {
         ErrorCodeAndText rejection = consumer.openRequest().rejection();
         if (rejection == null) {
             onOpened(consumer);
         } else {
             onRefused(consumer, rejection);
         }
-        unanswered.remove(consumer);
-        onAnswer.run();
+        pending.remove(consumer);
+        onEachResponse.run();
     }
 
     private void onOpened(ClientConsumer consumer) {

@@ -79,7 +79,7 @@ public final class ServerSessionLoader {
             ServerSessionTransferRequest request = new ServerSessionTransferRequest(
                     source, target.session(), number, Math.min(limit, Protocol.MAX_GROUP_COUNT));
             request.askWith(requests.begin(
-                    id -> SessionRequestEncoder.load(id, request), () -> onAnswered(request, target, onLoaded)));
+                    id -> SessionRequestEncoder.load(id, request), () -> onResponse(request, target, onLoaded)));
             link.awaitUninterruptibly(
                     request.request()::isComplete, SessionLink.Wait.unlimited("load a server session"));
             request.request().throwIfRejected();
@@ -92,7 +92,7 @@ public final class ServerSessionLoader {
     /**
      * Runs in the same event loop task as the response, so that a resume sees the deliveries in exactly one session.
      */
-    private void onAnswered(
+    private void onResponse(
             ServerSessionTransferRequest request, SessionReceiver target, Consumer<ClientConsumer> onLoaded) {
         List<InboundDelivery> moved = request.chosen();
         if (request.request().rejection() == null && !moved.isEmpty()) {

@@ -115,7 +115,7 @@ public final class SessionConsumerSet {
         ConsumerDeliveryTracker deliveries = consumer.deliveries();
         DeliveryIdRanges ranges = deliveries.prefetchedRanges();
         if (!ranges.isEmpty()) {
-            writer.write(SessionRequestEncoder.giveBack(consumer.number(), ranges));
+            writer.write(SessionRequestEncoder.release(consumer.number(), ranges));
             deliveries.firstPrefetched(deliveries.prefetchedCount()).forEach(consumer.prefetch()::use);
             deliveries.dropPrefetched();
         }

@@ -14,13 +14,13 @@ import io.epona.protocol.wire.CommitEncoder;
 import io.epona.protocol.wire.CreateTemporaryEncoder;
 import io.epona.protocol.wire.DeleteTemporaryEncoder;
 import io.epona.protocol.wire.DestinationKind;
-import io.epona.protocol.wire.GiveBackEncoder;
 import io.epona.protocol.wire.HeldMoreEncoder;
 import io.epona.protocol.wire.LoadEncoder;
 import io.epona.protocol.wire.LookEncoder;
 import io.epona.protocol.wire.OpenConsumerEncoder;
 import io.epona.protocol.wire.OpenSessionEncoder;
 import io.epona.protocol.wire.RecoverEncoder;
+import io.epona.protocol.wire.ReleaseEncoder;
 import io.epona.protocol.wire.UnsubscribeEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -134,11 +134,11 @@ public final class SessionRequestEncoder {
         });
     }
 
-    static OutgoingFrame giveBack(int consumer, DeliveryIdRanges ranges) {
+    static OutgoingFrame release(int consumer, DeliveryIdRanges ranges) {
         return new OutgoingFrame(FIXED_LENGTH + RANGE_LENGTH * ranges.count(), (buffer, offset, header) -> {
-            GiveBackEncoder frame = new GiveBackEncoder().wrapAndApplyHeader(buffer, offset, header);
+            ReleaseEncoder frame = new ReleaseEncoder().wrapAndApplyHeader(buffer, offset, header);
             frame.consumer(consumer);
-            GiveBackEncoder.RangesEncoder group = frame.rangesCount(ranges.count());
+            ReleaseEncoder.RangesEncoder group = frame.rangesCount(ranges.count());
             for (int i = 0; i < ranges.count(); i++) {
                 group.next().from(ranges.from(i)).to(ranges.to(i));
             }

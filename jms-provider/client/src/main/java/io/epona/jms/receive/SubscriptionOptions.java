@@ -1,6 +1,6 @@
 package io.epona.jms.receive;
 
-import io.epona.protocol.text.Beginning;
+import io.epona.protocol.text.StartPosition;
 
 /**
  * The options of a topic subscription; a queue consumer has the defaults.
@@ -10,14 +10,14 @@ import io.epona.protocol.text.Beginning;
  * @param isNoLocal whether it excludes messages sent by its own connection or client id
  * @param startPosition its start position, if it is new
  */
-public record SubscriptionOptions(boolean isDurable, boolean isShared, boolean isNoLocal, Beginning startPosition) {
+public record SubscriptionOptions(boolean isDurable, boolean isShared, boolean isNoLocal, StartPosition startPosition) {
     private SubscriptionOptions(boolean isDurable, boolean isShared, boolean isNoLocal) {
-        this(isDurable, isShared, isNoLocal, Beginning.AT_END);
+        this(isDurable, isShared, isNoLocal, StartPosition.AT_END);
     }
 
     /** Returns a copy with another start position. */
-    public SubscriptionOptions from(Beginning newBeginning) {
-        return new SubscriptionOptions(isDurable, isShared, isNoLocal, newBeginning);
+    public SubscriptionOptions from(StartPosition newStartPosition) {
+        return new SubscriptionOptions(isDurable, isShared, isNoLocal, newStartPosition);
     }
 
     /** Unshared and non-durable, including local messages. */

@@ -38,7 +38,7 @@ public final class SurplusReturner {
     }
 
     /** Revokes the credit and returns what it has fetched, because the application has got a message from another shard. */
-    public void giveBack(ClientConsumer consumer) {
+    public void returnSurplus(ClientConsumer consumer) {
         if (canFetch(consumer)
                 && consumer.prefetch().isRequested()
                 && consumer.surplus() != ClientConsumer.Surplus.RETURNING) {
@@ -82,13 +82,13 @@ public final class SurplusReturner {
         consumer.prefetch().requestOne(consumer.number(), writer);
     }
 
-    private void look(ClientConsumer consumer, ClientConsumer.Surplus state, Runnable onAnswer) {
+    private void look(ClientConsumer consumer, ClientConsumer.Surplus state, Runnable onResponse) {
         consumer.setSurplus(state);
         requests.begin(
                 number -> SessionRequestEncoder.look(
                         number, consumer.number(), state == ClientConsumer.Surplus.RETURNING),
                 () -> {
-                    onAnswer.run();
+                    onResponse.run();
                     consumer.arrived();
                     lock.signalArrival();
                 });

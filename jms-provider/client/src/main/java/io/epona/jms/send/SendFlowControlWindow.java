@@ -158,9 +158,9 @@ public final class SendFlowControlWindow {
     }
 
     public void sendTransacted(EncodedMessageSlice message) {
-        int place = log.addTransacted(message);
+        int ordinal = log.addTransacted(message);
         if (link.allows(LinkCall.ORDERED_FRAME)) {
-            writeTransacted(message, place);
+            writeTransacted(message, ordinal);
         } else {
             sendLater(log.last());
         }

@@ -30,15 +30,15 @@ public final class RequestsAwaitingResponse {
     public static final class Request {
         private final int number;
         private final OutgoingFrame frame;
-        private final Runnable onAnswer;
+        private final Runnable onResponse;
         private int writeCount;
         private boolean isComplete;
         private ErrorCodeAndText rejection;
 
-        private Request(int number, OutgoingFrame frame, Runnable onAnswer) {
+        private Request(int number, OutgoingFrame frame, Runnable onResponse) {
             this.number = number;
             this.frame = frame;
-            this.onAnswer = onAnswer;
+            this.onResponse = onResponse;
         }
 
         public int number() {
@@ -78,20 +78,20 @@ public final class RequestsAwaitingResponse {
     }
 
     /** Registers a request whose frame the caller writes. The callback runs with the session lock held. */
-    public Request addFrameless(Runnable onAnswer) {
-        return add(number -> null, onAnswer);
+    public Request addFrameless(Runnable onResponse) {
+        return add(number -> null, onResponse);
     }
 
-    private Request add(IntFunction<OutgoingFrame> frame, Runnable onAnswer) {
+    private Request add(IntFunction<OutgoingFrame> frame, Runnable onResponse) {
         int number = numbers.getAsInt();
-        Request request = new Request(number, frame.apply(number), onAnswer);
+        Request request = new Request(number, frame.apply(number), onResponse);
         open.put(number, request);
         return request;
     }
 
     /** Sends a request now or, while disconnected, once the session is reopened. */
-    public Request begin(IntFunction<OutgoingFrame> frame, Runnable onAnswer) {
-        return begin(frame, onAnswer, false);
+    public Request begin(IntFunction<OutgoingFrame> frame, Runnable onResponse) {
+        return begin(frame, onResponse, false);
     }
 
     /** Like {@link #begin}, for a caller that awaits the response next. */
@@ -99,12 +99,12 @@ public final class RequestsAwaitingResponse {
         return begin(frame, () -> {}, true);
     }
 
-    private Request begin(IntFunction<OutgoingFrame> frame, Runnable onAnswer, boolean isAwaited) {
+    private Request begin(IntFunction<OutgoingFrame> frame, Runnable onResponse, boolean isAwaited) {
         assert lock.isHeld();
         if (isSealed) {
-            return new Request(0, null, onAnswer);
+            return new Request(0, null, onResponse);
         }
-        Request request = add(frame, onAnswer);
+        Request request = add(frame, onResponse);
         if (link.allows(LinkCall.REQUEST_FRAME)) {
             request.write(writer, isAwaited);
         }
@@ -156,7 +156,7 @@ public final class RequestsAwaitingResponse {
         if (request != null) {
             request.isComplete = true;
             request.rejection = refusal;
-            request.onAnswer.run();
+            request.onResponse.run();
             lock.signalResponse();
         }
     }

@@ -6,7 +6,7 @@ import io.epona.jms.receive.ConsumerDestinationSpec;
 import io.epona.jms.receive.InboundDelivery;
 import io.epona.jms.receive.MessageArrivalListener;
 import io.epona.jms.receive.SessionReceiver;
-import io.epona.protocol.text.Beginning;
+import io.epona.protocol.text.StartPosition;
 import jakarta.jms.JMSException;
 import java.util.List;
 import java.util.stream.Stream;
@@ -50,7 +50,7 @@ public final class ShardedConsumer {
                 .toList();
         for (ClientSession session : sessions) {
             if (!isAttachedTo(session)) {
-                attach(session, session.consumers().openInBackground(spec.from(Beginning.AT_END)));
+                attach(session, session.consumers().openInBackground(spec.from(StartPosition.AT_END)));
             }
         }
     }
@@ -108,7 +108,7 @@ public final class ShardedConsumer {
         for (int i = 0; i < attached.size(); i++) {
             ShardConsumer other = attached.get(i);
             if (other != source) {
-                other.session().receiving().surplus().giveBack(other.consumer());
+                other.session().receiving().surplus().returnSurplus(other.consumer());
             }
         }
     }

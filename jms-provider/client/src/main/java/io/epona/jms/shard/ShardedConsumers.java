@@ -9,7 +9,7 @@ import io.epona.jms.session.SessionLock;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.shard.ShardRule;
 import io.epona.protocol.shard.ShardSets;
-import io.epona.protocol.text.Beginning;
+import io.epona.protocol.text.StartPosition;
 import io.epona.protocol.wire.DestinationKind;
 import jakarta.jms.JMSException;
 import java.util.Comparator;
@@ -157,7 +157,7 @@ public final class ShardedConsumers {
     /** The consumer's definition on one shard: a start position applies where the topic has slots. */
     private ConsumerDestinationSpec on(ClientSession session, ConsumerDestinationSpec spec) throws JMSException {
         if (shards.map() != null && !ShardSets.contains(ruleOf(spec).shards(), session.shard())) {
-            return spec.from(Beginning.AT_END);
+            return spec.from(StartPosition.AT_END);
         } else if (shards.map() != null
                 && spec.options().startPosition().messageId() != null
                 && Integer.bitCount(ruleOf(spec).shards()) > 1) {

@@ -193,7 +193,7 @@ public final class SessionXaBranches {
             isGranted = true;
         } finally {
             if (!part.isStarted()) {
-                failUnanswered(part);
+                failPending(part);
             }
             if (!isGranted) {
                 work.setCurrent(null);
@@ -204,7 +204,7 @@ public final class SessionXaBranches {
     }
 
     /** Ends a part whose start was interrupted or has timed out, since the broker may yet associate the session. */
-    private void failUnanswered(SessionXaBranchPart part) {
+    private void failPending(SessionXaBranchPart part) {
         // Nobody waits for either response, so one completed request serves as both.
         requests.complete(part.startRequest().number(), null);
         part.endWith(BranchEnd.FAIL, List.of(), part.startRequest());

@@ -81,8 +81,8 @@ final class XaEndRequestTracker {
     }
 
     private boolean hasReachedBroker(SessionXaBranchPart part, FrameWriter requester) {
-        boolean isAnswered = !isOpen(part.endRequest().number());
-        return isAnswered
+        boolean hasResponse = !isOpen(part.endRequest().number());
+        return hasResponse
                 || requester != null
                         && (part.firstPart().isPresent()
                                 || requester == writer && writer.isInOrder()

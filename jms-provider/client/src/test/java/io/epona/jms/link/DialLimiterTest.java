@@ -141,7 +141,7 @@ class DialLimiterTest {
     }
 
     @Test
-    void shouldKeepBothTimeoutsOfQueuedAttemptsWhileNobodyAnswers() {
+    void shouldKeepBothTimeoutsOfQueuedAttemptsWhileNobodyResponds() {
         lose(COUNT, "127.0.0.1:" + SILENT_PORT);
 
         serve(CONNECT_TIMEOUT_MS - 10, 10);

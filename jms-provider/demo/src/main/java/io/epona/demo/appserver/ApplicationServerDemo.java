@@ -49,11 +49,11 @@ public final class ApplicationServerDemo implements Closeable {
         event("server started, with adapter and application");
         scenario.receive(settings.orders() / 3);
         scenario.killServer();
-        event("server killed with SIGKILL: answers=%,d branches in doubt=%d", scenario.answered(), scenario.inDoubt());
+        event("server killed with SIGKILL: answers=%,d branches in doubt=%d", scenario.replied(), scenario.inDoubt());
         scenario.startServer();
         event("server started again");
         scenario.finish();
-        event("%,d orders answered, branches in doubt=%d", scenario.answered(), scenario.inDoubt());
+        event("%,d orders answered, branches in doubt=%d", scenario.replied(), scenario.inDoubt());
         return scenario.report(out);
     }
 

@@ -43,7 +43,7 @@ public final class OrderProcessingScenario implements Closeable {
     /** The system property with a directory in which each scenario leaves its logs. */
     private static final String LOGS = "epona.server.logs";
 
-    private static final long ANSWER_LIMIT_MS = 60_000;
+    private static final long REPLY_TIMEOUT_MS = 60_000;
     private static final long RECOVERY_LIMIT_MS = 60_000;
     private static final long RECOVERY_POLL_MS = 1_000;
     private static final Pattern ROWS = Pattern.compile("rows=(\\d+) orders=(\\d+) in doubt=(\\d+)");
@@ -54,7 +54,7 @@ public final class OrderProcessingScenario implements Closeable {
     private final Path directory;
     private final ApplicationServer server;
     private final int port;
-    private final Map<String, Integer> answers = new HashMap<>();
+    private final Map<String, Integer> replies = new HashMap<>();
     private volatile DemoBrokerProcess broker;
 
     /** @throws IOException if there is no room for a temporary directory, or no free port */
@@ -134,25 +134,25 @@ public final class OrderProcessingScenario implements Closeable {
 
     /** Receives replies until this many orders have one, or none has arrived for a minute. */
     public void receive(int count) {
-        receive(count, ANSWER_LIMIT_MS);
+        receive(count, REPLY_TIMEOUT_MS);
     }
 
     private void receive(int count, long timeoutMs) {
         try (JMSContext context = new EponaConnectionFactory(broker.uri()).createContext()) {
             JMSConsumer consumer = context.createConsumer(context.createQueue("answers"));
-            while (answers.size() < count) {
+            while (replies.size() < count) {
                 String id = consumer.receiveBody(String.class, timeoutMs);
                 if (id == null) {
                     return;
                 }
-                answers.merge(id, 1, Integer::sum);
+                replies.merge(id, 1, Integer::sum);
             }
         }
     }
 
     /** The number of orders whose reply was received. */
-    public int answered() {
-        return answers.size();
+    public int replied() {
+        return replies.size();
     }
 
     /** Branches at the broker that wait for the server's decision. */
@@ -192,10 +192,10 @@ public final class OrderProcessingScenario implements Closeable {
     private record Rows(int count, int orders, int inDoubt) {}
 
     private Rows rows() throws IOException, InterruptedException {
-        String answer = server.database().execute(COUNT);
-        Matcher found = ROWS.matcher(answer);
+        String output = server.database().execute(COUNT);
+        Matcher found = ROWS.matcher(output);
         if (!found.find()) {
-            throw new IOException("database does not answer: output=" + answer);
+            throw new IOException("database does not answer: output=" + output);
         }
         return new Rows(
                 Integer.parseInt(found.group(1)), Integer.parseInt(found.group(2)), Integer.parseInt(found.group(3)));
@@ -209,8 +209,8 @@ public final class OrderProcessingScenario implements Closeable {
     public boolean report(PrintWriter out) throws IOException, InterruptedException {
         Rows rows = rows();
         int orders = settings.orders();
-        int answered = answers.size();
-        int answerCount = answers.values().stream().mapToInt(Integer::intValue).sum();
+        int replied = replies.size();
+        int replyCount = replies.values().stream().mapToInt(Integer::intValue).sum();
         int inDoubt = inDoubt() + (server.recoversDatabase() ? rows.inDoubt() : 0);
         out.println();
         line(out, "orders", orders, "");
@@ -219,7 +219,7 @@ public final class OrderProcessingScenario implements Closeable {
                 "rows",
                 rows.count(),
                 rows.count() - rows.orders() + " duplicated, " + (orders - rows.orders()) + " lost");
-        line(out, "answers", answerCount, answerCount - answered + " duplicated, " + (orders - answered) + " lost");
+        line(out, "answers", replyCount, replyCount - replied + " duplicated, " + (orders - replied) + " lost");
         line(
                 out,
                 "in doubt",
@@ -227,8 +227,8 @@ public final class OrderProcessingScenario implements Closeable {
                 server.recoversDatabase() ? "at the broker and in the database" : "at the broker");
         boolean isClean = rows.count() == orders
                 && rows.orders() == orders
-                && answered == orders
-                && answerCount == orders
+                && replied == orders
+                && replyCount == orders
                 && inDoubt == 0;
         if (!isClean) {
             server.process().warnings().forEach(out::println);

@@ -6,7 +6,7 @@ import io.epona.protocol.Protocol;
 import io.epona.protocol.compression.MessageCompression;
 import io.epona.protocol.wire.AcknowledgeConfirmedDecoder;
 import io.epona.protocol.wire.AuthenticatedDecoder;
-import io.epona.protocol.wire.BrowseAnsweredDecoder;
+import io.epona.protocol.wire.BrowseResponseDecoder;
 import io.epona.protocol.wire.BrowsedDecoder;
 import io.epona.protocol.wire.ChallengeDecoder;
 import io.epona.protocol.wire.ConsumerOpenedDecoder;
@@ -68,8 +68,8 @@ final class CoreFrameReader {
             case DestinationCheckedDecoder.TEMPLATE_ID ->
                 on(new DestinationCheckedDecoder().wrapAndApplyHeader(buffer, offset, header));
             case BrowsedDecoder.TEMPLATE_ID -> on(new BrowsedDecoder().wrapAndApplyHeader(buffer, offset, header));
-            case BrowseAnsweredDecoder.TEMPLATE_ID ->
-                on(new BrowseAnsweredDecoder().wrapAndApplyHeader(buffer, offset, header));
+            case BrowseResponseDecoder.TEMPLATE_ID ->
+                on(new BrowseResponseDecoder().wrapAndApplyHeader(buffer, offset, header));
             case InspectedDecoder.TEMPLATE_ID -> on(new InspectedDecoder().wrapAndApplyHeader(buffer, offset, header));
             default -> readConnectionFrame(buffer, offset);
         }
@@ -174,7 +174,7 @@ final class CoreFrameReader {
                         (int) frame.request(), new CoreDelivery(frame.messageNumber(), frame.deliveryCount(), message));
     }
 
-    private void on(BrowseAnsweredDecoder frame) {
+    private void on(BrowseResponseDecoder frame) {
         requests.complete(
                 frame.request(),
                 new BrowsePosition(frame.lastMessage(), frame.priority(), frame.afterMessage(), frame.complete() == 1),

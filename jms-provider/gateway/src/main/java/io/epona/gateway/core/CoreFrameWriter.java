@@ -18,7 +18,6 @@ import io.epona.protocol.wire.DeleteTemporaryEncoder;
 import io.epona.protocol.wire.DisconnectEncoder;
 import io.epona.protocol.wire.ExpiredEncoder;
 import io.epona.protocol.wire.FailDeliveriesEncoder;
-import io.epona.protocol.wire.GiveBackEncoder;
 import io.epona.protocol.wire.HelloEncoder;
 import io.epona.protocol.wire.InspectEncoder;
 import io.epona.protocol.wire.LoadEncoder;
@@ -28,6 +27,7 @@ import io.epona.protocol.wire.OpenConsumerEncoder;
 import io.epona.protocol.wire.OpenSessionEncoder;
 import io.epona.protocol.wire.ProofEncoder;
 import io.epona.protocol.wire.RecoverEncoder;
+import io.epona.protocol.wire.ReleaseEncoder;
 import io.epona.protocol.wire.SendBatchEncoder;
 import io.epona.protocol.wire.SendEncoder;
 import io.epona.protocol.wire.SubscriptionScopeEncoder;
@@ -318,7 +318,7 @@ final class CoreFrameWriter {
             int length =
                     switch (settlement) {
                         case ACKNOWLEDGE -> acknowledge(buffer, ++acknowledgementSequence);
-                        case RELEASE -> giveBack(buffer);
+                        case RELEASE -> release(buffer);
                         default -> failDeliveries(buffer);
                     };
             frames.end(Protocol.HEADER_LENGTH + length);
@@ -338,11 +338,11 @@ final class CoreFrameWriter {
         return frame.encodedLength();
     }
 
-    private int giveBack(MutableDirectBuffer buffer) {
-        GiveBackEncoder frame = new GiveBackEncoder()
+    private int release(MutableDirectBuffer buffer) {
+        ReleaseEncoder frame = new ReleaseEncoder()
                 .wrapAndApplyHeader(buffer, frames.offset(), header)
                 .consumer(settledConsumer);
-        GiveBackEncoder.RangesEncoder group = frame.rangesCount(ranges.count());
+        ReleaseEncoder.RangesEncoder group = frame.rangesCount(ranges.count());
         for (int i = 0; i < ranges.count(); i++) {
             group.next().from(ranges.from(i)).to(ranges.to(i));
         }

@@ -200,13 +200,13 @@ public final class ClientEventLoop extends SingleThreadIoEventLoop implements Cl
     /**
      * Ends the wait that {@link #beginWait} began.
      *
-     * @param isAnswered whether the thread got a response, and may make another call
+     * @param hasResponse whether the thread got a response, and may make another call
      */
     @Override
-    public void endWait(boolean isAnswered) {
+    public void endWait(boolean hasResponse) {
         boolean isAlone = waitingCount.decrementAndGet() == 0;
         long nowNs = System.nanoTime();
-        boolean isNext = isAlone && isAnswered && nowNs - lastCallNs < MAX_GAP_NS;
+        boolean isNext = isAlone && hasResponse && nowNs - lastCallNs < MAX_GAP_NS;
         lastCallNs = nowNs;
         callCount = isNext ? callCount + 1 : 0;
         if (callCount >= CALLS_BEFORE_LENDING) {

@@ -31,7 +31,7 @@ public interface ClientLoop extends EventLoop {
     void beginWait();
 
     /** See {@link ClientEventLoop#endWait}. */
-    void endWait(boolean isAnswered);
+    void endWait(boolean hasResponse);
 
     /** See {@link ClientEventLoop#end}. */
     void end();

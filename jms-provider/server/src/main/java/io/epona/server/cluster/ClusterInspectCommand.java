@@ -1,6 +1,6 @@
 package io.epona.server.cluster;
 
-import io.epona.broker.replica.Place;
+import io.epona.broker.replica.BatchId;
 import io.epona.cluster.BatchRange;
 import io.epona.cluster.NodeInspection;
 import io.epona.logging.FileErrors;
@@ -100,7 +100,7 @@ final class ClusterInspectCommand implements Callable<Integer> {
         return fields;
     }
 
-    private static Map<String, Object> fields(Place batchId) {
+    private static Map<String, Object> fields(BatchId batchId) {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("term", batchId.term());
         fields.put("batch", batchId.sequence());

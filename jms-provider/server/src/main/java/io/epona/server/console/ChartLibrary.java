@@ -28,6 +28,6 @@ final class ChartLibrary {
             jar.load(in);
         }
         String resource = "/META-INF/resources/webjars/uplot/" + jar.getProperty("version") + "/dist/" + name;
-        return new StaticFile(name, resource, type).answer();
+        return new StaticFile(name, resource, type).response();
     }
 }

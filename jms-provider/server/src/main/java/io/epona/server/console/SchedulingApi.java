@@ -2,7 +2,7 @@ package io.epona.server.console;
 
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.Schedule;
-import io.epona.protocol.text.Beginning;
+import io.epona.protocol.text.StartPosition;
 import io.epona.server.http.HttpException;
 import io.epona.server.http.HttpHandlerRequest;
 import io.epona.server.http.HttpHandlerResponse;
@@ -98,7 +98,7 @@ final class SchedulingApi {
 
     private static String point(String text) throws HttpException {
         try {
-            Beginning.parse(text);
+            StartPosition.parse(text);
         } catch (IllegalArgumentException e) {
             throw new HttpException(HttpException.BAD_REQUEST, e.getMessage());
         }

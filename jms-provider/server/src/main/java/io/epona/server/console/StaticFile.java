@@ -41,7 +41,7 @@ record StaticFile(String path, String name, String type) {
 
     static List<HttpRoute> routes() {
         return Stream.concat(ALL.stream(), Stream.of(ALL.get(ALL.size() - 2).at("/favicon.ico")))
-                .map(file -> new HttpRoute("GET", file.path, request -> file.answer()))
+                .map(file -> new HttpRoute("GET", file.path, request -> file.response()))
                 .toList();
     }
 
@@ -49,7 +49,7 @@ record StaticFile(String path, String name, String type) {
         return new StaticFile(otherPath, name, type);
     }
 
-    HttpHandlerResponse answer() throws IOException {
+    HttpHandlerResponse response() throws IOException {
         try (InputStream in = StaticFile.class.getResourceAsStream(name)) {
             return new HttpHandlerResponse(OK, type, in.readAllBytes(), Map.of());
         }

@@ -134,10 +134,10 @@ public final class DoctorCommand implements Callable<Integer> {
             report.addFact("journalBytes", health.length());
             report.addFact("journalNeededBytes", health.neededLength());
             report.addFact("journalMessages", health.messages());
-            if (health.damagedPlaces() > 0) {
+            if (health.damageCount() > 0) {
                 report.addFinding(
                         JOURNAL,
-                        "is damaged: places=" + health.damagedPlaces(),
+                        "is damaged: places=" + health.damageCount(),
                         "for details, run epona journal verify " + journal);
             }
             Duration ahead = Duration.between(now, health.lastWritten());

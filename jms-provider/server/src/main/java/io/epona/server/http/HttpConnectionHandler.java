@@ -39,7 +39,7 @@ final class HttpConnectionHandler extends SimpleChannelInboundHandler<FullHttpRe
         LISTENING,
         /** A handler is running. The idle timeout does not apply: a streamed response has its own. */
         WORKING,
-        ANSWERING,
+        RESPONDING,
         /** The last response is being sent; further requests are ignored. */
         ENDING
     }
@@ -135,12 +135,12 @@ final class HttpConnectionHandler extends SimpleChannelInboundHandler<FullHttpRe
     }
 
     private void onWritten(ChannelHandlerContext context, HttpResponseWriter response) {
-        state = response.isKeepAlive() ? State.ANSWERING : State.ENDING;
+        state = response.isKeepAlive() ? State.RESPONDING : State.ENDING;
         response.sent().addListener(sent -> onSent(context, sent.isSuccess()));
     }
 
     private void onSent(ChannelHandlerContext context, boolean isSuccess) {
-        if (isSuccess && state == State.ANSWERING) {
+        if (isSuccess && state == State.RESPONDING) {
             state = State.LISTENING;
             dispatchNext(context);
         } else if (isSuccess && context.channel() instanceof DuplexChannel socket) {

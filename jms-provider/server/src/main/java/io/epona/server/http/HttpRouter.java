@@ -100,13 +100,13 @@ final class HttpRouter implements AutoCloseable {
     }
 
     private HttpHandlerResponse errorResponse(HttpException e, String path) {
-        HttpHandlerResponse answer = HttpHandlerResponse.error(e.status(), e.getMessage());
+        HttpHandlerResponse response = HttpHandlerResponse.error(e.status(), e.getMessage());
         return switch (e.status()) {
             case HttpException.UNAUTHORIZED ->
-                answer.with("WWW-Authenticate", "Basic realm=\"Epona\", charset=\"UTF-8\"");
+                response.with("WWW-Authenticate", "Basic realm=\"Epona\", charset=\"UTF-8\"");
             case HttpException.METHOD_NOT_ALLOWED ->
-                answer.with("Allow", String.join(", ", routes.get(path).keySet()));
-            default -> answer;
+                response.with("Allow", String.join(", ", routes.get(path).keySet()));
+            default -> response;
         };
     }
 

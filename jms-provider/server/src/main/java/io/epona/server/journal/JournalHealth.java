@@ -17,10 +17,10 @@ import java.time.Instant;
  * @param length the total size of its segments
  * @param neededLength the bytes that live messages occupy
  * @param messages the number of live messages
- * @param damagedPlaces the number of damaged regions, including a damaged checkpoint
+ * @param damageCount the number of damaged regions, including a damaged checkpoint
  * @param lastWritten the timestamp of the last record, or the epoch if there is none
  */
-public record JournalHealth(long length, long neededLength, long messages, int damagedPlaces, Instant lastWritten) {
+public record JournalHealth(long length, long neededLength, long messages, int damageCount, Instant lastWritten) {
     /**
      * Reads the whole journal, which may be in use.
      *

@@ -153,10 +153,10 @@ final class JournalVerifyCommand implements Callable<Integer> {
         if (!audit.isConclusive() && verification.findings().isEmpty()) {
             out.println("audit: skipped, because a running broker kept changing the journal");
         }
-        int places = verification.findings().size()
+        int damageCount = verification.findings().size()
                 + verification.damagedMessages().size()
                 + audit.problems().size();
-        out.println((places == 0 ? "OK: " : "DAMAGED: places=" + places + " ") + "segments="
+        out.println((damageCount == 0 ? "OK: " : "DAMAGED: places=" + damageCount + " ") + "segments="
                 + inspection.segments().size() + " records=" + verification.recordCount() + " batches="
                 + verification.batchCount() + " endPosition=" + end.position());
     }

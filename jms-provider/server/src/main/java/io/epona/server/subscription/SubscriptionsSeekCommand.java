@@ -1,7 +1,7 @@
 package io.epona.server.subscription;
 
 import io.epona.jms.admin.EponaAdmin;
-import io.epona.protocol.text.Beginning;
+import io.epona.protocol.text.StartPosition;
 import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandFailedException;
@@ -56,7 +56,7 @@ final class SubscriptionsSeekCommand implements Callable<Integer> {
 
     static void validatePosition(String option, String point) throws CommandFailedException {
         try {
-            Beginning.parse(point);
+            StartPosition.parse(point);
         } catch (IllegalArgumentException e) {
             throw new CommandFailedException(CliExitCode.USAGE, option + ": " + e.getMessage(), e);
         }

@@ -42,11 +42,11 @@ export async function callApi(path, parameters = {}, method = "GET", body = unde
     const query = new URLSearchParams(pairs.filter(([, value]) => value !== ""));
     const response = await fetch(`api/${path}?${query}`, { method, body });
     response.headers.get("Epona-Missing-Shards")?.split(",").forEach((shard) => missingShards.add(shard));
-    const answer = parseJson(await response.text());
+    const result = parseJson(await response.text());
     if (!response.ok) {
-        throw Object.assign(new Error(answer.error), { status: response.status });
+        throw Object.assign(new Error(result.error), { status: response.status });
     }
-    return answer;
+    return result;
 }
 
 export function count(value) {

@@ -29,11 +29,11 @@ function pause(row, others) {
             h("div", { class: "bar" }, needs("administer", resume), others));
     }
     return h("div", { class: "bar" }, needs("administer", action("Pause…", async () => {
-        const answer = await confirmDialog(`Pause ${destination} until it is resumed?`, "Pause", "reason (optional)", pauseTargets);
-        if (!answer) {
+        const choice = await confirmDialog(`Pause ${destination} until it is resumed?`, "Pause", "reason (optional)", pauseTargets);
+        if (!choice) {
             return null;
         }
-        await callApi("destinations/pause", { destination, who: answer[1], reason: answer[0] }, "POST");
+        await callApi("destinations/pause", { destination, who: choice[1], reason: choice[0] }, "POST");
         return "paused";
     })), ...others);
 }

@@ -124,10 +124,10 @@ class ReceiveAndPrintLoopTest {
         });
     }
 
-    private static Object fake(Class<?> type, Function<String, Object> answer) {
+    private static Object fake(Class<?> type, Function<String, Object> response) {
         return Proxy.newProxyInstance(
                 type.getClassLoader(),
                 new Class<?>[] {type},
-                (proxy, method, arguments) -> answer.apply(method.getName()));
+                (proxy, method, arguments) -> response.apply(method.getName()));
     }
 }

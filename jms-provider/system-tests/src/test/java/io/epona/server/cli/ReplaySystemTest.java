@@ -91,16 +91,17 @@ class ReplaySystemTest {
 
     /** Kills a replay to the queue audit after its messages have arrived but before the command gets the response. */
     private void killReplay() throws Exception {
-        CountDownLatch answers = new CountDownLatch(2);
+        CountDownLatch responses = new CountDownLatch(2);
         try (FrameProxy proxy = new FrameProxy(URI.create(broker.uri()).getPort())) {
             proxy.rule((isToBroker, template, frame) -> {
                 if (template == MessagesHandledDecoder.TEMPLATE_ID) {
-                    answers.countDown();
+                    responses.countDown();
                 }
-                return answers.getCount() == 0 ? 0 : frame.limit();
+                return responses.getCount() == 0 ? 0 : frame.limit();
             });
             try (CliProcess first = CliProcess.start((TO_AUDIT + " --url " + proxy.uri()).split(" "))) {
-                assertTrue(answers.await(1, TimeUnit.MINUTES), () -> first.err().toString());
+                assertTrue(
+                        responses.await(1, TimeUnit.MINUTES), () -> first.err().toString());
             }
         }
     }

@@ -65,19 +65,20 @@ class TlsSystemTest {
 
     @Test
     void shouldRejectInvalidNames() {
-        String place = directory.toString();
+        String workDirectory = directory.toString();
         assertEquals(CliExitCode.USAGE, CliRun.exitCodeOf("certificate"));
         assertEquals(
                 CliExitCode.USAGE,
-                CliRun.exitCodeOf("certificate", "create", "--directory", place, "--client", "../x"));
+                CliRun.exitCodeOf("certificate", "create", "--directory", workDirectory, "--client", "../x"));
         assertEquals(
                 CliExitCode.USAGE,
-                CliRun.exitCodeOf("certificate", "create", "--directory", place, "--client", "broker"));
+                CliRun.exitCodeOf("certificate", "create", "--directory", workDirectory, "--client", "broker"));
         assertEquals(
                 CliExitCode.USAGE,
-                CliRun.exitCodeOf("certificate", "create", "--directory", place, "--host", "a,dns:b"));
+                CliRun.exitCodeOf("certificate", "create", "--directory", workDirectory, "--host", "a,dns:b"));
         assertEquals(
-                CliExitCode.USAGE, CliRun.exitCodeOf("certificate", "create", "--directory", place, "--days", "0"));
+                CliExitCode.USAGE,
+                CliRun.exitCodeOf("certificate", "create", "--directory", workDirectory, "--days", "0"));
     }
 
     @Test

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.EponaBroker;
-import io.epona.broker.replica.Place;
+import io.epona.broker.replica.BatchId;
 import io.epona.buffer.NioBuffer;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.admin.EponaAdmin;
@@ -91,9 +91,9 @@ class FailoverTest {
         Future<?> producer = applications.submit(this::produce);
         List<Future<?>> movers = List.of(applications.submit(this::move), applications.submit(this::move));
         for (int i = 1; i <= ELECTIONS; i++) {
-            Place next = new Place(i, BATCHES);
+            BatchId next = new BatchId(i, BATCHES);
             InMemoryNodes.await(
-                    () -> producer.isDone() || nodes.node(0).place().compareTo(next) > 0, "work done in term " + i);
+                    () -> producer.isDone() || nodes.node(0).batchId().compareTo(next) > 0, "work done in term " + i);
             cluster.elect(i % InMemoryNodes.COUNT);
         }
         producer.get();

@@ -1,9 +1,9 @@
 package io.epona.server.cluster;
 
 import io.epona.broker.replica.Agreement;
+import io.epona.broker.replica.BatchId;
 import io.epona.broker.replica.ClusterView;
 import io.epona.broker.replica.ClusterView.Role;
-import io.epona.broker.replica.Place;
 import io.epona.broker.replica.ReplicationBatchAssembler;
 import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.buffer.NioBuffer;
@@ -54,7 +54,7 @@ public final class InMemoryConsensus {
     private List<Entry> doubted;
 
     /** The start of a term, or a part of a batch. */
-    private record Entry(long term, int leader, Place place, int part, boolean isLast, byte[] bytes) {}
+    private record Entry(long term, int leader, BatchId batchId, int part, boolean isLast, byte[] bytes) {}
 
     public InMemoryConsensus(Random random) {
         this.random = random;
@@ -206,14 +206,14 @@ public final class InMemoryConsensus {
         notifyAll();
     }
 
-    private synchronized void propose(Place place, byte[] batch) {
+    private synchronized void propose(BatchId batchId, byte[] batch) {
         List<Entry> parts = new ArrayList<>();
         int start = 0;
         int longest = Math.max(MAX_PART_LENGTH, batch.length / LEAST_PARTS);
         do {
             int end = Math.min(batch.length, start + 1 + random.nextInt(longest));
             byte[] bytes = Arrays.copyOfRange(batch, start, end);
-            parts.add(new Entry(0, 0, place, parts.size(), end == batch.length, bytes));
+            parts.add(new Entry(0, 0, batchId, parts.size(), end == batch.length, bytes));
             start = end;
         } while (start < batch.length);
         // A former leader's proposals may enter the log as if they were the next leader's.
@@ -230,7 +230,7 @@ public final class InMemoryConsensus {
     private synchronized Entry take(int index, Node node) throws InterruptedException {
         while ((index == log.size()
                         || node.number == deaf
-                        || node.number == late && log.get(index).place() == null)
+                        || node.number == late && log.get(index).batchId() == null)
                 && !node.isClosed) {
             wait();
         }
@@ -264,16 +264,16 @@ public final class InMemoryConsensus {
             try {
                 Entry entry = take(0, this);
                 for (int next = 1; entry != null; next++) {
-                    if (entry.place() == null) {
+                    if (entry.batchId() == null) {
                         assembler.onTerm(entry.term());
                         member.onTerm(entry.term(), entry.leader() == number && isCurrent(entry.term()));
                         member.onCommonEffectsVersion(commonEffectsVersion);
                     } else {
                         buffer.wrap(entry.bytes());
                         if (assembler.accept(
-                                entry.place(), entry.part(), entry.isLast(), buffer, 0, entry.bytes().length)) {
+                                entry.batchId(), entry.part(), entry.isLast(), buffer, 0, entry.bytes().length)) {
                             DirectBuffer batch = assembler.take().join();
-                            member.onBatch(entry.place(), batch, 0, batch.capacity(), next);
+                            member.onBatch(entry.batchId(), batch, 0, batch.capacity(), next);
                         }
                     }
                     if (snapshots.nextInt(SNAPSHOT_SPACING) == 0) {
@@ -295,8 +295,8 @@ public final class InMemoryConsensus {
         }
 
         @Override
-        public void propose(Place place, byte[] batch) {
-            InMemoryConsensus.this.propose(place, batch);
+        public void propose(BatchId batchId, byte[] batch) {
+            InMemoryConsensus.this.propose(batchId, batch);
         }
 
         @Override

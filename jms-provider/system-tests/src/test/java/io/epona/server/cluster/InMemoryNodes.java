@@ -86,7 +86,7 @@ final class InMemoryNodes implements AutoCloseable {
     }
 
     void awaitSame() {
-        await(() -> nodes.stream().map(BrokerNode::place).distinct().count() == 1, "all nodes have the same");
+        await(() -> nodes.stream().map(BrokerNode::batchId).distinct().count() == 1, "all nodes have the same");
     }
 
     static void await(BooleanSupplier condition, String what) {

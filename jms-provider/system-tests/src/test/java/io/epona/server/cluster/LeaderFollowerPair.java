@@ -67,7 +67,7 @@ public final class LeaderFollowerPair {
     public void stop() throws Exception {
         leader.close();
         await(
-                () -> follower.place().equals(leader.place())
+                () -> follower.batchId().equals(leader.batchId())
                         || follower.failure().isPresent(),
                 "twin has heard all");
         assertEquals(List.of(), follower.failure().stream().toList());

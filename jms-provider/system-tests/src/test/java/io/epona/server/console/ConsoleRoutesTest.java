@@ -43,7 +43,7 @@ class ConsoleRoutesTest {
     private Path directory;
 
     static Map<?, ?> description() throws IOException, JMSException {
-        String text = bodyOf(StaticFile.ALL.get(StaticFile.ALL.size() - 1).answer());
+        String text = bodyOf(StaticFile.ALL.get(StaticFile.ALL.size() - 1).response());
         return (Map<?, ?>) JsonSchemaCheck.parse(text);
     }
 
@@ -56,17 +56,17 @@ class ConsoleRoutesTest {
         return described(rig.ask(method, path, null));
     }
 
-    static Map<?, ?> described(HttpResponse<String> answer) throws Exception {
-        String method = answer.request().method();
-        String path = answer.uri().getPath();
-        assertEquals(200, answer.statusCode(), path + " " + answer.body());
+    static Map<?, ?> described(HttpResponse<String> response) throws Exception {
+        String method = response.request().method();
+        String path = response.uri().getPath();
+        assertEquals(200, response.statusCode(), path + " " + response.body());
         Map<?, ?> document = description();
         Object schema = document.get("paths");
         for (String name : List.of(
                 path, method.toLowerCase(Locale.ROOT), "responses", "200", "content", "application/json", "schema")) {
             schema = ((Map<?, ?>) schema).get(name);
         }
-        Object value = JsonSchemaCheck.parse(answer.body());
+        Object value = JsonSchemaCheck.parse(response.body());
         assertEquals(List.of(), new JsonSchemaCheck(document).differences((Map<?, ?>) schema, value, path));
         return (Map<?, ?>) value;
     }
@@ -298,7 +298,7 @@ class ConsoleRoutesTest {
         Set<String> there = ConsoleRoutes.routes().stream().map(HttpRoute::path).collect(Collectors.toSet());
         int count = 0;
         for (StaticFile file : StaticFile.ALL) {
-            String text = bodyOf(file.answer());
+            String text = bodyOf(file.response());
             assertFalse(text.contains("innerHTML") || text.contains("insertAdjacentHTML"), file.name());
             Matcher names = FILE.matcher(text);
             while (names.find()) {
@@ -309,9 +309,9 @@ class ConsoleRoutesTest {
         assertTrue(count >= 5, "names=" + count);
     }
 
-    private static String bodyOf(HttpHandlerResponse answer) throws IOException, JMSException {
+    private static String bodyOf(HttpHandlerResponse response) throws IOException, JMSException {
         ByteArrayOutputStream body = new ByteArrayOutputStream();
-        answer.content().writeTo(body);
+        response.content().writeTo(body);
         return body.toString(StandardCharsets.UTF_8);
     }
 }

@@ -34,7 +34,7 @@ final class HeadlessBrowser implements AutoCloseable {
 
     private final Process process;
     private final WebSocket socket;
-    private final BlockingQueue<String> answers = new LinkedBlockingQueue<>();
+    private final BlockingQueue<String> responses = new LinkedBlockingQueue<>();
     private int count;
 
     private HeadlessBrowser(Process process, String address) throws Exception {
@@ -110,7 +110,7 @@ final class HeadlessBrowser implements AutoCloseable {
         public CompletionStage<?> onText(WebSocket from, CharSequence part, boolean isLast) {
             text.append(part);
             if (isLast) {
-                answers.add(text.toString());
+                responses.add(text.toString());
                 text.setLength(0);
             }
             from.request(1);
@@ -123,15 +123,15 @@ final class HeadlessBrowser implements AutoCloseable {
         socket.sendText(JsonWriter.of(Map.of("id", id, "method", method, "params", parameters)), true)
                 .join();
         while (true) {
-            String answer = answers.poll(TIMEOUT_MS, TimeUnit.MILLISECONDS);
-            assertTrue(answer != null, "browser does not answer: method=" + method);
-            Map<?, ?> fields = (Map<?, ?>) JsonSchemaCheck.parse(answer);
+            String response = responses.poll(TIMEOUT_MS, TimeUnit.MILLISECONDS);
+            assertTrue(response != null, "browser does not answer: method=" + method);
+            Map<?, ?> fields = (Map<?, ?>) JsonSchemaCheck.parse(response);
             if (fields.get("id") instanceof Number number && number.longValue() == id) {
-                if (method.equals("Runtime.evaluate") && answer.contains(NAVIGATED)) {
+                if (method.equals("Runtime.evaluate") && response.contains(NAVIGATED)) {
                     // The page reloads, as the expression or an earlier one has asked it to, so there is no value.
                     return Map.of("result", Map.of());
                 }
-                assertTrue(fields.containsKey("result"), answer);
+                assertTrue(fields.containsKey("result"), response);
                 return (Map<?, ?>) fields.get("result");
             }
         }
@@ -151,10 +151,10 @@ final class HeadlessBrowser implements AutoCloseable {
 
     /** The value of a JavaScript expression. */
     Object value(String expression) throws IOException, InterruptedException {
-        Map<?, ?> answer =
+        Map<?, ?> response =
                 ask("Runtime.evaluate", Map.of("expression", expression, "returnByValue", true, "awaitPromise", true));
-        assertTrue(!answer.containsKey("exceptionDetails"), () -> expression + " " + answer);
-        return ((Map<?, ?>) answer.get("result")).get("value");
+        assertTrue(!response.containsKey("exceptionDetails"), () -> expression + " " + response);
+        return ((Map<?, ?>) response.get("result")).get("value");
     }
 
     /** Waits until an expression is true. */

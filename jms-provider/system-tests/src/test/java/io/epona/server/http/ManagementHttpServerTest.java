@@ -50,17 +50,17 @@ class ManagementHttpServerTest {
                 context.createProducer().send(context.createQueue("odd \"name\""), "a");
             }
 
-            HttpResponse<String> answer = rig.get("/metrics");
+            HttpResponse<String> response = rig.get("/metrics");
 
-            assertEquals(200, answer.statusCode());
-            assertTrue(answer.headers().firstValue("Content-Type").orElse("").startsWith("text/plain; version="));
+            assertEquals(200, response.statusCode());
+            assertTrue(response.headers().firstValue("Content-Type").orElse("").startsWith("text/plain; version="));
             for (String line : List.of(
                     "epona_destination_messages{destination=\"queue://odd \\\"name\\\"\"} 1.0",
                     "epona_destination_received_messages_total{destination=\"queue://odd \\\"name\\\"\"} 1.0",
                     "epona_received_messages_total 1.0",
                     "# TYPE epona_sync_seconds histogram",
                     "epona_sync_seconds_bucket{le=\"+Inf\"} 0")) {
-                assertTrue(answer.body().contains("\n" + line + "\n"), line + " is not in " + answer.body());
+                assertTrue(response.body().contains("\n" + line + "\n"), line + " is not in " + response.body());
             }
         }
     }
@@ -151,15 +151,17 @@ class ManagementHttpServerTest {
         }
     }
 
-    private static void assertLine(int status, String problem, String answer) {
-        assertTrue(answer.startsWith("HTTP/1.1 " + status + " "), answer);
-        assertTrue(answer.matches("(?s).*\\{\"error\":\"[^\\n]*\"}\n") && answer.contains(problem), answer);
+    private static void assertLine(int status, String problem, String response) {
+        assertTrue(response.startsWith("HTTP/1.1 " + status + " "), response);
+        assertTrue(response.matches("(?s).*\\{\"error\":\"[^\\n]*\"}\n") && response.contains(problem), response);
     }
 
-    private static void assertError(int status, String problem, HttpResponse<String> answer) {
-        assertEquals(status, answer.statusCode(), answer.body());
+    private static void assertError(int status, String problem, HttpResponse<String> response) {
+        assertEquals(status, response.statusCode(), response.body());
         assertTrue(
-                answer.body().matches("\\{\"error\":\".*\"}\n") && answer.body().contains(problem), answer.body());
+                response.body().matches("\\{\"error\":\".*\"}\n")
+                        && response.body().contains(problem),
+                response.body());
     }
 
     @Test

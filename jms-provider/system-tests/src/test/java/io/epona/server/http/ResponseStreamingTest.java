@@ -175,7 +175,7 @@ class ResponseStreamingTest {
     }
 
     @Test
-    void shouldAnswerOthersWhileSomeAreSlow() throws Exception {
+    void shouldServeOthersWhileSomeAreSlow() throws Exception {
         try (HttpBrokerFixture rig = new HttpBrokerFixture(null, routes).start()) {
             List<Integer> buffered = new ArrayList<>();
             List<Integer> streamed = new ArrayList<>();

@@ -41,8 +41,8 @@ class JournalRepairRandomTest {
                 Seeds.series(RUNS), seed -> repair(sound, directory.resolve("run" + seed), new Random(seed)));
     }
 
-    private static void repair(JournalFiles sound, Path place, Random random) throws Exception {
-        JournalFiles original = new JournalFiles(place.resolve("original"));
+    private static void repair(JournalFiles sound, Path workDirectory, Random random) throws Exception {
+        JournalFiles original = new JournalFiles(workDirectory.resolve("original"));
         Files.createDirectories(original.journal());
         for (Path segment : segments(sound.journal())) {
             Files.copy(segment, original.journal().resolve(segment.getFileName()));
@@ -56,7 +56,7 @@ class JournalRepairRandomTest {
         }
         List<String> before = original.listing();
         StringWriter err = new StringWriter();
-        Path copy = place.resolve("copy");
+        Path copy = workDirectory.resolve("copy");
 
         JournalRepair repair = new JournalRepair(original.directory(), original.journal(), copy, new PrintWriter(err));
         repair.run();

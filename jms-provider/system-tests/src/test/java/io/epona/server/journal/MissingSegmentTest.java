@@ -118,7 +118,7 @@ class MissingSegmentTest {
         assertEquals(
                 1,
                 JournalHealth.of(journal(), new PrintWriter(Writer.nullWriter()))
-                        .damagedPlaces());
+                        .damageCount());
 
         BrokerStartException e = assertThrows(BrokerStartException.class, broker(data())::start);
         assertEquals(BrokerStartException.Reason.JOURNAL_DAMAGED, e.reason());

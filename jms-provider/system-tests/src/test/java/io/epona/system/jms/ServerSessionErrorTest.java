@@ -26,14 +26,14 @@ class ServerSessionErrorTest extends JmsTest {
     private final AtomicInteger failuresToCome = new AtomicInteger(1);
 
     /** Where the first message hits the error. */
-    private enum Place {
+    private enum FailurePoint {
         POOL,
         SESSION,
         START,
         LISTENER
     }
 
-    private void fail(Place here, Place planted) {
+    private void fail(FailurePoint here, FailurePoint planted) {
         if (here == planted && failuresToCome.getAndDecrement() > 0) {
             // As a pool might do that was itself interrupted.
             Thread.currentThread().interrupt();
@@ -41,19 +41,19 @@ class ServerSessionErrorTest extends JmsTest {
         }
     }
 
-    private ServerSessionPool pool(Session session, Place planted) {
+    private ServerSessionPool pool(Session session, FailurePoint planted) {
         return () -> {
-            fail(Place.POOL, planted);
+            fail(FailurePoint.POOL, planted);
             return new ServerSession() {
                 @Override
                 public Session getSession() {
-                    fail(Place.SESSION, planted);
+                    fail(FailurePoint.SESSION, planted);
                     return session;
                 }
 
                 @Override
                 public void start() {
-                    fail(Place.START, planted);
+                    fail(FailurePoint.START, planted);
                     new Thread(session).start();
                 }
             };
@@ -62,12 +62,12 @@ class ServerSessionErrorTest extends JmsTest {
 
     @ParameterizedTest
     @EnumSource
-    void shouldHandleAllMessagesAndReportAnErrorOfTheServer(Place planted) throws Exception {
+    void shouldHandleAllMessagesAndReportAnErrorOfTheServer(FailurePoint planted) throws Exception {
         try (Connection connection = connect()) {
             connection.setExceptionListener(e -> failures.add(e.getMessage()));
             Session session = connection.createSession();
             session.setMessageListener(message -> {
-                fail(Place.LISTENER, planted);
+                fail(FailurePoint.LISTENER, planted);
                 try {
                     handled.add(((TextMessage) message).getText());
                 } catch (JMSException e) {
@@ -86,7 +86,7 @@ class ServerSessionErrorTest extends JmsTest {
 
             assertEquals(Set.of("1", "2", "3"), texts);
             assertEquals(
-                    planted != Place.LISTENER,
+                    planted != FailurePoint.LISTENER,
                     failures.stream().anyMatch(failure -> failure.contains("planted: " + planted)));
         }
     }

@@ -45,7 +45,7 @@ class TemporaryDestinationTest extends JmsTest {
     }
 
     /** Answers one request in upper case. */
-    private static void answer(Session session, MessageConsumer requests) throws JMSException {
+    private static void reply(Session session, MessageConsumer requests) throws JMSException {
         Message request = requests.receive(TIMEOUT_MS);
         send(session, request.getJMSReplyTo(), text(request).toUpperCase());
     }
@@ -53,11 +53,11 @@ class TemporaryDestinationTest extends JmsTest {
     @Test
     void shouldCarryTheReplyToARequest() throws Exception {
         try (Connection asking = connect();
-                Connection answering = connect()) {
+                Connection responding = connect()) {
             Session asker = asking.createSession();
-            Session answerer = answering.createSession();
+            Session responder = responding.createSession();
             Queue service = asker.createQueue("service");
-            MessageConsumer requests = answerer.createConsumer(service);
+            MessageConsumer requests = responder.createConsumer(service);
             TemporaryQueue queue = asker.createTemporaryQueue();
             TemporaryTopic topic = asker.createTemporaryTopic();
             assertNotEquals(queue.getQueueName(), asker.createTemporaryQueue().getQueueName());
@@ -70,7 +70,7 @@ class TemporaryDestinationTest extends JmsTest {
                 Message received = requests.receive(TIMEOUT_MS);
                 assertEquals(replyTo, received.getJMSReplyTo());
                 assertEquals(replyTo.getClass(), received.getJMSReplyTo().getClass());
-                send(answerer, received.getJMSReplyTo(), "pong");
+                send(responder, received.getJMSReplyTo(), "pong");
 
                 Message reply = replies.receive(TIMEOUT_MS);
                 assertEquals("pong", text(reply));
@@ -221,9 +221,9 @@ class TemporaryDestinationTest extends JmsTest {
     @Test
     void shouldSurviveABrokerRestart() throws Exception {
         try (Connection asking = connect();
-                Connection answering = connect()) {
+                Connection responding = connect()) {
             Session asker = asking.createSession();
-            Session answerer = answering.createSession();
+            Session responder = responding.createSession();
             Queue service = asker.createQueue("service");
             TemporaryQueue queue = asker.createTemporaryQueue();
             TemporaryQueue unused = asker.createTemporaryQueue();
@@ -237,33 +237,34 @@ class TemporaryDestinationTest extends JmsTest {
             restartBroker();
 
             // Regardless of which of the two reconnects first.
-            answer(answerer, answerer.createConsumer(service));
+            reply(responder, responder.createConsumer(service));
             assertEquals("PING", text(replies.receive(TIMEOUT_MS)));
-            send(answerer, unused, "x");
+            send(responder, unused, "x");
             assertEquals("x", text(asker.createConsumer(unused).receive(TIMEOUT_MS)));
             assertThrows(InvalidDestinationException.class, () -> asker.createConsumer(deleted));
             replies.close();
             queue.delete();
-            assertThrows(InvalidDestinationException.class, () -> send(answerer, queue, "gone"));
+            assertThrows(InvalidDestinationException.class, () -> send(responder, queue, "gone"));
         }
     }
 
     @Test
     void shouldServeRequestors() throws Exception {
-        try (Connection answering = connect();
+        try (Connection responding = connect();
                 QueueConnection queues = new EponaConnectionFactory(uri()).createQueueConnection();
                 TopicConnection topics = new EponaConnectionFactory(uri()).createTopicConnection()) {
             queues.start();
             topics.start();
-            Session answerer = answering.createSession();
-            Queue queue = answerer.createQueue("service");
-            Topic topic = answerer.createTopic("service");
+            Session responder = responding.createSession();
+            Queue queue = responder.createQueue("service");
+            Topic topic = responder.createTopic("service");
             for (Destination service : new Destination[] {queue, topic}) {
-                MessageConsumer requests = answerer.createConsumer(service);
+                MessageConsumer requests = responder.createConsumer(service);
                 requests.setMessageListener(request -> {
                     try {
-                        answerer.createProducer(request.getJMSReplyTo())
-                                .send(answerer.createTextMessage(text(request).toUpperCase()));
+                        responder
+                                .createProducer(request.getJMSReplyTo())
+                                .send(responder.createTextMessage(text(request).toUpperCase()));
                     } catch (JMSException e) {
                         throw new AssertionError(e);
                     }
@@ -284,11 +285,11 @@ class TemporaryDestinationTest extends JmsTest {
     @Test
     void shouldLeaveNothingBehindAfterManyRequests() throws Exception {
         try (Connection asking = connect();
-                Connection answering = connect()) {
+                Connection responding = connect()) {
             Session asker = asking.createSession();
-            Session answerer = answering.createSession();
+            Session responder = responding.createSession();
             Queue service = asker.createQueue("service");
-            MessageConsumer requests = answerer.createConsumer(service);
+            MessageConsumer requests = responder.createConsumer(service);
             MessageProducer producer = asker.createProducer(service);
             // More than a connection may have at a time.
             for (int i = 0; i < 10_500; i++) {
@@ -298,7 +299,7 @@ class TemporaryDestinationTest extends JmsTest {
                     Message request = asker.createTextMessage("r" + i);
                     request.setJMSReplyTo(queue);
                     producer.send(request);
-                    answer(answerer, requests);
+                    reply(responder, requests);
                     assertEquals("R" + i, text(replies.receive(TIMEOUT_MS)));
                     replies.close();
                 }

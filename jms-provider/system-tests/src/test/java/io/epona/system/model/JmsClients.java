@@ -303,7 +303,7 @@ final class JmsClients implements ClientDriver {
     }
 
     @Override
-    public void giveBack(ObservedDelivery delivery, boolean isExpired) {
+    public void release(ObservedDelivery delivery, boolean isExpired) {
         throw unsupported(ModelTestFeature.PREFETCH);
     }
 

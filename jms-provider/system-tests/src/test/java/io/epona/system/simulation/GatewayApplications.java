@@ -156,7 +156,7 @@ final class GatewayApplications {
     }
 
     /** Completes the history with what is known about the frames that have had no response. Call at the end. */
-    void resolveUnanswered() {
-        connections.forEach(GatewayConnection::resolveUnanswered);
+    void resolvePending() {
+        connections.forEach(GatewayConnection::resolvePending);
     }
 }

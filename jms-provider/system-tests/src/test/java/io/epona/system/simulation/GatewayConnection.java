@@ -287,10 +287,10 @@ final class GatewayConnection {
         return gateway.isReleased();
     }
 
-    void resolveUnanswered() {
+    void resolvePending() {
         // A gateway cannot report a timeout on a socket that has been reset meanwhile.
         boolean mayHaveTimedOut = output().longestGapNs() >= idleTimeoutNs;
-        frames.resolveUnanswered(
+        frames.resolvePending(
                 output().arrivedLength(), !errors.hasAny() && !mayHaveTimedOut && !gateway.hasLostBroker());
     }
 

@@ -96,9 +96,9 @@ final class Observer {
         ErrorCode code = codeOf(e);
         boolean isRolledBack =
                 code == ErrorCode.TRANSACTION_ROLLED_BACK && e.getMessage().contains("key has moved to another shard");
-        boolean isUnanswered =
+        boolean isResponsePending =
                 code == ErrorCode.OUTCOME_UNKNOWN && e.getMessage().contains("shard was removed");
-        return (code == ErrorCode.WRONG_SHARD || isRolledBack || isUnanswered)
+        return (code == ErrorCode.WRONG_SHARD || isRolledBack || isResponsePending)
                 && scenario.has(Feature.SHARD_MOVES)
                 && scenario.has(Feature.SLOW_MACHINE)
                 && scenario.has(Feature.LARGE_MESSAGES);

@@ -114,7 +114,7 @@ final class PipelinedFrames {
      *
      * @param isUndisturbed false if the gateway may have ended the connection itself
      */
-    void resolveUnanswered(long arrivedLength, boolean isUndisturbed) {
+    void resolvePending(long arrivedLength, boolean isUndisturbed) {
         boolean isCertain = isUndisturbed;
         for (Frame frame : frames) {
             boolean mayHaveFailed = frame.risk != Risk.NONE && frame.outcome != Outcome.CONFIRMED;

@@ -261,7 +261,7 @@ final class Simulation implements AutoCloseable {
         shardOperator.checkEmpty();
         brokers.forEach(broker -> broker.stop(SimulatedBroker.Stop.GRACEFUL));
         scheduler.run(0);
-        gateways.resolveUnanswered();
+        gateways.resolvePending();
         List<String> violations = new ArrayList<>(workload.history.violations());
         violations.addAll(undelivered);
         if (!violations.isEmpty()) {

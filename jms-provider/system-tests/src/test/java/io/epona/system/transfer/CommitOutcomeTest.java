@@ -71,8 +71,8 @@ class CommitOutcomeTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void shouldReportTheOutcomeWhenCommitIsCalledAgain(boolean isAnswerLost) throws Exception {
-        CommitGap gap = new CommitGap(isAnswerLost);
+    void shouldReportTheOutcomeWhenCommitIsCalledAgain(boolean isResponseLost) throws Exception {
+        CommitGap gap = new CommitGap(isResponseLost);
         proxy.rule(gap);
         try (Connection connection = factory.createConnection();
                 Session session = connection.createSession(true, Session.SESSION_TRANSACTED)) {
@@ -127,13 +127,13 @@ class CommitOutcomeTest {
 
     /** Drops the first commit or its response. */
     private static final class CommitGap implements FrameProxy.Rule {
-        private final boolean isAnswerLost;
+        private final boolean isResponseLost;
         private final CountDownLatch released = new CountDownLatch(1);
         private boolean isSeen;
         private boolean isHolding;
 
-        CommitGap(boolean isAnswerLost) {
-            this.isAnswerLost = isAnswerLost;
+        CommitGap(boolean isResponseLost) {
+            this.isResponseLost = isResponseLost;
         }
 
         @Override
@@ -151,7 +151,7 @@ class CommitOutcomeTest {
 
         private synchronized boolean isToBeLost(boolean isToBroker, int template) {
             isSeen |= isToBroker && template == CommitDecoder.TEMPLATE_ID;
-            boolean isLost = isSeen && !isHolding && isToBroker != isAnswerLost;
+            boolean isLost = isSeen && !isHolding && isToBroker != isResponseLost;
             isHolding |= isLost;
             return isLost;
         }

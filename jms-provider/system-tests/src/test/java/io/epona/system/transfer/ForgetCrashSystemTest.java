@@ -47,7 +47,7 @@ class ForgetCrashSystemTest {
                     assertReported(rig);
                     resource.forget(XID);
                 }
-                case UNANSWERED -> forgetUnanswered(rig, resource);
+                case RESPONSE_PENDING -> forgetWithoutResponse(rig, resource);
                 default -> {
                     resource.forget(XID);
                     killAndRestart(rig);
@@ -88,11 +88,11 @@ class ForgetCrashSystemTest {
     }
 
     /** The request is repeated, and the broker no longer knows the forgotten branch. */
-    private static void forgetUnanswered(TransferFixture rig, XAResource resource) throws Exception {
+    private static void forgetWithoutResponse(TransferFixture rig, XAResource resource) throws Exception {
         ResponseDropper watch = new ResponseDropper(Call.FORGET);
         rig.proxy().rule(watch);
         // Uses a dedicated thread: the common pool, which reports process exits, may have only one.
-        CompletableFuture<Integer> answer = CompletableFuture.supplyAsync(
+        CompletableFuture<Integer> response = CompletableFuture.supplyAsync(
                 () -> {
                     try {
                         resource.forget(XID);
@@ -102,11 +102,11 @@ class ForgetCrashSystemTest {
                     }
                 },
                 task -> new Thread(task, "forget").start());
-        watch.awaitAnswer();
+        watch.awaitResponse();
         rig.killBroker();
         watch.release();
         rig.startBroker();
-        int code = answer.get(60, TimeUnit.SECONDS);
+        int code = response.get(60, TimeUnit.SECONDS);
         assertTrue(code == XAResource.XA_OK || code == XAException.XAER_NOTA, () -> "code=" + code);
     }
 

@@ -1,7 +1,7 @@
 package io.epona.system.transfer;
 
 import io.epona.protocol.Protocol;
-import io.epona.protocol.wire.BranchAnsweredDecoder;
+import io.epona.protocol.wire.BranchResponseDecoder;
 import io.epona.protocol.wire.BranchVerb;
 import io.epona.protocol.wire.CompleteBranchDecoder;
 import io.epona.protocol.wire.CompleteBranchEncoder;
@@ -23,7 +23,7 @@ public final class ResponseDropper implements FrameProxy.Rule {
     private static final int VERB = BODY + CompleteBranchEncoder.verbEncodingOffset();
 
     private final Call call;
-    private final CountDownLatch answered = new CountDownLatch(1);
+    private final CountDownLatch responded = new CountDownLatch(1);
     private final CountDownLatch released = new CountDownLatch(1);
     private int request;
 
@@ -37,7 +37,7 @@ public final class ResponseDropper implements FrameProxy.Rule {
             watchRequest(template, frame);
             return frame.limit();
         }
-        return isAnswer(template, frame) ? hold() : frame.limit();
+        return isResponse(template, frame) ? hold() : frame.limit();
     }
 
     private synchronized void watchRequest(int template, ByteBuffer frame) {
@@ -61,15 +61,15 @@ public final class ResponseDropper implements FrameProxy.Rule {
         return template == CompleteBranchDecoder.TEMPLATE_ID && frame.get(VERB) == verb.value();
     }
 
-    private synchronized boolean isAnswer(int template, ByteBuffer frame) {
-        return template == BranchAnsweredDecoder.TEMPLATE_ID
+    private synchronized boolean isResponse(int template, ByteBuffer frame) {
+        return template == BranchResponseDecoder.TEMPLATE_ID
                 && request != 0
                 && frame.getInt(REQUEST) == request
-                && answered.getCount() > 0;
+                && responded.getCount() > 0;
     }
 
     private int hold() {
-        answered.countDown();
+        responded.countDown();
         await(released);
         return 0;
     }
@@ -85,8 +85,8 @@ public final class ResponseDropper implements FrameProxy.Rule {
     }
 
     /** Waits until the broker has answered. */
-    public void awaitAnswer() {
-        await(answered);
+    public void awaitResponse() {
+        await(responded);
     }
 
     /** Cuts the connection. */

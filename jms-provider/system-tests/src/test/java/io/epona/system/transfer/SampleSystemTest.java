@@ -75,7 +75,7 @@ class SampleSystemTest {
             };
             ResponseDropper watch = new ResponseDropper(Call.COMMIT);
             proxy.rule(watch);
-            runUntil(sample, arguments, watch::awaitAnswer);
+            runUntil(sample, arguments, watch::awaitResponse);
             watch.release();
             proxy.rule(FrameProxy.ALL);
             assertEquals(1, inDoubt(to.uri()));

@@ -35,7 +35,7 @@ record StopPoint(Side side, Call call, When when) {
     enum When {
         BEFORE,
         /** The resource has done the work, but the response has not arrived. Only a proxy sees this, not the caller. */
-        UNANSWERED,
+        RESPONSE_PENDING,
         AFTER
     }
 

@@ -57,22 +57,23 @@ class TransferCrashSystemTest {
                 seed -> run(new Random(seed), Files.createDirectory(directory.resolve("run-" + seed)), "seed=" + seed));
     }
 
-    private void run(Random random, Path place, String seed) throws Exception {
-        startBroker(place);
+    private void run(Random random, Path workDirectory, String seed) throws Exception {
+        startBroker(workDirectory);
         String uri = "epona://127.0.0.1:" + port;
         try {
             fill(uri);
             for (int kill = 0; kill < KILL_COUNT; kill++) {
-                killSomething(random, place, uri);
+                killSomething(random, workDirectory, uri);
             }
-            check(uri, place, seed);
+            check(uri, workDirectory, seed);
         } finally {
             broker.close();
         }
     }
 
-    private void startBroker(Path place) throws IOException, InterruptedException {
-        broker = CliProcess.start("run", "--data", place.resolve("data").toString(), "--port", Integer.toString(port));
+    private void startBroker(Path workDirectory) throws IOException, InterruptedException {
+        broker = CliProcess.start(
+                "run", "--data", workDirectory.resolve("data").toString(), "--port", Integer.toString(port));
         broker.awaitReady();
     }
 
@@ -91,9 +92,10 @@ class TransferCrashSystemTest {
         return String.format("%04d", number);
     }
 
-    private void killSomething(Random random, Path place, String uri) throws Exception {
+    private void killSomething(Random random, Path workDirectory, String uri) throws Exception {
         boolean isBrokerDead;
-        try (CliProcess mover = CliProcess.startClass(TransferProcess.class.getName(), uri, place.toString(), "move")) {
+        try (CliProcess mover =
+                CliProcess.startClass(TransferProcess.class.getName(), uri, workDirectory.toString(), "move")) {
             mover.awaitLine(TransferProcess.MOVED);
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(random.nextInt(MAX_KILL_DELAY_MS)));
             int victim = random.nextInt(3);
@@ -102,19 +104,19 @@ class TransferCrashSystemTest {
             }
             if (victim == 1) {
                 // The moving process survives and reconnects to the restarted broker.
-                startBroker(place);
+                startBroker(workDirectory);
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(random.nextInt(MAX_KILL_DELAY_MS)));
             }
             isBrokerDead = victim == 2;
         }
         if (isBrokerDead) {
-            startBroker(place);
+            startBroker(workDirectory);
         }
     }
 
-    private static void check(String uri, Path place, String seed) throws Exception {
+    private static void check(String uri, Path workDirectory, String seed) throws Exception {
         try (CliProcess recovery =
-                CliProcess.startClass(TransferProcess.class.getName(), uri, place.toString(), "recover")) {
+                CliProcess.startClass(TransferProcess.class.getName(), uri, workDirectory.toString(), "recover")) {
             assertEquals(0, recovery.exitCode(), () -> seed + " stderr=" + recovery.err());
             List<String> rows = recovery.out().stream()
                     .filter(line -> line.startsWith("row "))

@@ -46,19 +46,19 @@ final class TransferLane {
     }
 
     private void moveAndKill(int number, StopPoint point, String what) throws Exception {
-        boolean isUnanswered = point.when() == When.UNANSWERED;
+        boolean isResponsePending = point.when() == When.RESPONSE_PENDING;
         ResponseDropper watch = new ResponseDropper(point.call());
-        if (isUnanswered) {
+        if (isResponsePending) {
             rig.proxy().rule(watch);
         }
         rig.mover().writeLine("move " + number + " " + point);
-        if (isUnanswered) {
-            watch.awaitAnswer();
+        if (isResponsePending) {
+            watch.awaitResponse();
         } else {
             rig.mover().awaitLineFrom("at " + number);
         }
         kill(watch);
-        if (!victim.isMover() && !isUnanswered) {
+        if (!victim.isMover() && !isResponsePending) {
             rig.mover().writeLine("go");
         }
         restart(point, what);

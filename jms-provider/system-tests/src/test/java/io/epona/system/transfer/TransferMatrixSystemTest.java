@@ -58,7 +58,7 @@ class TransferMatrixSystemTest {
             for (Call call : Call.values()) {
                 for (When when : When.values()) {
                     StopPoint point = new StopPoint(side, call, when);
-                    boolean isSeen = side == Side.BROKER || (when != When.UNANSWERED && call != Call.FORGET);
+                    boolean isSeen = side == Side.BROKER || (when != When.RESPONSE_PENDING && call != Call.FORGET);
                     if (isSeen && (POINT == null || POINT.equals(point.toString()))) {
                         points.add(point);
                     }
@@ -101,8 +101,8 @@ class TransferMatrixSystemTest {
             }
             String name = "seed=" + SEED + " round=" + round + " victim=" + victim;
             System.out.println(name);
-            Path place = Files.createDirectory(directory.resolve(victim + "-" + round));
-            try (TransferFixture rig = new TransferFixture(place)) {
+            Path workDirectory = Files.createDirectory(directory.resolve(victim + "-" + round));
+            try (TransferFixture rig = new TransferFixture(workDirectory)) {
                 new TransferLane(rig, victim, points, name).goThrough();
             }
         }

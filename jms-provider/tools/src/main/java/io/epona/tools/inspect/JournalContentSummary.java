@@ -127,7 +127,7 @@ public final class JournalContentSummary implements AutoCloseable {
             spilledCount += effect.type().equals("MessageAdded") ? 1 : 0;
             return;
         }
-        place(number, position, recordLength, effect, effect.queueNumbers());
+        addMessage(number, position, recordLength, effect, effect.queueNumbers());
     }
 
     private void commit(JournalEffectDescription effect) {
@@ -145,14 +145,14 @@ public final class JournalContentSummary implements AutoCloseable {
                 PagedMessageIndex.forEach(
                         List.of(sends.byOrdinal()),
                         (ordinal, position, length) ->
-                                place(shift + ordinal, position, length, sends.first(), receivers));
+                                addMessage(shift + ordinal, position, length, sends.first(), receivers));
                 sends.byOrdinal().discard();
             }
         });
     }
 
     /** As in recovery, a copy leaves the message in the queues that it does not list: that of a seek lists only one. */
-    private void place(long number, long position, int length, JournalEffectDescription sent, List<Long> targets) {
+    private void addMessage(long number, long position, int length, JournalEffectDescription sent, List<Long> targets) {
         List<Long> counts = sent.deliveryCounts();
         for (int i = 0; i < targets.size(); i++) {
             // Queue numbers are never reused, so a deleted queue stays deleted.

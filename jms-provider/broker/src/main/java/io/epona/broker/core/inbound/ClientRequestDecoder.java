@@ -17,7 +17,7 @@ import io.epona.broker.session.TemporaryDestinationHandler;
 import io.epona.broker.transaction.DeliveryIdRange;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
-import io.epona.protocol.text.Beginning;
+import io.epona.protocol.text.StartPosition;
 import io.epona.protocol.wire.AcknowledgeDecoder;
 import io.epona.protocol.wire.BrowseDecoder;
 import io.epona.protocol.wire.BrowseSubscriptionDecoder;
@@ -29,7 +29,6 @@ import io.epona.protocol.wire.CreateTemporaryDecoder;
 import io.epona.protocol.wire.DeleteTemporaryDecoder;
 import io.epona.protocol.wire.DestinationKind;
 import io.epona.protocol.wire.ExpiredDecoder;
-import io.epona.protocol.wire.GiveBackDecoder;
 import io.epona.protocol.wire.HeartbeatDecoder;
 import io.epona.protocol.wire.HeldMoreDecoder;
 import io.epona.protocol.wire.LoadDecoder;
@@ -38,6 +37,7 @@ import io.epona.protocol.wire.MessageHeaderDecoder;
 import io.epona.protocol.wire.OpenConsumerDecoder;
 import io.epona.protocol.wire.OpenSessionDecoder;
 import io.epona.protocol.wire.RecoverDecoder;
+import io.epona.protocol.wire.ReleaseDecoder;
 import io.epona.protocol.wire.ResumeCompleteDecoder;
 import io.epona.protocol.wire.SendBatchDecoder;
 import io.epona.protocol.wire.SendDecoder;
@@ -70,7 +70,7 @@ public final class ClientRequestDecoder {
     private final HeldMoreDecoder heldMore = new HeldMoreDecoder();
     private final CloseConsumerDecoder closeConsumer = new CloseConsumerDecoder();
     private final LookDecoder look = new LookDecoder();
-    private final GiveBackDecoder giveBack = new GiveBackDecoder();
+    private final ReleaseDecoder release = new ReleaseDecoder();
     private final UnsubscribeDecoder unsubscribe = new UnsubscribeDecoder();
     private final BrowseDecoder browse = new BrowseDecoder();
     private final ExpiredDecoder expired = new ExpiredDecoder();
@@ -133,7 +133,7 @@ public final class ClientRequestDecoder {
                 look.wrap(buffer, body, blockLength, version);
                 consumerRequests.poll(connection, look.request(), (int) look.consumer(), look.endsCredit() != 0);
             }
-            case GiveBackDecoder.TEMPLATE_ID -> giveBack(connection, giveBack.wrap(buffer, body, blockLength, version));
+            case ReleaseDecoder.TEMPLATE_ID -> release(connection, release.wrap(buffer, body, blockLength, version));
             case UnsubscribeDecoder.TEMPLATE_ID ->
                 unsubscribe(connection, unsubscribe.wrap(buffer, body, blockLength, version));
             case ExpiredDecoder.TEMPLATE_ID -> expire(connection, expired.wrap(buffer, body, blockLength, version));
@@ -248,7 +248,7 @@ public final class ClientRequestDecoder {
                 frame.flags().noLocal(),
                 !frame.flags().noReplace(),
                 frame.flags().autoDelete(),
-                frame.from() == OpenConsumerDecoder.fromNullValue() ? Beginning.NOW : frame.from());
+                frame.from() == OpenConsumerDecoder.fromNullValue() ? StartPosition.NOW : frame.from());
         boolean hasPriority = frame.priority() != OpenConsumerDecoder.priorityNullValue();
         ConsumerRequestHandler.DispatchOptions manner = new ConsumerRequestHandler.DispatchOptions(
                 hasPriority ? frame.priority() : 0,
@@ -318,10 +318,10 @@ public final class ClientRequestDecoder {
     }
 
     /** Requeues prefetched messages that never reached the application, so that another consumer can have them. */
-    private static void giveBack(BrokerConnection connection, GiveBackDecoder frame) {
+    private static void release(BrokerConnection connection, ReleaseDecoder frame) {
         BrokerConsumer consumer = connection.consumers().find((int) frame.consumer());
         if (consumer != null) {
-            for (GiveBackDecoder.RangesDecoder range : frame.ranges()) {
+            for (ReleaseDecoder.RangesDecoder range : frame.ranges()) {
                 consumer.requeueUndelivered(range.from(), range.to());
             }
             connection.consumers().removeIfSettled(consumer);

@@ -173,9 +173,9 @@ public final class DeliveryTrace {
     }
 
     /** @return the event's slot */
-    private int add(long number, DeliveryTraceDetail deliveryTraceDetail, int formerPlace) {
-        boolean isKnown = formerPlace != NOWHERE && known[formerPlace] == deliveryTraceDetail;
-        int slot = isKnown ? formerPlace : register(deliveryTraceDetail);
+    private int add(long number, DeliveryTraceDetail deliveryTraceDetail, int formerSlot) {
+        boolean isKnown = formerSlot != NOWHERE && known[formerSlot] == deliveryTraceDetail;
+        int slot = isKnown ? formerSlot : register(deliveryTraceDetail);
         uses[slot]++;
         length += ENTRY_LENGTH;
         // This event cannot be evicted: its reference count already includes the new entry.

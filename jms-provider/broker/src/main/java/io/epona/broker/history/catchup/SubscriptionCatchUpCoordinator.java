@@ -21,7 +21,7 @@ import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.index.IndexedJournal;
 import io.epona.broker.storage.producer.DuplicateSendDetector;
 import io.epona.protocol.ErrorCode;
-import io.epona.protocol.text.Beginning;
+import io.epona.protocol.text.StartPosition;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -123,17 +123,17 @@ public final class SubscriptionCatchUpCoordinator {
      */
     public MessageHistoryReader openHistory(Topic topic, MessageSelector selector, long from)
             throws RequestRejectedException {
-        return from == Beginning.NOW ? null : open(topic, selector, locate(topic, from));
+        return from == StartPosition.NOW ? null : open(topic, selector, locate(topic, from));
     }
 
     /**
      * Finds the message number after which a subscription starts, without side effects.
      *
-     * @param from the start position, as encoded by {@link Beginning#position}
+     * @param from the start position, as encoded by {@link StartPosition#position}
      * @throws RequestRejectedException if the time is invalid, or its messages are no longer retained
      */
     public long locate(Topic topic, long from) throws RequestRejectedException {
-        if (from == Beginning.NOW) {
+        if (from == StartPosition.NOW) {
             return numbers.last();
         } else if (topic.isPattern()) {
             throw new RequestRejectedException(
@@ -146,9 +146,9 @@ public final class SubscriptionCatchUpCoordinator {
         long now = ages.numberAt(nowMs);
         long after = from < 0
                 ? Math.max(
-                        Beginning.OLDEST,
+                        StartPosition.OLDEST,
                         ages.lastNumberBefore(nowMs + Math.floorDiv(from, TimeUnit.MILLISECONDS.toMicros(1))))
-                : from == Beginning.OLDEST ? from : ages.rescale(from);
+                : from == StartPosition.OLDEST ? from : ages.rescale(from);
         if (after > Math.max(now, numbers.last())) {
             throw rejection("time is not in the past: from=" + MessageHistoryReader.timeOf(after) + " now="
                     + MessageHistoryReader.timeOf(now));
@@ -157,7 +157,7 @@ public final class SubscriptionCatchUpCoordinator {
                     + " remedy=\"epona destinations set topic://" + topic.name() + " retentionMs=86400000\"");
         }
         SendDestination destination = sendDestinations.of(topic);
-        if (from == Beginning.OLDEST) {
+        if (from == StartPosition.OLDEST) {
             return Math.max(
                     after, metadata.oldestStart(destination.number(), destination.isQueue(), destination.name()));
         }

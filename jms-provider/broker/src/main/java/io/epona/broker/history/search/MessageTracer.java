@@ -63,7 +63,7 @@ public final class MessageTracer {
     /** The message numbers of the message and its copies. */
     private final LongHashSet numbers = new LongHashSet();
     /** The message's index in each uncommitted large transaction, by transaction number. */
-    private final Map<Long, Long> places = new HashMap<>();
+    private final Map<Long, Long> ordinals = new HashMap<>();
     /** The in-memory delivery events that have not been reported yet. */
     private final ArrayDeque<DeliveryTraceEntry> deliveryEvents = new ArrayDeque<>();
     /** The latest in-memory event for each queue. */
@@ -214,7 +214,7 @@ public final class MessageTracer {
 
     private void addStored() {
         if (record.type() == PendingAddedDecoder.TEMPLATE_ID) {
-            places.put(message.transaction(), message.number());
+            ordinals.put(message.transaction(), message.number());
             sentTo = destination();
             classifier.onUnclassifiedCopy(encoded);
             emit("sent", destination(), "in a transaction, not visible yet");
@@ -244,8 +244,8 @@ public final class MessageTracer {
     private void addCommitted() {
         PendingCommittedDecoder effect =
                 new PendingCommittedDecoder().wrapAndApplyHeader(record.buffer(), record.offset(), header);
-        Long place = places.remove(effect.transaction());
-        if (place != null && follow(effect.shift() + place)) {
+        Long ordinal = ordinals.remove(effect.transaction());
+        if (ordinal != null && follow(effect.shift() + ordinal)) {
             emit("stored", sentTo, "its transaction was committed");
         }
     }

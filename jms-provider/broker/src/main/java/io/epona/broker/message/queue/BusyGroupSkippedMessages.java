@@ -121,14 +121,14 @@ final class BusyGroupSkippedMessages {
         if (number >= numbers[last] || number < numbers[first]) {
             return last;
         }
-        int place = latest;
-        while (numbers[place] > number) {
-            place = previous[place];
+        int slot = latest;
+        while (numbers[slot] > number) {
+            slot = previous[slot];
         }
-        while (numbers[next[place]] <= number && next[place] != first) {
-            place = next[place];
+        while (numbers[next[slot]] <= number && next[slot] != first) {
+            slot = next[slot];
         }
-        return place;
+        return slot;
     }
 
     private int allocateNode(long number) {

@@ -12,8 +12,8 @@ import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.text.Utf8;
 import io.epona.protocol.wire.AcknowledgeConfirmedEncoder;
 import io.epona.protocol.wire.AuthenticatedEncoder;
-import io.epona.protocol.wire.BranchAnsweredEncoder;
-import io.epona.protocol.wire.BrowseAnsweredEncoder;
+import io.epona.protocol.wire.BranchResponseEncoder;
+import io.epona.protocol.wire.BrowseResponseEncoder;
 import io.epona.protocol.wire.BrowsedEncoder;
 import io.epona.protocol.wire.ChallengeEncoder;
 import io.epona.protocol.wire.ConsumerOpenedEncoder;
@@ -44,7 +44,7 @@ public final class BrokerFrameEncoder {
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final DeliveryFrameEncoder deliveries = new DeliveryFrameEncoder();
     private final BranchListEncoder branchLists = new BranchListEncoder();
-    private final BranchAnsweredEncoder branchAnswered = new BranchAnsweredEncoder();
+    private final BranchResponseEncoder branchResponse = new BranchResponseEncoder();
     private final WelcomeEncoder welcome = new WelcomeEncoder();
     private final DisconnectEncoder disconnect = new DisconnectEncoder();
     private final HeartbeatEncoder heartbeat = new HeartbeatEncoder();
@@ -55,7 +55,7 @@ public final class BrokerFrameEncoder {
     private final ProducerCreditEncoder producerCredit = new ProducerCreditEncoder();
     private final ConsumerOpenedEncoder consumerOpened = new ConsumerOpenedEncoder();
     private final BrowsedEncoder browsed = new BrowsedEncoder();
-    private final BrowseAnsweredEncoder browseAnswered = new BrowseAnsweredEncoder();
+    private final BrowseResponseEncoder browseResponse = new BrowseResponseEncoder();
     private final AcknowledgeConfirmedEncoder acknowledgeConfirmed = new AcknowledgeConfirmedEncoder();
 
     /** The fields of a {@code Welcome} frame. */
@@ -296,10 +296,10 @@ public final class BrokerFrameEncoder {
     }
 
     /** Ends a browse response with the cursor for the next request. */
-    public void browseAnswered(
+    public void browseResponse(
             ClientSocket socket, long request, int session, QueueIterator iterator, long lastMessage) {
-        MutableDirectBuffer buffer = socket.begin(HEADER + BrowseAnsweredEncoder.BLOCK_LENGTH);
-        browseAnswered
+        MutableDirectBuffer buffer = socket.begin(HEADER + BrowseResponseEncoder.BLOCK_LENGTH);
+        browseResponse
                 .wrapAndApplyHeader(buffer, socket.offset(), header)
                 .request(request)
                 .session(session)
@@ -307,7 +307,7 @@ public final class BrokerFrameEncoder {
                 .priority((short) Math.max(0, iterator.priority()))
                 .lastMessage(lastMessage)
                 .afterMessage(iterator.number());
-        socket.end(HEADER + browseAnswered.encodedLength());
+        socket.end(HEADER + browseResponse.encodedLength());
     }
 
     public void acknowledgeConfirmed(ClientSocket socket, long session, long sequence) {
@@ -319,17 +319,17 @@ public final class BrokerFrameEncoder {
         socket.end(HEADER + acknowledgeConfirmed.encodedLength());
     }
 
-    public void branchAnswered(ClientSocket socket, long request, long session, XaBranchResult result) {
+    public void branchResponse(ClientSocket socket, long request, long session, XaBranchResult result) {
         byte[] text = text(result.text());
         MutableDirectBuffer buffer = socket.begin(
-                HEADER + BranchAnsweredEncoder.BLOCK_LENGTH + BranchAnsweredEncoder.textHeaderLength() + text.length);
-        branchAnswered
+                HEADER + BranchResponseEncoder.BLOCK_LENGTH + BranchResponseEncoder.textHeaderLength() + text.length);
+        branchResponse
                 .wrapAndApplyHeader(buffer, socket.offset(), header)
                 .request(request)
                 .session(session)
                 .code(result.code())
                 .putText(text, 0, text.length);
-        socket.end(HEADER + branchAnswered.encodedLength());
+        socket.end(HEADER + branchResponse.encodedLength());
     }
 
     public void branchesListed(ClientSocket socket, long request, long session, List<BranchListingRow> branches) {

@@ -88,11 +88,11 @@ final class RescheduledDueTimes {
             block.duesMs[index] = dueMs;
             return;
         }
-        int place = -index - 1;
-        block.insert(place, number, dueMs);
+        int insertionIndex = -index - 1;
+        block.insert(insertionIndex, number, dueMs);
         if (block.size == BLOCK_CAPACITY) {
             // Numbers mostly ascend, so split at the insertion point to leave full blocks.
-            DueTimeBlock upper = block.splitAt(Math.max(place, BLOCK_CAPACITY / 2));
+            DueTimeBlock upper = block.splitAt(Math.max(insertionIndex, BLOCK_CAPACITY / 2));
             blocks.put(upper.numbers[0], upper);
         }
     }

@@ -149,8 +149,8 @@ public final class IndexedJournal implements Closeable {
             return null;
         }
         try (JournalSegmentIndex index = JournalSegmentIndex.open(storageDirectory, segment.file(), null)) {
-            IndexMatches places = index.find(query, base);
-            return isWhole && places != null ? places.upTo(base + segment.length()) : places;
+            IndexMatches matches = index.find(query, base);
+            return isWhole && matches != null ? matches.upTo(base + segment.length()) : matches;
         } catch (IOException e) {
             LOGGER.warn("rebuilding index: segment={} cause={}", segment.file(), e.toString());
             if (isWhole) {

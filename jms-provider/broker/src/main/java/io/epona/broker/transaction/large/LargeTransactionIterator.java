@@ -12,7 +12,7 @@ public final class LargeTransactionIterator {
     private static final long END = Long.MAX_VALUE;
 
     private final PriorityQueue<PriorityCursor> others =
-            new PriorityQueue<>(Comparator.comparingLong(PriorityCursor::place));
+            new PriorityQueue<>(Comparator.comparingLong(PriorityCursor::ordinal));
     private PriorityCursor cursor;
 
     public LargeTransactionIterator(List<DestinationSends> parts) {
@@ -20,7 +20,7 @@ public final class LargeTransactionIterator {
             for (int priority = 0; priority < MessageQueue.PRIORITIES; priority++) {
                 PriorityCursor added = new PriorityCursor(sends, priority);
                 added.step();
-                if (added.place() != END) {
+                if (added.ordinal() != END) {
                     others.add(added);
                 }
             }
@@ -33,14 +33,14 @@ public final class LargeTransactionIterator {
             cursor.step();
         }
         PriorityCursor first = others.peek();
-        if (first != null && (cursor == null || first.place() < cursor.place())) {
+        if (first != null && (cursor == null || first.ordinal() < cursor.ordinal())) {
             PriorityCursor former = cursor;
             cursor = others.poll();
-            if (former != null && former.place() != END) {
+            if (former != null && former.ordinal() != END) {
                 others.add(former);
             }
         }
-        return cursor != null && cursor.place() != END;
+        return cursor != null && cursor.ordinal() != END;
     }
 
     /** The part of the current message. */
@@ -84,7 +84,7 @@ public final class LargeTransactionIterator {
             }
         }
 
-        private long place() {
+        private long ordinal() {
             return chunk == null ? END : chunk.number(index);
         }
     }

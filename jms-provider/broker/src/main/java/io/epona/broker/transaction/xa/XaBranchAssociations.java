@@ -251,21 +251,21 @@ public final class XaBranchAssociations {
         }
         XaBranch branch = association.branch();
         leave(session);
-        XaBranchResult answer = XaBranchResult.OK;
+        XaBranchResult result = XaBranchResult.OK;
         if (branch == null || branch.is(XaBranch.XaBranchState.PREPARED) || association.isRepetition()) {
             // The branch already has this work, transferred before the client was disconnected.
             requeue(session, end);
         } else if (branch.is(XaBranch.XaBranchState.ROLLED_BACK)) {
             requeue(session, end);
-            answer = XaBranchResult.rolledBack(branch);
+            result = XaBranchResult.rolledBack(branch);
         } else if (end.kind() == BranchEnd.FAIL) {
             requeue(session, end);
             undo(branch, XAException.XA_RBROLLBACK, "ended with TMFAIL");
         } else {
-            answer = transferWork(session, end, branch);
+            result = transferWork(session, end, branch);
         }
         session.transaction().clear();
-        return answer;
+        return result;
     }
 
     private XaBranchResult endedBefore(XaParticipantSession session, XaEndRequest end) {
@@ -325,9 +325,9 @@ public final class XaBranchAssociations {
     }
 
     private XaBranchResult reject(XaBranch branch, ErrorCode code, String text) {
-        XaBranchResult answer = XaBranchResult.rolledBack(code, text);
-        rollBack(branch, answer.code(), answer.text());
-        return answer;
+        XaBranchResult result = XaBranchResult.rolledBack(code, text);
+        rollBack(branch, result.code(), result.text());
+        return result;
     }
 
     /** Whether the session has started a part of this branch, and not ended it. */

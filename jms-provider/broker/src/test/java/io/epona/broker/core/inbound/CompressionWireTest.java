@@ -10,7 +10,7 @@ import io.epona.buffer.NioBuffer;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.compression.MessageCompression;
-import io.epona.protocol.wire.BrowseAnsweredDecoder;
+import io.epona.protocol.wire.BrowseResponseDecoder;
 import io.epona.protocol.wire.BrowsedDecoder;
 import io.epona.protocol.wire.DeliveryDecoder;
 import io.epona.protocol.wire.DisconnectDecoder;
@@ -89,7 +89,7 @@ class CompressionWireTest {
                     .wrap(frame.buffer(), frame.body(), frame.blockLength(), frame.version())
                     .wrapMessage(message);
             assertFalse(MessageCompression.isCompressed(message, 0, message.capacity()));
-            assertEquals(BrowseAnsweredDecoder.TEMPLATE_ID, old.read().template());
+            assertEquals(BrowseResponseDecoder.TEMPLATE_ID, old.read().template());
         }
     }
 }

@@ -26,7 +26,7 @@ class DutyCycleSchedulerTest {
 
     private final EventLoopGroup group = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final EventLoop loop = group.next();
-    private final CompletableFuture<Integer> answer = new CompletableFuture<>();
+    private final CompletableFuture<Integer> response = new CompletableFuture<>();
     private final DutyCycleScheduler cycles = new DutyCycleScheduler(loop, this::end);
     private InetSocketAddress address;
     private Socket client;
@@ -52,7 +52,7 @@ class DutyCycleSchedulerTest {
             }
         }
         if (isAccepted || count == LIMIT) {
-            answer.complete(count);
+            response.complete(count);
         } else {
             cycles.request();
         }
@@ -74,7 +74,7 @@ class DutyCycleSchedulerTest {
                 .channel()
                 .localAddress();
         loop.execute(cycles::request);
-        int passed = answer.get(60, TimeUnit.SECONDS);
+        int passed = response.get(60, TimeUnit.SECONDS);
         assertTrue(passed < LIMIT, "cycles=" + passed);
     }
 }

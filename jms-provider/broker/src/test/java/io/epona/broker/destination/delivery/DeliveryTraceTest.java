@@ -73,10 +73,10 @@ class DeliveryTraceTest implements DurabilityListener {
     void shouldRememberManyDeliveriesSettledTogether() {
         DeliveryTrace history = history(Trace.ON);
         DeliveryTraceDetail first = consumer("first");
-        int place = DeliveryTrace.NOWHERE;
+        int slot = DeliveryTrace.NOWHERE;
         for (int number = 1; number <= MANY; number++) {
             history.begin(orders, 1 + number / 1_000);
-            place = history.onDelivered(number, first, place);
+            slot = history.onDelivered(number, first, slot);
         }
         history.onDelivered(MANY / 2, consumer("second"), DeliveryTrace.NOWHERE);
 
@@ -91,11 +91,11 @@ class DeliveryTraceTest implements DurabilityListener {
         history.begin(orders, 1);
         List<DeliveryTraceDetail> consumers =
                 IntStream.range(0, 1_000).mapToObj(i -> consumer("c" + i)).toList();
-        int[] places = new int[consumers.size()];
-        Arrays.fill(places, DeliveryTrace.NOWHERE);
+        int[] slots = new int[consumers.size()];
+        Arrays.fill(slots, DeliveryTrace.NOWHERE);
         for (int number = 1; number <= MANY; number++) {
             int consumer = number * 7 % 1_000;
-            places[consumer] = history.onDelivered(number, consumers.get(consumer), places[consumer]);
+            slots[consumer] = history.onDelivered(number, consumers.get(consumer), slots[consumer]);
         }
 
         assertEquals(List.of("delivered c" + MANY * 7 % 1_000), details(history, MANY));

@@ -29,9 +29,9 @@ class GroupModelTest {
     }
 
     /** A message's state: READY, DELAYED after a requeue, or LOCKED by a reader (null for a branch). */
-    private record Place(int group, int priority, QueueEntryState state, Object holder) {
-        Place now(QueueEntryState next, Object newHolder) {
-            return new Place(group, priority, next, newHolder);
+    private record ModelEntry(int group, int priority, QueueEntryState state, Object holder) {
+        ModelEntry now(QueueEntryState next, Object newHolder) {
+            return new ModelEntry(group, priority, next, newHolder);
         }
     }
 
@@ -40,7 +40,7 @@ class GroupModelTest {
         private final DeadlineHeap<QueueEntryChunk> deadlines = new DeadlineHeap<>();
         private final SparseChunkCompactor compactor;
         private final MessageQueue queue;
-        private final TreeMap<Long, Place> places = new TreeMap<>();
+        private final TreeMap<Long, ModelEntry> entries = new TreeMap<>();
         private final List<Reader> readers = new ArrayList<>();
         private final List<Runnable> branch = new ArrayList<>();
         private final int groupCount;
@@ -79,23 +79,23 @@ class GroupModelTest {
             @Override
             public void deliver(long deliveryId, QueueEntryChunk chunk, int index) {
                 long number = chunk.number(index);
-                Place place = places.get(number);
-                assertEquals(QueueEntryState.READY, place.state(), "number=" + number);
-                if (place.group() != 0) {
-                    check(number, place);
+                ModelEntry entry = entries.get(number);
+                assertEquals(QueueEntryState.READY, entry.state(), "number=" + number);
+                if (entry.group() != 0) {
+                    check(number, entry);
                 }
                 held.put(deliveryId, number);
-                places.put(number, place.now(QueueEntryState.LOCKED, this));
+                entries.put(number, entry.now(QueueEntryState.LOCKED, this));
             }
 
-            private void check(long number, Place place) {
-                places.forEach((other, at) -> {
-                    boolean isFree = at.group() != place.group()
+            private void check(long number, ModelEntry entry) {
+                entries.forEach((other, at) -> {
+                    boolean isFree = at.group() != entry.group()
                             || at.state() == QueueEntryState.LOCKED && at.holder() == this
                             || at.state() == QueueEntryState.READY
-                                    && (isSelective || other >= number || at.priority() != place.priority());
+                                    && (isSelective || other >= number || at.priority() != entry.priority());
                     if (!isFree) {
-                        throw new AssertionError("number=" + number + " " + place + " before=" + other + " " + at);
+                        throw new AssertionError("number=" + number + " " + entry + " before=" + other + " " + at);
                     }
                 });
             }
@@ -107,7 +107,7 @@ class GroupModelTest {
                     consumer.takeInFlight(id, id, (chunk, index) -> {
                         if (outcome == 0) {
                             chunk.holdGroup(index);
-                            places.put(number, places.get(number).now(QueueEntryState.LOCKED, null));
+                            entries.put(number, entries.get(number).now(QueueEntryState.LOCKED, null));
                             int handle = chunk.handle(index);
                             branch.add(() -> end(chunk, chunk.resolve(handle), random.nextBoolean()));
                         } else {
@@ -127,14 +127,14 @@ class GroupModelTest {
         private void end(QueueEntryChunk chunk, int index, boolean isConsumed) {
             long number = chunk.number(index);
             if (isConsumed) {
-                places.remove(number);
+                entries.remove(number);
                 queue.remove(chunk, index);
             } else if (random.nextInt(3) == 0) {
                 chunk.countDelivery(index);
-                places.put(number, places.get(number).now(QueueEntryState.DELAYED, null));
+                entries.put(number, entries.get(number).now(QueueEntryState.DELAYED, null));
                 queue.delay(chunk, index, nowMs + 1 + random.nextInt(50));
             } else {
-                places.put(number, places.get(number).now(QueueEntryState.READY, null));
+                entries.put(number, entries.get(number).now(QueueEntryState.READY, null));
                 queue.requeue(chunk, index);
             }
         }
@@ -143,7 +143,7 @@ class GroupModelTest {
             int priority = random.nextInt(5) == 0 ? 9 : 4;
             int group = random.nextInt(groupCount + 1);
             lastNumber += 1 + random.nextInt(2);
-            places.put(lastNumber, new Place(group, priority, QueueEntryState.READY, null));
+            entries.put(lastNumber, new ModelEntry(group, priority, QueueEntryState.READY, null));
             queue.add(lastNumber, lastNumber * 8, 100, priority, 0, 0, QueueEntryAttributes.of(1, false, 0));
             if (group != 0) {
                 queue.setLastGroup(priority, MessageGroupKey.of((long) group << 40, random.nextInt(10) == 0));
@@ -157,7 +157,7 @@ class GroupModelTest {
             for (QueueEntryChunk chunk = deadlines.pollDue(nowMs); chunk != null; chunk = deadlines.pollDue(nowMs)) {
                 for (int i = 0; i < chunk.size(); i++) {
                     if (chunk.state(i) == QueueEntryState.DELAYED && chunk.dueMs(i) <= nowMs) {
-                        places.computeIfPresent(chunk.number(i), (n, place) -> place.now(QueueEntryState.READY, null));
+                        entries.computeIfPresent(chunk.number(i), (n, entry) -> entry.now(QueueEntryState.READY, null));
                     }
                 }
                 QueueEntryDeadlines.onDeadline(queue, chunk, nowMs, nothingExpires, nothingExpires, nothingExpires);
@@ -209,9 +209,9 @@ class GroupModelTest {
 
         /** As an administrator or expiry would. */
         private void removeAnyReady() {
-            Map.Entry<Long, Place> any = places.ceilingEntry((long) (random.nextDouble() * lastNumber));
+            Map.Entry<Long, ModelEntry> any = entries.ceilingEntry((long) (random.nextDouble() * lastNumber));
             if (any != null && any.getValue().state() == QueueEntryState.READY) {
-                places.remove(any.getKey());
+                entries.remove(any.getKey());
                 queue.visit(any.getKey(), any.getValue().priority(), queue::remove);
             }
         }
@@ -226,9 +226,9 @@ class GroupModelTest {
             }
             last.open();
             readers.add(last);
-            for (int round = 0; !places.isEmpty(); round++) {
+            for (int round = 0; !entries.isEmpty(); round++) {
                 if (round == 10_000) {
-                    throw new AssertionError("left: " + new HashMap<>(places));
+                    throw new AssertionError("left: " + new HashMap<>(entries));
                 }
                 branch.forEach(Runnable::run);
                 branch.clear();

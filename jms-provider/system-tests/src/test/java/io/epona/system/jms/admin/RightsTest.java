@@ -233,10 +233,10 @@ class RightsTest extends JmsTest {
     @Test
     void shouldRequireNoPermissionForTemporaryDestinations() {
         try (JMSContext asking = as("shop");
-                JMSContext answering = as("billing")) {
-            TemporaryQueue answers = asking.createTemporaryQueue();
-            answering.createProducer().send(answers, "yes");
-            assertEquals("yes", asking.createConsumer(answers).receiveBody(String.class, TIMEOUT_MS));
+                JMSContext responding = as("billing")) {
+            TemporaryQueue replies = asking.createTemporaryQueue();
+            responding.createProducer().send(replies, "yes");
+            assertEquals("yes", asking.createConsumer(replies).receiveBody(String.class, TIMEOUT_MS));
         }
     }
 

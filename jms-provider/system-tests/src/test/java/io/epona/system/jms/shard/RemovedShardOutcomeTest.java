@@ -9,7 +9,7 @@ import io.epona.jms.destination.EponaQueue;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
-import io.epona.protocol.wire.BranchAnsweredDecoder;
+import io.epona.protocol.wire.BranchResponseDecoder;
 import io.epona.protocol.wire.HeartbeatDecoder;
 import io.epona.protocol.wire.SendConfirmedDecoder;
 import io.epona.system.proxy.FrameProxy;
@@ -88,7 +88,7 @@ class RemovedShardOutcomeTest extends ShardedJmsTest {
         Executable commit = () -> resource.commit(xid, true);
 
         removeShardDuring(
-                () -> assertEquals(XAException.XAER_RMFAIL, codeOf(commit)), BranchAnsweredDecoder.TEMPLATE_ID);
+                () -> assertEquals(XAException.XAER_RMFAIL, codeOf(commit)), BranchResponseDecoder.TEMPLATE_ID);
 
         // Like a transaction manager, this retries until the client has closed its link to the shard.
         Executable retry = isRepeated ? commit : () -> resource.rollback(xid);

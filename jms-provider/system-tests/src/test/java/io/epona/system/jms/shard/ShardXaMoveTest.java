@@ -8,7 +8,7 @@ import io.epona.jms.admin.MoveOptions;
 import io.epona.jms.destination.EponaQueue;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.Protocol;
-import io.epona.protocol.wire.BranchAnsweredDecoder;
+import io.epona.protocol.wire.BranchResponseDecoder;
 import io.epona.protocol.wire.HeartbeatDecoder;
 import io.epona.system.proxy.FrameProxy;
 import jakarta.jms.Queue;
@@ -135,31 +135,31 @@ class ShardXaMoveTest extends ShardedJmsTest {
 
     /** The shard's response is lost. */
     private void drainDuring(FrameProxy proxy, Step step) throws Exception {
-        CountDownLatch answered = new CountDownLatch(1);
+        CountDownLatch responded = new CountDownLatch(1);
         proxy.rule((isToBroker, template, frame) -> {
-            if (template == BranchAnsweredDecoder.TEMPLATE_ID) {
+            if (template == BranchResponseDecoder.TEMPLATE_ID) {
                 frame.putShort(Protocol.LENGTH_PREFIX + Short.BYTES, (short) HeartbeatDecoder.TEMPLATE_ID);
-                answered.countDown();
+                responded.countDown();
             }
             return frame.limit();
         });
-        FutureTask<Void> task = start(step, answered);
+        FutureTask<Void> task = start(step, responded);
         admin.shards().drain(2, BOUNDED);
         task.get(TIMEOUT_MS, TimeUnit.MILLISECONDS);
     }
 
     /** The shard's response is late. */
     private void moveDuring(FrameProxy proxy, Step step) throws Exception {
-        CountDownLatch answered = new CountDownLatch(1);
+        CountDownLatch responded = new CountDownLatch(1);
         Semaphore release = new Semaphore(0);
         proxy.rule((isToBroker, template, frame) -> {
-            if (template == BranchAnsweredDecoder.TEMPLATE_ID && answered.getCount() > 0) {
-                answered.countDown();
+            if (template == BranchResponseDecoder.TEMPLATE_ID && responded.getCount() > 0) {
+                responded.countDown();
                 release.acquireUninterruptibly();
             }
             return frame.limit();
         });
-        FutureTask<Void> task = start(step, answered);
+        FutureTask<Void> task = start(step, responded);
         try {
             admin.shards().move("queue://orders", List.of(0), false, BOUNDED);
         } finally {
@@ -168,13 +168,13 @@ class ShardXaMoveTest extends ShardedJmsTest {
         task.get(TIMEOUT_MS, TimeUnit.MILLISECONDS);
     }
 
-    private static FutureTask<Void> start(Step step, CountDownLatch answered) throws InterruptedException {
+    private static FutureTask<Void> start(Step step, CountDownLatch responded) throws InterruptedException {
         FutureTask<Void> task = new FutureTask<>(() -> {
             step.run();
             return null;
         });
         new Thread(task).start();
-        assertTrue(answered.await(TIMEOUT_MS, TimeUnit.MILLISECONDS));
+        assertTrue(responded.await(TIMEOUT_MS, TimeUnit.MILLISECONDS));
         return task;
     }
 }

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 /** Commits over several queues while the socket is cut at each byte of a frame: each takes effect once, and wholly. */
 @Tag("slow")
 class CommitResponseLossTest extends JmsTest {
-    private static final int ANSWER_LENGTH =
+    private static final int RESPONSE_LENGTH =
             Protocol.LENGTH_PREFIX + Protocol.HEADER_LENGTH + SendConfirmedEncoder.BLOCK_LENGTH;
     private static final String[] OUT = {"out.1", "out.2", "out.3"};
 
@@ -58,9 +58,9 @@ class CommitResponseLossTest extends JmsTest {
         @Override
         public synchronized int pass(boolean isToBroker, int template, ByteBuffer frame) {
             boolean isCommit = isToBroker && template == CommitDecoder.TEMPLATE_ID;
-            boolean isAnswer = !isToBroker && template == SendConfirmedDecoder.TEMPLATE_ID && isCommitSeen;
+            boolean isResponse = !isToBroker && template == SendConfirmedDecoder.TEMPLATE_ID && isCommitSeen;
             isCommitSeen |= isCommit;
-            if (isDone || !(isOfRequest ? isCommit : isAnswer)) {
+            if (isDone || !(isOfRequest ? isCommit : isResponse)) {
                 return frame.limit();
             }
             isDone = true;
@@ -74,7 +74,7 @@ class CommitResponseLossTest extends JmsTest {
 
     @Test
     void shouldCommitOnceWhereverTheResponseIsCut() throws Exception {
-        commitAndCut(false, ANSWER_LENGTH);
+        commitAndCut(false, RESPONSE_LENGTH);
     }
 
     @Test

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.epona.jms.EponaRuntime;
 import io.epona.jms.EponaXAConnectionFactory;
 import io.epona.protocol.Protocol;
-import io.epona.protocol.wire.BranchAnsweredDecoder;
+import io.epona.protocol.wire.BranchResponseDecoder;
 import io.epona.protocol.wire.CompleteBranchDecoder;
 import io.epona.protocol.wire.EndBranchDecoder;
 import io.epona.protocol.wire.HelloDecoder;
@@ -94,7 +94,7 @@ class XaEarlyStartTest extends XaTest {
         sendIn(open(), XAResource.TMJOIN, "duplicate");
         resource.end(xid, XAResource.TMSUCCESS);
         if (call.endsWith("lost response")) {
-            cutOnceAt(BranchAnsweredDecoder.TEMPLATE_ID);
+            cutOnceAt(BranchResponseDecoder.TEMPLATE_ID);
         }
 
         if (call.equals("prepare")) {
@@ -146,7 +146,7 @@ class XaEarlyStartTest extends XaTest {
         AtomicInteger responses = new AtomicInteger();
         proxy.rule((isToBroker, template, frame) -> {
             // The first response is that to the end.
-            boolean isLost = template == BranchAnsweredDecoder.TEMPLATE_ID && responses.incrementAndGet() == 2;
+            boolean isLost = template == BranchResponseDecoder.TEMPLATE_ID && responses.incrementAndGet() == 2;
             return isLost ? 0 : frame.limit();
         });
 
@@ -204,7 +204,7 @@ class XaEarlyStartTest extends XaTest {
 
     @ParameterizedTest
     @ValueSource(
-            ints = {StartBranchDecoder.TEMPLATE_ID, CompleteBranchDecoder.TEMPLATE_ID, BranchAnsweredDecoder.TEMPLATE_ID
+            ints = {StartBranchDecoder.TEMPLATE_ID, CompleteBranchDecoder.TEMPLATE_ID, BranchResponseDecoder.TEMPLATE_ID
             })
     void shouldCommitAReusedXidOnceWhereverTheConnectionIsLost(int template) throws Exception {
         XASession session = open();
@@ -368,10 +368,10 @@ class XaEarlyStartTest extends XaTest {
         CompletableFuture<Void> isJoined = new CompletableFuture<>();
         CompletableFuture<Void> release = new CompletableFuture<>();
         proxy.rule((isToBroker, template, frame) -> {
-            if (template == BranchAnsweredDecoder.TEMPLATE_ID) {
+            if (template == BranchResponseDecoder.TEMPLATE_ID) {
                 isJoined.complete(null);
             }
-            if (template == BranchAnsweredDecoder.TEMPLATE_ID || template == EndBranchDecoder.TEMPLATE_ID) {
+            if (template == BranchResponseDecoder.TEMPLATE_ID || template == EndBranchDecoder.TEMPLATE_ID) {
                 release.join();
             }
             return frame.limit();

@@ -13,7 +13,7 @@ import io.epona.jms.check.CheckSettings;
 import io.epona.jms.check.CheckedTransaction;
 import io.epona.jms.check.CheckedTransactions;
 import io.epona.jms.check.TransactionChecker.Outcome;
-import io.epona.protocol.wire.BranchAnsweredDecoder;
+import io.epona.protocol.wire.BranchResponseDecoder;
 import io.epona.protocol.wire.CompleteBranchDecoder;
 import io.epona.system.proxy.FrameProxy;
 import io.epona.testing.Ports;
@@ -150,7 +150,7 @@ class XaForgottenOutcomeTest extends XaTest {
         work(connection.createXASession(), xid, XAResource.TMJOIN, "b");
 
         callThroughOutage(
-                BranchAnsweredDecoder.TEMPLATE_ID,
+                BranchResponseDecoder.TEMPLATE_ID,
                 () -> assertUnknown(XAException.XA_HEURHAZ, () -> resource.commit(xid, true)),
                 () -> {
                     evict(xid);
@@ -184,7 +184,7 @@ class XaForgottenOutcomeTest extends XaTest {
         work(session, xid, XAResource.TMNOFLAGS, "a");
         CountDownLatch released = new CountDownLatch(1);
         proxy.rule((isToBroker, template, frame) -> {
-            if (template == BranchAnsweredDecoder.TEMPLATE_ID) {
+            if (template == BranchResponseDecoder.TEMPLATE_ID) {
                 assertDoesNotThrow(() -> released.await(TIMEOUT_MS, TimeUnit.MILLISECONDS));
             }
             return frame.limit();
@@ -222,7 +222,7 @@ class XaForgottenOutcomeTest extends XaTest {
     }
 
     @Test
-    void shouldNotConfirmARollbackAfterAnUnansweredCommit() throws Exception {
+    void shouldNotConfirmARollbackAfterACommitWithoutResponse() throws Exception {
         commitUnheardAndEvict();
 
         assertUnknown(XAException.XA_HEURHAZ, () -> resource.rollback(xid));
@@ -252,7 +252,7 @@ class XaForgottenOutcomeTest extends XaTest {
         work(session, xid, XAResource.TMNOFLAGS, "a");
 
         callThroughOutage(
-                BranchAnsweredDecoder.TEMPLATE_ID,
+                BranchResponseDecoder.TEMPLATE_ID,
                 () -> assertCode(XAException.XA_RBROLLBACK, () -> resource.prepare(xid)),
                 () -> {
                     other.getXAResource().rollback(xid);
@@ -281,7 +281,7 @@ class XaForgottenOutcomeTest extends XaTest {
         resource.prepare(xid);
 
         callThroughOutage(
-                BranchAnsweredDecoder.TEMPLATE_ID,
+                BranchResponseDecoder.TEMPLATE_ID,
                 () -> assertUnknown(XAException.XAER_NOTA, () -> resource.commit(xid, false)),
                 () -> evict(xid));
 

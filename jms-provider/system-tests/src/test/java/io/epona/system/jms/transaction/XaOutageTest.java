@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.jms.EponaXAConnectionFactory;
-import io.epona.protocol.wire.BranchAnsweredDecoder;
+import io.epona.protocol.wire.BranchResponseDecoder;
 import io.epona.protocol.wire.HelloDecoder;
 import io.epona.protocol.wire.ProducerCreditDecoder;
 import io.epona.system.proxy.FrameProxy;
@@ -277,7 +277,7 @@ class XaOutageTest extends XaTest {
     private void commitUnheard(XAResource work, Xid xid) {
         CountDownLatch released = new CountDownLatch(1);
         proxy.rule((isToBroker, template, frame) -> {
-            if (template == BranchAnsweredDecoder.TEMPLATE_ID) {
+            if (template == BranchResponseDecoder.TEMPLATE_ID) {
                 HeldCredit.await(released);
             }
             return frame.limit();

@@ -319,7 +319,7 @@ final class SimulatedEventLoop extends AbstractScheduledEventExecutor implements
     }
 
     @Override
-    public void endWait(boolean isAnswered) {
+    public void endWait(boolean hasResponse) {
         // Only a loop that is lent counts its waiters.
     }
 }

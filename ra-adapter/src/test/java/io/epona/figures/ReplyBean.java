@@ -6,7 +6,7 @@ import jakarta.jms.Message;
 import jakarta.jms.MessageListener;
 
 /** Forwards each message in the delivery's transaction. The deployment descriptor names the source. */
-public class AnswerBean implements MessageListener {
+public class ReplyBean implements MessageListener {
     @Inject
     private JMSContext context;
 

@@ -12,12 +12,12 @@ import org.HdrHistogram.Histogram;
  * {@code artemis}. Arguments: an empty directory, the provider, the bean's sessions, the seconds for each measurement,
  * and the requests per second for the latency measurement.
  */
-final class AnswerFigures {
+final class RequestReplyBenchmark {
     private static final String POOL = "/subsystem=resource-adapters/resource-adapter=epona/connection-definitions=cf"
             + ":write-attribute(name=max-pool-size, value=60)\n";
     private static final double NS_IN_MS = 1e6;
 
-    private AnswerFigures() {}
+    private RequestReplyBenchmark() {}
 
     public static void main(String[] arguments) throws Exception {
         String provider = arguments[1];
