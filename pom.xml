@@ -31,6 +31,7 @@
 
     <modules>
         <module>bom</module>
+        <module>harness</module>
         <module>test-support</module>
         <module>shaded</module>
         <module>buffer</module>
@@ -193,6 +194,11 @@
             <dependency>
                 <groupId>io.epona</groupId>
                 <artifactId>epona-cluster</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.epona</groupId>
+                <artifactId>epona-harness</artifactId>
                 <version>${project.version}</version>
             </dependency>
             <dependency>

@@ -113,6 +113,11 @@
             </dependency>
             <dependency>
                 <groupId>io.epona</groupId>
+                <artifactId>epona-harness</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.epona</groupId>
                 <artifactId>epona-demo</artifactId>
                 <version>${project.version}</version>
             </dependency>

@@ -23,6 +23,10 @@
     <!-- The harness loads each provider's jars at run time, in a class loader of their own. -->
     <dependencies>
         <dependency>
+            <groupId>io.epona</groupId>
+            <artifactId>epona-harness</artifactId>
+        </dependency>
+        <dependency>
             <groupId>jakarta.jms</groupId>
             <artifactId>jakarta.jms-api</artifactId>
         </dependency>

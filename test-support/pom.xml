@@ -18,6 +18,10 @@
 
     <dependencies>
         <dependency>
+            <groupId>io.epona</groupId>
+            <artifactId>epona-harness</artifactId>
+        </dependency>
+        <dependency>
             <groupId>org.junit.jupiter</groupId>
             <artifactId>junit-jupiter-api</artifactId>
         </dependency>

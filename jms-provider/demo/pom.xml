@@ -16,6 +16,10 @@
     <dependencies>
         <dependency>
             <groupId>io.epona</groupId>
+            <artifactId>epona-harness</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>io.epona</groupId>
             <artifactId>epona-client</artifactId>
         </dependency>
         <dependency>

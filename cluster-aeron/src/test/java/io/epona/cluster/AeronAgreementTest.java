@@ -56,7 +56,7 @@ class AeronAgreementTest {
     @BeforeEach
     void startNodes() throws Exception {
         System.setProperty(ConsensusModule.Configuration.SESSION_TIMEOUT_PROP_NAME, SESSION_MS + "ms");
-        members = FreeMemberPorts.find(NODES);
+        members = LoopbackMembers.create(NODES);
         ExecutorService starts = Executors.newFixedThreadPool(NODES);
         List<Future<?>> started = new ArrayList<>();
         for (int node = 0; node < NODES; node++) {

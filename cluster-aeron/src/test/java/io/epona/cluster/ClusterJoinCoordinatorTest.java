@@ -49,7 +49,7 @@ class ClusterJoinCoordinatorTest {
 
     @BeforeEach
     void findPorts() throws IOException {
-        members = FreeMemberPorts.find(3);
+        members = LoopbackMembers.create(3);
     }
 
     @AfterEach
@@ -154,7 +154,7 @@ class ClusterJoinCoordinatorTest {
 
     @Test
     void shouldWaitAndRecordTheListThatAnEarlierReleaseServesWith() throws IOException {
-        members = FreeMemberPorts.find(5);
+        members = LoopbackMembers.create(5);
         NodeSettings former = settings(0);
         open(1, state(1, Phase.LEADS));
         Path cluster = Files.createDirectories(directory.resolve("node0/cluster"));
@@ -168,7 +168,7 @@ class ClusterJoinCoordinatorTest {
 
     @Test
     void shouldWaitAndRecordNothingIfOneFollowerHasAnotherList() throws IOException {
-        members = FreeMemberPorts.find(5);
+        members = LoopbackMembers.create(5);
         open(1, state(1, Phase.FOLLOWS));
         Path cluster = Files.createDirectories(directory.resolve("node0/cluster"));
         Files.writeString(cluster.resolve("node"), "0");

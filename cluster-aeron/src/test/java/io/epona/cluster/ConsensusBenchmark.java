@@ -34,7 +34,7 @@ final class ConsensusBenchmark implements AutoCloseable {
     private long proposed;
 
     private ConsensusBenchmark(Path directory) throws Exception {
-        List<ClusterMember> members = FreeMemberPorts.find(NODES);
+        List<ClusterMember> members = LoopbackMembers.create(NODES);
         ExecutorService starts = Executors.newFixedThreadPool(NODES);
         List<Future<?>> started = new ArrayList<>();
         for (int number = 0; number < NODES; number++) {

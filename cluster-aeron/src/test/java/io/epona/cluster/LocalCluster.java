@@ -8,8 +8,8 @@ import io.epona.broker.BrokerStartException;
 import io.epona.broker.EponaBroker;
 import io.epona.broker.replica.ClusterView;
 import io.epona.broker.replica.ClusterView.Role;
+import io.epona.harness.Ports;
 import io.epona.jms.EponaConnectionFactory;
-import io.epona.testing.Ports;
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
 import jakarta.jms.JMSException;
@@ -42,7 +42,7 @@ final class LocalCluster implements AutoCloseable {
     private static final long LIMIT_NS = TimeUnit.SECONDS.toNanos(90);
 
     private final Path directory;
-    private final List<ClusterMember> addresses = FreeMemberPorts.find(MAX_NODES);
+    private final List<ClusterMember> addresses = LoopbackMembers.create(MAX_NODES);
     private final int[] ports =
             IntStream.range(0, MAX_NODES).map(node -> Ports.next()).toArray();
     private final BrokerNode[] nodes = new BrokerNode[MAX_NODES];
@@ -76,7 +76,7 @@ final class LocalCluster implements AutoCloseable {
 
     /** Gives a member other ports, for the nodes that start from now on. */
     void moveMember(int node) {
-        addresses.set(node, FreeMemberPorts.find(1).get(0));
+        addresses.set(node, LoopbackMembers.create(1).get(0));
     }
 
     /** Lets the machine that a member was moved from start again, with its former settings, and waits until it has read its log. */

@@ -26,6 +26,7 @@ class PerfArchitectureTest {
                 .resideOutsideOfPackages("..driver.kafka", "..driver.rabbitmq", "..driver.rocketmq")
                 .should()
                 .onlyDependOnClassesThat(resideInAPackage("io.epona.perf..")
+                        .or(resideInAPackage("io.epona.harness.."))
                         .or(resideInAPackage("jakarta.jms.."))
                         .or(resideInAPackage("java.."))
                         .or(resideInAPackage("javax.naming.."))

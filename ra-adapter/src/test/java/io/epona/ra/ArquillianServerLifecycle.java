@@ -1,8 +1,8 @@
 package io.epona.ra;
 
-import io.epona.demo.FreePortFinder;
 import io.epona.demo.appserver.ApplicationServerDemoSettings;
 import io.epona.demo.appserver.OrderProcessingScenario;
+import io.epona.harness.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,8 +37,8 @@ public final class ArquillianServerLifecycle {
     }
 
     private void start() throws IOException, InterruptedException {
-        int port = FreePortFinder.find();
-        int webPort = FreePortFinder.find();
+        int port = Ports.next();
+        int webPort = Ports.next();
         scenario = new OrderProcessingScenario(settings(webPort));
         scenario.startBroker();
         scenario.prepare();

@@ -7,12 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.EponaBroker;
+import io.epona.harness.Ports;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.SubscriptionInfo;
 import io.epona.jms.destination.EponaQueue;
 import io.epona.jms.destination.EponaTopic;
-import io.epona.testing.Ports;
 import jakarta.ejb.ActivationConfigProperty;
 import jakarta.ejb.MessageDriven;
 import jakarta.jms.Destination;

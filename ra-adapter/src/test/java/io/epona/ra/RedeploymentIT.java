@@ -3,9 +3,9 @@ package io.epona.ra;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.demo.FreePortFinder;
 import io.epona.demo.appserver.ApplicationServerDemoSettings;
 import io.epona.demo.appserver.OrderProcessingScenario;
+import io.epona.harness.Ports;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -109,7 +109,7 @@ class RedeploymentIT {
     @Test
     void shouldLeakNothingInFiftyRedeployments() throws Exception {
         ApplicationServerDemoSettings settings = WildFlyIT.settings("epona.wildfly", "wildfly.cli", ORDERS);
-        port = FreePortFinder.find();
+        port = Ports.next();
         StringWriter output = new StringWriter();
         try (OrderProcessingScenario scenario = new OrderProcessingScenario(settings)) {
             scenario.startBroker();

@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.BrokerStartException;
 import io.epona.broker.EponaBroker;
+import io.epona.harness.Ports;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.MoveOptions;
-import io.epona.testing.Ports;
 import jakarta.jms.ConnectionFactory;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.epona.cluster.raft;
 
 import io.aeron.driver.Configuration;
-import io.epona.cluster.FreeMemberPorts;
+import io.epona.cluster.LoopbackMembers;
 import io.epona.cluster.base.MemberEndpoints;
 import io.epona.cluster.files.NodeDataDirectories;
 import io.epona.consensus.Correction;
@@ -19,7 +19,7 @@ final class RaftSimulation {
     private static final int RESTART_COUNT = 8;
 
     /** No socket is real, but the ports name the nodes' shared memory, so they must differ between JVMs. */
-    private static final List<MemberEndpoints> MEMBERS = FreeMemberPorts.find(5).stream()
+    private static final List<MemberEndpoints> MEMBERS = LoopbackMembers.create(5).stream()
             .map(member -> new MemberEndpoints(member.host(), member.port()))
             .toList();
 

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.replica.BatchId;
 import io.epona.cluster.ClusterSettings;
-import io.epona.cluster.FreeMemberPorts;
+import io.epona.cluster.LoopbackMembers;
 import io.epona.cluster.base.ClusterNodeCounters;
 import io.epona.cluster.base.MemberEndpoints;
 import io.epona.cluster.base.NodeSettings;
@@ -38,7 +38,7 @@ class UncorrectedAeronTest {
         private Node() {}
 
         public static void start(Path directory) throws IOException {
-            List<MemberEndpoints> members = FreeMemberPorts.find(3).stream()
+            List<MemberEndpoints> members = LoopbackMembers.create(3).stream()
                     .map(member -> new MemberEndpoints(member.host(), member.port()))
                     .toList();
             NodeSettings settings =

@@ -2,8 +2,8 @@ package io.epona.bridge;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.epona.harness.Ports;
 import io.epona.testing.Extended;
-import io.epona.testing.Ports;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.Session;

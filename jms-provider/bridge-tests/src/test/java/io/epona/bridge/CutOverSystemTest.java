@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.epona.bridge.OldBroker.Product;
+import io.epona.harness.Ports;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.server.cli.EponaCli;
 import io.epona.testing.Extended;
 import io.epona.testing.ManualBlock;
-import io.epona.testing.Ports;
 import io.epona.testing.production.Login;
 import io.epona.testing.production.LoopbackTls;
 import jakarta.jms.Connection;

@@ -1,6 +1,6 @@
 package io.epona.bridge;
 
-import io.epona.testing.Ports;
+import io.epona.harness.Ports;
 import io.epona.testing.production.LoopbackTls;
 import jakarta.jms.ConnectionFactory;
 import jakarta.jms.XAConnectionFactory;

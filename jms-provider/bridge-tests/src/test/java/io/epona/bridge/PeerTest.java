@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.epona.harness.Ports;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.server.cli.EponaCli;
-import io.epona.testing.Ports;
 import io.epona.testing.Seeds;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.Connection;

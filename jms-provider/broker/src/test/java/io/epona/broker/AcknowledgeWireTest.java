@@ -3,6 +3,7 @@ package io.epona.broker;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.epona.harness.Ports;
 import io.epona.journal.JournalDamagedRange;
 import io.epona.journal.JournalRecordView;
 import io.epona.journal.JournalVisitor;
@@ -14,7 +15,6 @@ import io.epona.protocol.wire.DeliveryDecoder;
 import io.epona.protocol.wire.SendConfirmedDecoder;
 import io.epona.protocol.wire.SessionOpenedDecoder;
 import io.epona.protocol.wire.WelcomeDecoder;
-import io.epona.testing.Ports;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -3,6 +3,7 @@ package io.epona.demo;
 import io.epona.cluster.AeronAgreement;
 import io.epona.cluster.AeronSharedMemoryDirectory;
 import io.epona.cluster.ClusterMember;
+import io.epona.harness.Ports;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -33,7 +34,7 @@ final class BrokerCluster implements KillableBroker {
      * @param flags further options of their JVMs
      */
     BrokerCluster(String mainClass, Path directory, List<String> options, List<String> flags) throws IOException {
-        int port = FreePortFinder.findConsecutive(NODES * ClusterMember.PORTS);
+        int port = Ports.nextRange(NODES * ClusterMember.PORTS);
         for (int node = 0; node < NODES; node++) {
             members.add(new ClusterMember("localhost", port + node * ClusterMember.PORTS));
         }
@@ -46,7 +47,7 @@ final class BrokerCluster implements KillableBroker {
             launches.add(new DemoBrokerProcess.Launch(
                     mainClass,
                     directory.resolve("node" + node),
-                    FreePortFinder.find(),
+                    Ports.next(),
                     all,
                     Stream.concat(AeronAgreement.JVM_FLAGS.stream(), flags.stream())
                             .toList()));

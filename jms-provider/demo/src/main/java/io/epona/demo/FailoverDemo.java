@@ -1,5 +1,6 @@
 package io.epona.demo;
 
+import io.epona.harness.Ports;
 import io.epona.jms.EponaConnectionFactory;
 import java.io.Closeable;
 import java.io.IOException;
@@ -56,7 +57,7 @@ public final class FailoverDemo implements Closeable {
         return settings.isCluster()
                 ? new BrokerCluster(settings.mainClass(), directory, List.of(), List.of())
                 : new SingleBroker(new DemoBrokerProcess.Launch(
-                        settings.mainClass(), directory, FreePortFinder.find(), List.of()));
+                        settings.mainClass(), directory, Ports.next(), List.of()));
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.epona.demo;
 
+import io.epona.harness.Ports;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.MoveOptions;
 import jakarta.jms.JMSException;
@@ -33,7 +34,7 @@ final class ShardedBroker implements KillableBroker {
         killed = count - 2;
         Set<Integer> ports = new HashSet<>();
         while (ports.size() < count) {
-            ports.add(FreePortFinder.find());
+            ports.add(Ports.next());
         }
         for (int port : ports) {
             Path data = directory.resolve("shard-" + shards.size());

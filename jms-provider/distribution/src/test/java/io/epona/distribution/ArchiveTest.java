@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.epona.harness.Ports;
 import io.epona.server.config.ServerConfiguration;
 import io.epona.testing.Extended;
-import io.epona.testing.Ports;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;

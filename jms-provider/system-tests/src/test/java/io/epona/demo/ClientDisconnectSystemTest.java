@@ -3,12 +3,12 @@ package io.epona.demo;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.epona.harness.Ports;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.server.cli.EponaCli;
 import io.epona.system.jvm.QuickJvm;
 import io.epona.system.proxy.FrameProxy;
 import io.epona.testing.Extended;
-import io.epona.testing.Ports;
 import io.epona.testing.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,5 +1,6 @@
 package io.epona.demo;
 
+import io.epona.harness.Ports;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.server.cli.EponaCli;
 import jakarta.jms.ConnectionFactory;
@@ -62,7 +63,7 @@ public final class DurableSendBenchmark implements Callable<Integer> {
     private void measure(Path directory) throws IOException, InterruptedException, JMSException {
         row("machine", "%d processors, Java %s", Runtime.getRuntime().availableProcessors(), Runtime.version());
         DemoBrokerProcess.Launch launch = new DemoBrokerProcess.Launch(
-                EponaCli.class.getName(), directory.resolve("data"), FreePortFinder.find(), List.of());
+                EponaCli.class.getName(), directory.resolve("data"), Ports.next(), List.of());
         measureStart(launch);
         Histogram disk = MachineProbe.fdatasync(directory.resolve("probe"), BODY_LENGTH);
         Histogram loopback = MachineProbe.loopback(BODY_LENGTH);

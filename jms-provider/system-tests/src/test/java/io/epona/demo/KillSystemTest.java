@@ -3,10 +3,10 @@ package io.epona.demo;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.epona.harness.Ports;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.server.cli.EponaCli;
 import io.epona.system.jvm.QuickJvm;
-import io.epona.testing.Ports;
 import io.epona.testing.Seeds;
 import jakarta.jms.JMSException;
 import java.io.IOException;

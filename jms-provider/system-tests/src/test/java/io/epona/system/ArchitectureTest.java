@@ -74,6 +74,11 @@ class ArchitectureTest {
     }
 
     @Test
+    void shouldKeepTheHarnessIndependentOfTheProduct() {
+        check(onlyDependOn("io.epona.harness.."));
+    }
+
+    @Test
     void shouldLetTheJournalDependOnlyOnTheBuffer() {
         check(onlyDependOn(JOURNAL, BUFFER, LOGGING));
     }

@@ -1,9 +1,9 @@
 package io.epona.perf.cli;
 
+import io.epona.harness.Ports;
 import io.epona.perf.load.DestinationPreloader;
 import io.epona.perf.provider.BenchmarkTarget;
 import io.epona.perf.provider.ConnectionSupplier;
-import io.epona.perf.provider.FreePortRangeFinder;
 import io.epona.perf.workload.MessageSettings;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
@@ -84,7 +84,7 @@ final class SearchBenchmarkCommand implements Callable<Integer> {
                             + " allowed=at least ten messages per search",
                     null);
         }
-        int port = FreePortRangeFinder.find(1);
+        int port = Ports.next();
         long customers = messages / PER_CUSTOMER;
         Map<String, Object> figures = new LinkedHashMap<>();
         try (BenchmarkTarget opened = target.open(

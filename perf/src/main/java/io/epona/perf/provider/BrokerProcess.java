@@ -1,5 +1,6 @@
 package io.epona.perf.provider;
 
+import io.epona.harness.Ports;
 import io.epona.perf.driver.BenchmarkDriver;
 import io.epona.perf.machine.ProcessResourceUsage;
 import java.io.IOException;
@@ -61,7 +62,7 @@ public final class BrokerProcess implements AutoCloseable {
      * @throws ProviderException with the tail of the broker's output, if it does not start
      */
     public static BrokerProcess start(ProviderPreset preset, Path directory) throws ProviderException, IOException {
-        int port = FreePortRangeFinder.find(preset.portCount());
+        int port = Ports.nextRange(preset.portCount());
         BrokerLaunchSpec launch = preset.launch(directory, port);
         // Create the factory first, so that the startup time excludes loading the client.
         ConnectionFactorySpec factory = preset.factory(preset.url(port));

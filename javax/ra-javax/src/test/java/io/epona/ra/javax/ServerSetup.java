@@ -3,7 +3,7 @@ package io.epona.ra.javax;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.epona.broker.EponaBroker;
-import io.epona.testing.Ports;
+import io.epona.harness.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.epona.demo.appserver;
 
 import io.epona.demo.DirectoryTreeOperations;
-import io.epona.demo.FreePortFinder;
+import io.epona.harness.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,7 +53,7 @@ final class GlassFishServer implements ApplicationServer {
                 home.resolve("glassfish").resolve("domains").resolve(DOMAIN), domain);
         Files.copy(database.driver(), domain.resolve("lib").resolve("h2.jar"));
         Path file = domain.resolve("config").resolve("domain.xml");
-        String configuration = onLoopback(Files.readString(file), FreePortFinder.findConsecutive(PORT_COUNT));
+        String configuration = onLoopback(Files.readString(file), Ports.nextRange(PORT_COUNT));
         Files.writeString(file, configuration);
         Files.copy(settings.adapter(), directory.resolve("epona.rar"));
         Files.copy(settings.application(), directory.resolve("orders.jar"));

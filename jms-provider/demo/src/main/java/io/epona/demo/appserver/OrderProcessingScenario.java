@@ -3,7 +3,7 @@ package io.epona.demo.appserver;
 import io.epona.demo.ConditionPoller;
 import io.epona.demo.DemoBrokerProcess;
 import io.epona.demo.DirectoryTreeOperations;
-import io.epona.demo.FreePortFinder;
+import io.epona.harness.Ports;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.EponaXAConnectionFactory;
 import io.epona.protocol.WaitTimeouts;
@@ -60,7 +60,7 @@ public final class OrderProcessingScenario implements Closeable {
     /** @throws IOException if there is no room for a temporary directory, or no free port */
     public OrderProcessingScenario(ApplicationServerDemoSettings settings) throws IOException {
         this.settings = settings;
-        port = FreePortFinder.find();
+        port = Ports.next();
         directory = Files.createTempDirectory("epona-demo-");
         server = ApplicationServer.of(settings.home(), Files.createDirectory(serverDirectory()), port);
     }

@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.cluster.net.UdpReachabilityProbe;
+import io.epona.harness.Ports;
 import io.epona.server.config.ConfigKey;
 import io.epona.server.config.ServerConfiguration;
 import io.epona.server.monitor.HealthFinding;
-import io.epona.testing.Ports;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.DatagramPacket;

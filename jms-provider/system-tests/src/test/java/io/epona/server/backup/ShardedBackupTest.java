@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.EponaBroker;
+import io.epona.harness.Ports;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.MoveOptions;
@@ -14,7 +15,6 @@ import io.epona.jms.link.Credentials;
 import io.epona.protocol.EponaUri;
 import io.epona.server.cli.CliRun;
 import io.epona.server.shell.CliExitCode;
-import io.epona.testing.Ports;
 import io.epona.tools.backup.BackupSource.SnapshotLostException;
 import jakarta.jms.JMSContext;
 import jakarta.jms.JMSException;

@@ -3,13 +3,13 @@ package io.epona.server.certificate;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 
+import io.epona.harness.Ports;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.EponaRuntime;
 import io.epona.server.cli.CliProcess;
 import io.epona.server.cli.EponaCli;
 import io.epona.server.http.HttpBrokerFixture;
 import io.epona.testing.Extended;
-import io.epona.testing.Ports;
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
 import jakarta.jms.JMSException;

@@ -2,10 +2,10 @@ package io.epona.server.certificate;
 
 import io.epona.broker.BrokerBuilder;
 import io.epona.broker.EponaBroker;
+import io.epona.harness.Ports;
 import io.epona.protocol.tls.ServerTls;
 import io.epona.protocol.tls.ServerTls.ClientCertificates;
 import io.epona.protocol.tls.TlsFiles;
-import io.epona.testing.Ports;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.nio.file.Files;

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.EponaBroker;
+import io.epona.harness.Ports;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.check.CheckSettings;
@@ -18,7 +19,6 @@ import io.epona.jms.check.TransactionChecker.Outcome;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.TransactionStatusCheckProtocol;
 import io.epona.testing.Extended;
-import io.epona.testing.Ports;
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
 import jakarta.jms.JMSException;

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import io.epona.harness.Ports;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.testing.Extended;
-import io.epona.testing.Ports;
 import io.epona.testing.Seeds;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.Connection;

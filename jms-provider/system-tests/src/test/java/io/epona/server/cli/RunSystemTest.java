@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.demo.FreePortFinder;
+import io.epona.harness.Ports;
 import io.epona.server.shell.CliExitCode;
 import io.epona.system.jvm.QuickJvm;
 import io.epona.testing.Extended;
@@ -29,7 +29,7 @@ class RunSystemTest {
 
     @Test
     void shouldExitWithThreeIfANodeCannotReadItsUsers(@TempDir Path data) throws Exception {
-        int port = FreePortFinder.findConsecutive(15);
+        int port = Ports.nextRange(15);
         String members = "127.0.0.1:%d,127.0.0.1:%d,127.0.0.1:%d".formatted(port, port + 5, port + 10);
         List<String> options = new ArrayList<>(QuickJvm.options());
         options.add("--add-exports=java.base/jdk.internal.misc=ALL-UNNAMED");

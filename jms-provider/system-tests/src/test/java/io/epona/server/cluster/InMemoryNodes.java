@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.epona.broker.BrokerBuilder;
 import io.epona.broker.BrokerNode;
 import io.epona.broker.EponaBroker;
-import io.epona.testing.Ports;
+import io.epona.harness.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,13 +2,13 @@ package io.epona.server.cluster;
 
 import io.epona.broker.BrokerBuilder;
 import io.epona.broker.BrokerNode;
+import io.epona.harness.Ports;
 import io.epona.server.config.BrokerConfigurer;
 import io.epona.server.config.ConfigKey;
 import io.epona.server.config.ServerConfiguration;
 import io.epona.server.console.ConsoleRoutes;
 import io.epona.server.http.HttpBrokerFixture;
 import io.epona.server.http.ManagementHttpServer;
-import io.epona.testing.Ports;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

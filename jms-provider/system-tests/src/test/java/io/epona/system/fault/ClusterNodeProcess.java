@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.cluster.ClusterMember;
+import io.epona.harness.Ports;
 import io.epona.server.cli.EponaCli;
-import io.epona.testing.Ports;
 import io.epona.testing.production.Login;
 import io.epona.testing.production.LoopbackTls;
 import java.io.IOException;
@@ -56,23 +56,11 @@ final class ClusterNodeProcess {
     /** @param directory of the cluster, with its {@code epona.conf} */
     ClusterNodeProcess(int number, String host, Path directory) {
         this.number = number;
-        member = new ClusterMember(host, memberPort());
+        member = new ClusterMember(host, Ports.nextRange(ClusterMember.PORTS));
         disk = directory.resolve("disk" + number);
         data = disk.resolve("data");
         log = directory.resolve("node" + number + ".log");
         config = directory.resolve("epona.conf");
-    }
-
-    private static int memberPort() {
-        int first = Ports.next();
-        for (int count = 1; count < ClusterMember.PORTS; count++) {
-            int port = Ports.next();
-            if (port != first + count) {
-                first = port;
-                count = 0;
-            }
-        }
-        return first;
     }
 
     /** Sets the command up to the main class, and with it the release, for the next start. */

@@ -2,6 +2,7 @@ package io.epona.system.fault;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.epona.harness.Ports;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.MoveOptions;
 import io.epona.jms.admin.ShardStatus;
@@ -10,7 +11,6 @@ import io.epona.protocol.ErrorCode;
 import io.epona.server.cli.CliProcess;
 import io.epona.system.model.ModelBroker;
 import io.epona.testing.Extended;
-import io.epona.testing.Ports;
 import io.epona.testing.production.Login;
 import io.epona.testing.production.LoopbackTls;
 import io.epona.testing.production.ProductionConditions;

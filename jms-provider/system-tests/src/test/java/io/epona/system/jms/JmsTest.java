@@ -2,9 +2,9 @@ package io.epona.system.jms;
 
 import io.epona.broker.BrokerBuilder;
 import io.epona.broker.EponaBroker;
+import io.epona.harness.Ports;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.server.cluster.LeaderFollowerPair;
-import io.epona.testing.Ports;
 import jakarta.jms.Connection;
 import java.nio.file.Path;
 import java.time.Clock;

@@ -6,7 +6,7 @@ import io.epona.broker.BrokerBuilder;
 import io.epona.broker.EponaBroker;
 import io.epona.broker.settings.DestinationSettings;
 import io.epona.broker.settings.Limits;
-import io.epona.testing.Ports;
+import io.epona.harness.Ports;
 import io.epona.testing.driver.BrokerSetup;
 import io.epona.testing.driver.ModelTestFeature;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package io.epona.system.model;
 
+import io.epona.harness.Ports;
 import io.epona.server.cli.CliProcess;
 import io.epona.server.cli.CliRun;
-import io.epona.testing.Ports;
 import io.epona.testing.driver.BrokerSetup;
 import io.epona.testing.driver.ModelTestFeature;
 import io.epona.testing.model.ModelViolation;

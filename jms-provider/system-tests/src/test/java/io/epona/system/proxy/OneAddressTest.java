@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.epona.broker.EponaBroker;
+import io.epona.harness.Ports;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.protocol.ErrorCode;
 import io.epona.server.http.HttpBrokerFixture;
-import io.epona.testing.Ports;
 import jakarta.jms.JMSException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

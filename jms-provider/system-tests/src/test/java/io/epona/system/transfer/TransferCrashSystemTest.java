@@ -2,10 +2,10 @@ package io.epona.system.transfer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.epona.harness.Ports;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.EponaXAConnectionFactory;
 import io.epona.server.cli.CliProcess;
-import io.epona.testing.Ports;
 import io.epona.testing.SeedTests;
 import io.epona.testing.Seeds;
 import jakarta.jms.Connection;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.epona.harness.Ports;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.EponaXAConnectionFactory;
 import io.epona.jms.admin.EponaAdmin;
@@ -12,7 +13,6 @@ import io.epona.server.cli.CliProcess;
 import io.epona.server.cli.EponaCli;
 import io.epona.server.monitor.BrokerStatusSnapshot;
 import io.epona.testing.Extended;
-import io.epona.testing.Ports;
 import jakarta.jms.Destination;
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.epona.harness.Ports;
 import io.epona.jms.EponaConnectionFactory;
-import io.epona.testing.Ports;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import java.io.IOException;

@@ -5,12 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.epona.broker.BrokerBuilder;
+import io.epona.harness.Ports;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.system.jms.TestServerSessionPool;
 import io.epona.system.jms.transaction.XaTest;
 import io.epona.system.proxy.FrameProxy;
-import io.epona.testing.Ports;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;

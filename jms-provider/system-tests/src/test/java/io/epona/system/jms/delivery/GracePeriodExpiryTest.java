@@ -7,13 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.BrokerBuilder;
+import io.epona.harness.Ports;
 import io.epona.jms.EponaJms;
 import io.epona.jms.EponaXAConnectionFactory;
 import io.epona.protocol.wire.CommitDecoder;
 import io.epona.system.jms.TestServerSessionPool;
 import io.epona.system.jms.transaction.XaTest;
 import io.epona.system.proxy.FrameProxy;
-import io.epona.testing.Ports;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;

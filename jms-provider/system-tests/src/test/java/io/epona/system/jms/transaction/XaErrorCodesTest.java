@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.BrokerBuilder;
+import io.epona.harness.Ports;
 import io.epona.jms.EponaXAConnectionFactory;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.HelloEncoder;
 import io.epona.system.proxy.FrameProxy;
-import io.epona.testing.Ports;
 import jakarta.jms.XAConnection;
 import jakarta.jms.XASession;
 import java.net.URI;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.BrokerBuilder;
+import io.epona.harness.Ports;
 import io.epona.jms.EponaRuntime;
 import io.epona.jms.EponaXAConnectionFactory;
 import io.epona.jms.admin.EponaAdmin;
@@ -16,7 +17,6 @@ import io.epona.jms.check.TransactionChecker.Outcome;
 import io.epona.protocol.wire.BranchResponseDecoder;
 import io.epona.protocol.wire.CompleteBranchDecoder;
 import io.epona.system.proxy.FrameProxy;
-import io.epona.testing.Ports;
 import jakarta.jms.JMSException;
 import jakarta.jms.XAConnection;
 import jakarta.jms.XASession;

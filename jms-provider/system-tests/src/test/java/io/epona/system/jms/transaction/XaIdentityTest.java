@@ -6,12 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.EponaBroker;
+import io.epona.harness.Ports;
 import io.epona.jms.EponaRuntime;
 import io.epona.jms.EponaXAConnectionFactory;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.XidFormat;
 import io.epona.system.proxy.FrameProxy;
-import io.epona.testing.Ports;
 import io.epona.testing.production.Login;
 import io.epona.testing.production.ProductionConditions;
 import jakarta.jms.JMSException;

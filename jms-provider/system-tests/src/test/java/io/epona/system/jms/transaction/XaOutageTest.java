@@ -3,12 +3,12 @@ package io.epona.system.jms.transaction;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.epona.harness.Ports;
 import io.epona.jms.EponaXAConnectionFactory;
 import io.epona.protocol.wire.BranchResponseDecoder;
 import io.epona.protocol.wire.HelloDecoder;
 import io.epona.protocol.wire.ProducerCreditDecoder;
 import io.epona.system.proxy.FrameProxy;
-import io.epona.testing.Ports;
 import jakarta.jms.CompletionListener;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
