@@ -16,27 +16,17 @@ public final class Protocol {
      * and release some.
      */
     public static final int HOLD_VERSION = 8;
-    /** The first version in which an administrator can reload users and permissions. */
-    public static final int RELOAD_VERSION = 9;
     /** The first version with status reports. */
     public static final int REPORT_VERSION = 9;
     /** The first version in which clients flag grouped messages, and signal when they wait for more of them. */
     public static final int GROUP_VERSION = 10;
-    /** The first version with replay. */
-    public static final int REPLAY_VERSION = 10;
     /** The first version in which a subscription can have a start position. */
     public static final int START_POSITION_VERSION = 11;
     /** The first version in which the broker finds an unfinished replay by name. */
     public static final int REPLAY_NAME_VERSION = 12;
-    /** The first version in which an administrator can make the leader step down. */
-    public static final int STEP_DOWN_VERSION = 14;
     /** The first version in which one frame can carry several messages. */
     public static final int BATCH_VERSION = 15;
 
-    /** The first version with online backup. */
-    public static final int BACKUP_VERSION = 15;
-    /** The first version in which a client reports a completed backup. */
-    public static final int BACKUP_COMPLETED_VERSION = 16;
 
     /** The first version in which an administrator can browse, purge and delete a durable subscription. */
     public static final int SUBSCRIPTION_ADMIN_VERSION = 15;

@@ -15,10 +15,10 @@ final class DefinitionCopier {
     private final Map<List<Object>, DurableSubscriptionInfo> subscriptions = new LinkedHashMap<>();
 
     /** @param isWanted selects destinations by name, and by whether they are queues */
-    DefinitionCopier(List<AdminRequests> sources, BiPredicate<String, Boolean> isWanted) throws JMSException {
+    DefinitionCopier(List<AdminSession> sources, BiPredicate<String, Boolean> isWanted) throws JMSException {
         this.isWanted = isWanted;
-        for (AdminRequests source : sources) {
-            source.listDestinations(DestinationKind.NONE, "", row -> {
+        for (AdminSession source : sources) {
+            source.list(DestinationRequests.list(DestinationKind.NONE, ""), row -> {
                 if (isWanted.test(row.name(), row.kind() == DestinationKind.QUEUE)) {
                     destinations.merge(
                             List.of(row.kind(), row.name()),
@@ -35,22 +35,22 @@ final class DefinitionCopier {
         }
     }
 
-    void copyTo(List<AdminRequests> targets) throws JMSException {
-        for (AdminRequests target : targets) {
+    void copyTo(List<AdminSession> targets) throws JMSException {
+        for (AdminSession target : targets) {
             DefinitionCopier own = new DefinitionCopier(List.of(target), isWanted);
             for (Map.Entry<List<Object>, ListingRow> each : destinations.entrySet()) {
                 ListingRow row = each.getValue();
                 ListingRow known = own.destinations.get(each.getKey());
                 if (!row.properties().isEmpty()
                         && (known == null || known.properties().isEmpty())) {
-                    target.setProperties(row.kind(), row.name(), true, row.properties());
+                    target.call(DestinationRequests.setProperties(row.kind(), row.name(), true, row.properties()));
                 } else if (known == null) {
-                    target.create(row.kind(), row.name());
+                    target.call(DestinationRequests.create(row.kind(), row.name()));
                 }
             }
             for (Map.Entry<List<Object>, DurableSubscriptionInfo> each : subscriptions.entrySet()) {
                 if (!own.subscriptions.containsKey(each.getKey())) {
-                    target.createSubscription(each.getValue());
+                    target.call(SubscriptionRequests.create(each.getValue()));
                 }
             }
         }

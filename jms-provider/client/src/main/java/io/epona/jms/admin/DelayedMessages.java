@@ -50,10 +50,6 @@ public final class DelayedMessages {
 
     private MessagesHandled reschedule(String selector, long dueMs, long limit, LongConsumer progress)
             throws JMSException {
-        return ShardFanOut.bulk(
-                shards.all(),
-                limit,
-                progress,
-                (shard, left, done) -> shard.reschedule(queue, selector, dueMs, left, done));
+        return shards.bulk(MessageRequests.reschedule(queue, selector, dueMs), limit, progress);
     }
 }

@@ -1,17 +1,18 @@
 package io.epona.jms.admin;
 
 import io.epona.jms.errors.JmsExceptionFactory;
+import io.epona.jms.link.AdminRequest;
+import io.epona.jms.link.MinVersion;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
-import io.epona.protocol.shard.ShardSets;
 import io.epona.protocol.text.StartPosition;
+import io.epona.protocol.wire.DestinationKind;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import java.util.ArrayList;
 import java.util.Enumeration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
@@ -81,7 +82,7 @@ public final class DurableSubscriptions {
      *     that fails
      */
     public Enumeration<Message> browse(String clientId, String name, String selector) throws JMSException {
-        shards.entry().requireVersion(Protocol.SUBSCRIPTION_ADMIN_VERSION);
+        shards.entry().require(MinVersion.of(Protocol.SUBSCRIPTION_ADMIN_VERSION));
         return shards.browse(shard -> shard.session().browsing().subscriptionSnapshot(clientId, name, selector));
     }
 
@@ -98,11 +99,8 @@ public final class DurableSubscriptions {
      */
     public MessagesHandled purge(String clientId, String name, String selector, long limit, LongConsumer progress)
             throws JMSException {
-        return ShardFanOut.bulk(
-                shards.all(),
-                limit,
-                progress,
-                (shard, left, done) -> shard.purgeSubscription(clientId, name, selector, left, done));
+        boolean isAll = selector.isEmpty() && limit == EponaAdmin.NO_LIMIT;
+        return shards.bulk(SubscriptionRequests.purge(clientId, name, selector, isAll), limit, progress);
     }
 
     /**
@@ -124,28 +122,25 @@ public final class DurableSubscriptions {
                     "subscription has consumers or messages: subscription=" + name + " consumers=" + info.consumers()
                             + " messages=" + info.backlog().messages());
         }
-        return shards.sum(shard -> shard.deleteSubscription(clientId, name, isForced));
+        return shards.sum(SubscriptionRequests.delete(clientId, name, isForced));
     }
 
     /** Moves a subscription to a position, on the shards where the topic has slots. */
     void seek(String clientId, String name, String point) throws JMSException {
-        Optional<String> topic = shards.isSingle()
-                ? Optional.empty()
+        String topic = shards.isSingle()
+                ? null
                 : list("").stream()
                         .filter(info -> info.name().equals(name)
                                 && (clientId.isEmpty() || info.clientId().equals(clientId)))
                         .map(DurableSubscriptionInfo::topic)
-                        .findFirst();
-        if (topic.isEmpty()) {
-            shards.entry().seek(clientId, name, point);
-        } else if (StartPosition.parse(point).messageId() != null) {
-            shards.whole(topic.get(), false, "seek to a message id").seek(clientId, name, point);
-        } else {
-            for (AdminRequests shard : shards.all()) {
-                if (ShardSets.contains(shards.shardsOf(topic.get(), false), shard.shard())) {
-                    shard.seek(clientId, name, point);
-                }
-            }
-        }
+                        .findFirst()
+                        .orElse(null);
+        StartPosition start = StartPosition.parse(point);
+        AdminRequest<Void> unresolved = SubscriptionRequests.seek(clientId, name, topic, start);
+        shards.run(unresolved.routing(), shard -> {
+            shard.require(unresolved.minVersion());
+            long position = shard.session().administration().position(DestinationKind.TOPIC, "", start);
+            return shard.call(SubscriptionRequests.seek(clientId, name, topic, new StartPosition(position, null)));
+        });
     }
 }

@@ -1,10 +1,12 @@
 package io.epona.jms.admin;
 
-import io.epona.jms.destination.EponaDestination;
 import io.epona.jms.errors.JmsExceptionFactory;
+import io.epona.jms.link.AdminRequest;
 import io.epona.jms.link.AdminRequestSender;
+import io.epona.jms.link.AdminRequestSender.QueueCursor;
 import io.epona.jms.link.BrokerUriAndCredentials;
 import io.epona.jms.link.Credentials;
+import io.epona.jms.link.MinVersion;
 import io.epona.jms.link.SharedClientResources;
 import io.epona.jms.shard.ShardedConnection;
 import io.epona.jms.shard.ShardedSession;
@@ -109,7 +111,7 @@ public final class EponaAdmin implements AutoCloseable {
      * @param pattern a name pattern, with {@code *} for one word and {@code #} for any number of words; empty for all
      */
     public void forEachDestination(String pattern, Consumer<DestinationInfo> consumer) throws JMSException {
-        listings.destinations(DestinationKind.NONE, pattern, row -> consumer.accept(info(row)));
+        listings.list(DestinationRequests.list(DestinationKind.NONE, pattern), row -> consumer.accept(info(row)));
     }
 
     /** Returns all queues and topics that match a pattern, in the order of {@link #forEachDestination}. */
@@ -140,7 +142,7 @@ public final class EponaAdmin implements AutoCloseable {
      * @throws JMSException with code {@code EPONA-5002} if there is no such connection
      */
     public void closeConnection(String connection) throws JMSException {
-        shards.onOwner(ErrorCode.CLOSED, shard -> shard.closeConnection(connection));
+        shards.call(BrokerRequests.closeConnection(connection));
     }
 
     /** The queue of this name, null if there is none. */
@@ -156,7 +158,7 @@ public final class EponaAdmin implements AutoCloseable {
     /** A name that is also a pattern matches other names too, so this filters for the exact one. */
     private DestinationInfo find(DestinationKind kind, String name) throws JMSException {
         List<DestinationInfo> found = new ArrayList<>();
-        listings.destinations(kind, name, row -> {
+        listings.list(DestinationRequests.list(kind, name), row -> {
             if (row.name().equals(name)) {
                 found.add(info(row));
             }
@@ -185,8 +187,8 @@ public final class EponaAdmin implements AutoCloseable {
      */
     public List<SubscriptionInfo> subscriptions(String topic) throws JMSException {
         List<SubscriptionInfo> infos = new ArrayList<>();
-        listings.subscriptions(
-                topic,
+        listings.list(
+                SubscriptionRequests.list(topic),
                 row -> infos.add(new SubscriptionInfo(
                         row.clientId(),
                         row.name(),
@@ -209,7 +211,7 @@ public final class EponaAdmin implements AutoCloseable {
      * @throws JMSException with code {@code EPONA-5003} if a file is invalid; then nothing changes
      */
     public void reload() throws JMSException {
-        shards.change(AdminRequests::reload);
+        shards.call(BrokerRequests.reload());
     }
 
     /**
@@ -221,17 +223,17 @@ public final class EponaAdmin implements AutoCloseable {
      *     clustered
      */
     public void stepDown(long term) throws JMSException {
-        shards.entry().stepDown(term);
+        shards.call(BrokerRequests.stepDown(term));
     }
 
     /** Creates a queue, unless it exists. */
     public void createQueue(String name) throws JMSException {
-        shards.change(shard -> shard.create(DestinationKind.QUEUE, name));
+        shards.call(DestinationRequests.create(DestinationKind.QUEUE, name));
     }
 
     /** Creates a topic, unless it exists. */
     public void createTopic(String name) throws JMSException {
-        shards.change(shard -> shard.create(DestinationKind.TOPIC, name));
+        shards.call(DestinationRequests.create(DestinationKind.TOPIC, name));
     }
 
     /**
@@ -256,14 +258,15 @@ public final class EponaAdmin implements AutoCloseable {
 
     private void setProperties(DestinationKind kind, String name, boolean isToBeCreated, Map<String, String> changes)
             throws JMSException {
-        List<AdminRequests> remaining = new ArrayList<>(shards.all());
-        remaining.removeAll(ShardFanOut.wherePresent(remaining, shard -> {
-            shard.setProperties(kind, name, isToBeCreated, changes);
+        AdminRequest<Void> request = DestinationRequests.setProperties(kind, name, isToBeCreated, changes);
+        List<AdminSession> remaining = new ArrayList<>(shards.select(request.routing()));
+        remaining.removeAll(ShardFanOut.wherePresent(remaining, request.routing(), shard -> {
+            shard.call(request);
             return shard;
         }));
         // It exists on another shard, and its messages may come here later.
-        for (AdminRequests shard : remaining) {
-            shard.setProperties(kind, name, true, changes);
+        for (AdminSession shard : remaining) {
+            shard.call(DestinationRequests.setProperties(kind, name, true, changes));
         }
     }
 
@@ -312,11 +315,7 @@ public final class EponaAdmin implements AutoCloseable {
     public long deleteQueue(String name, boolean isForced) throws JMSException {
         // Purge in batches first, so that a long queue does not stall the broker.
         long purged = isForced
-                ? ShardFanOut.bulk(
-                                shards.all(),
-                                NO_LIMIT,
-                                count -> {},
-                                (shard, limit, progress) -> shard.purge(name, "", true, limit, progress))
+                ? shards.bulk(MessageRequests.purge(name, "", true), NO_LIMIT, count -> {})
                         .count()
                 : 0;
         return purged + delete(DestinationKind.QUEUE, name, isForced);
@@ -343,7 +342,7 @@ public final class EponaAdmin implements AutoCloseable {
                     "destination is in use, force the deletion: name=" + name + " messages=" + info.messages()
                             + " consumers=" + info.consumers() + " subscriptions=" + info.subscriptions());
         }
-        return shards.sum(shard -> shard.delete(kind, name, isForced));
+        return shards.sum(DestinationRequests.delete(kind, name, isForced));
     }
 
     /** The counts of a topic include wildcard subscriptions, which do not prevent its deletion. */
@@ -366,8 +365,7 @@ public final class EponaAdmin implements AutoCloseable {
      * @return the number removed, and the number skipped because they are in flight
      */
     public MessagesHandled purge(String queue, String selector, long limit, LongConsumer progress) throws JMSException {
-        return ShardFanOut.bulk(
-                shards.all(), limit, progress, (shard, left, done) -> shard.purge(queue, selector, false, left, done));
+        return shards.bulk(MessageRequests.purge(queue, selector, false), limit, progress);
     }
 
     /**
@@ -382,23 +380,23 @@ public final class EponaAdmin implements AutoCloseable {
      */
     public MessagesHandled move(String queue, String target, String selector, long limit, LongConsumer progress)
             throws JMSException {
-        List<AdminRequests> all = shards.all();
+        BulkRequest request = MessageRequests.move(queue, target, selector);
+        List<AdminSession> all = shards.select(request.routing());
         if (all.size() > 1) {
             checkMove(all, queue, target, selector);
         }
-        return ShardFanOut.bulk(
-                all, limit, progress, (shard, left, done) -> shard.move(queue, target, selector, left, done));
+        return ShardFanOut.bulk(all, request, limit, progress);
     }
 
     /** Messages stay on their shard, so the target must belong on each one that has any that match. */
-    private void checkMove(List<AdminRequests> all, String queue, String target, String selector) throws JMSException {
+    private void checkMove(List<AdminSession> all, String queue, String target, String selector) throws JMSException {
         List<Map<String, Object>> targets = new ArrayList<>();
         listings.report("destinations", "queue://" + target, targets::add);
         boolean isEverywhere =
                 targets.stream().anyMatch(row -> row.get("deadLetterQueue").equals(true));
-        for (AdminRequests shard : all) {
+        for (AdminSession shard : all) {
             List<AdminRequestSender.ListingRow> rows = new ArrayList<>();
-            shard.listDestinations(DestinationKind.QUEUE, queue, rows::add);
+            shard.list(DestinationRequests.list(DestinationKind.QUEUE, queue), rows::add);
             if (rows.stream()
                     .noneMatch(row -> row.name().equals(queue) && row.counts().messages() > 0)) {
                 continue;
@@ -416,7 +414,7 @@ public final class EponaAdmin implements AutoCloseable {
                         "messages cannot move to another shard, receive and send them instead: queue=" + queue
                                 + " shard=" + shard.shard() + " target=" + target);
             }
-            shard.create(DestinationKind.QUEUE, target);
+            shard.call(DestinationRequests.create(DestinationKind.QUEUE, target));
         }
     }
 
@@ -464,11 +462,12 @@ public final class EponaAdmin implements AutoCloseable {
      *     again
      */
     public NamedReplay namedReplay(String name, Replay replay) throws JMSException {
-        AdminRequests requests = shards.whole(replay.source(), replay.isOfQueue(), "replay");
-        requests.requireVersion(Protocol.REPLAY_VERSION);
+        AdminRequest<?> request = MessageRequests.replay(replay, "", QueueCursor.START, false);
+        AdminSession shard = shards.select(request.routing()).get(0);
+        shard.require(request.minVersion());
         Objects.requireNonNull(name, "name");
         return new NamedReplay(
-                requests, requests.session().protocolVersion() < Protocol.REPLAY_NAME_VERSION ? "" : name, replay);
+                shard, shard.session().protocolVersion() < Protocol.REPLAY_NAME_VERSION ? "" : name, replay);
     }
 
     /**
@@ -488,7 +487,7 @@ public final class EponaAdmin implements AutoCloseable {
 
     /** Gives access to the delayed messages of a queue, to list, reschedule or cancel them. */
     public DelayedMessages delayed(String queue) throws JMSException {
-        shards.entry().requireVersion(Protocol.START_POSITION_VERSION);
+        shards.entry().require(MinVersion.of(Protocol.START_POSITION_VERSION));
         return new DelayedMessages(shards, listings, queue);
     }
 
@@ -499,22 +498,21 @@ public final class EponaAdmin implements AutoCloseable {
      *     is taken
      */
     public void createSchedule(Schedule schedule) throws JMSException {
-        if (shards.isSingle()) {
-            shards.entry().createSchedule(schedule);
-            return;
+        if (!shards.isSingle()) {
+            requireUnusedName(schedule);
         }
-        for (AdminRequests shard : shards.all()) {
+        shards.call(ScheduleRequests.create(schedule));
+    }
+
+    /** A shard knows only its own schedules. */
+    private void requireUnusedName(Schedule schedule) throws JMSException {
+        for (AdminSession shard : shards.all()) {
             if (shard.rows("schedules", "").stream()
                     .anyMatch(row -> row.get("name").equals(schedule.name()))) {
                 throw JmsExceptionFactory.of(
                         ErrorCode.ILLEGAL_STATE, "schedule exists, delete it first: name=" + schedule.name());
             }
         }
-        EponaDestination destination = AdminRequests.destinationOf(schedule);
-        shards.on(shards.map()
-                        .ruleFor(destination.name(), destination.isQueue())
-                        .home())
-                .createSchedule(schedule);
     }
 
     /**
@@ -523,7 +521,7 @@ public final class EponaAdmin implements AutoCloseable {
      * @throws JMSException with code {@code EPONA-5003} if there is no such schedule
      */
     public void deleteSchedule(String name) throws JMSException {
-        shards.onOwner(ErrorCode.ILLEGAL_STATE, shard -> shard.deleteSchedule(name));
+        shards.call(ScheduleRequests.delete(name));
     }
 
     /** Closes the connection. */

@@ -2,8 +2,8 @@ package io.epona.jms.admin;
 
 import io.epona.jms.link.AdminRequestSender.DestinationCounts;
 import io.epona.jms.link.AdminRequestSender.ListingRow;
+import io.epona.jms.link.ShardRouting;
 import io.epona.protocol.ErrorCode;
-import io.epona.protocol.wire.DestinationKind;
 import jakarta.jms.JMSException;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -43,37 +43,25 @@ final class MergedListings {
     private static final Set<String> NOT_ADDED =
             Set.of("consumers", "subscriptions", "oldestMs", "maxMessages", "maxBytes", "maxAgeMs", "duplicateWindow");
 
-    private static final Set<String> MISSING = Set.of(
-            ErrorCode.NO_SUCH_DESTINATION.label(), ErrorCode.NO_SUCH_SUBSCRIPTION.label(), ErrorCode.CLOSED.label());
+    private static final ShardRouting WHERE_PRESENT =
+            ShardRouting.owner(ErrorCode.NO_SUCH_DESTINATION, ErrorCode.NO_SUCH_SUBSCRIPTION, ErrorCode.CLOSED);
 
     private final ShardFanOut shards;
-
-    private interface Listing {
-        void read(AdminRequests shard, Consumer<ListingRow> rows) throws JMSException;
-    }
 
     MergedListings(ShardFanOut shards) {
         this.shards = shards;
     }
 
-    void destinations(DestinationKind kind, String pattern, Consumer<ListingRow> consumer) throws JMSException {
-        merge((shard, rows) -> shard.listDestinations(kind, pattern, rows), consumer);
-    }
-
-    void subscriptions(String topic, Consumer<ListingRow> consumer) throws JMSException {
-        merge((shard, rows) -> shard.listSubscriptions(topic, rows), consumer);
-    }
-
-    private void merge(Listing listing, Consumer<ListingRow> consumer) throws JMSException {
+    void list(ListingRequest listing, Consumer<ListingRow> consumer) throws JMSException {
         if (shards.isSingle()) {
-            listing.read(shards.entry(), consumer);
+            shards.entry().list(listing, consumer);
             return;
         }
         Map<ListingRow, ListingRow> merged = new TreeMap<>(Comparator.comparing(ListingRow::kind)
                 .thenComparing(ListingRow::clientId)
                 .thenComparing(ListingRow::name));
-        ShardFanOut.wherePresent(shards.readable(), shard -> {
-            listing.read(shard, row -> merged.merge(row, row, MergedListings::add));
+        shards.run(listing.routing(), shard -> {
+            shard.list(listing, row -> merged.merge(row, row, MergedListings::add));
             return shard;
         });
         merged.values().forEach(consumer);
@@ -104,8 +92,9 @@ final class MergedListings {
             return;
         }
         Map<List<Object>, Map<String, Object>> merged = new LinkedHashMap<>();
-        Set<String> missing = report.equals("scheduleMessage") ? Set.of(ErrorCode.ILLEGAL_STATE.label()) : MISSING;
-        ShardFanOut.wherePresent(shards.readable(), missing, shard -> {
+        ShardRouting routing =
+                report.equals("scheduleMessage") ? ShardRouting.owner(ErrorCode.ILLEGAL_STATE) : WHERE_PRESENT;
+        shards.run(routing, shard -> {
             shard.report(report, about, row -> {
                 Map<String, Object> copy = new LinkedHashMap<>(row);
                 if (key == null) {

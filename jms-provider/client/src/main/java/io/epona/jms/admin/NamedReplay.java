@@ -12,7 +12,7 @@ import java.util.function.LongConsumer;
  * EponaAdmin}.
  */
 public final class NamedReplay {
-    private final AdminRequests requests;
+    private final AdminSession shard;
     private final String name;
     private final Replay replay;
 
@@ -24,8 +24,8 @@ public final class NamedReplay {
      */
     public record Start(long number, boolean isResumed) {}
 
-    NamedReplay(AdminRequests requests, String name, Replay replay) {
-        this.requests = requests;
+    NamedReplay(AdminSession shard, String name, Replay replay) {
+        this.shard = shard;
         this.name = name;
         this.replay = Objects.requireNonNull(replay, "replay");
     }
@@ -36,7 +36,7 @@ public final class NamedReplay {
      * @throws JMSException for the same reasons as {@link EponaAdmin#replay}
      */
     public Start begin() throws JMSException {
-        BulkStepResult handled = requests.replay(replay, name, QueueCursor.START, false);
+        BulkStepResult handled = shard.call(MessageRequests.replay(replay, name, QueueCursor.START, false));
         return new Start(handled.cursor().lastMessage(), handled.count() != 0);
     }
 
@@ -52,7 +52,7 @@ public final class NamedReplay {
         QueueCursor cursor = new QueueCursor(number, 0, 0);
         boolean isComplete = false;
         while (!isComplete) {
-            BulkStepResult handled = requests.replay(replay, name, cursor, false);
+            BulkStepResult handled = shard.call(MessageRequests.replay(replay, name, cursor, false));
             count += handled.count();
             cursor = handled.cursor();
             isComplete = handled.isComplete();
@@ -71,7 +71,7 @@ public final class NamedReplay {
 
     private void forget(long number) throws JMSException {
         if (!name.isEmpty()) {
-            requests.replay(replay, name, new QueueCursor(number, 0, 0), true);
+            shard.call(MessageRequests.replay(replay, name, new QueueCursor(number, 0, 0), true));
         }
     }
 }

@@ -1,7 +1,10 @@
 package io.epona.jms.admin;
 
 import io.epona.jms.errors.JmsExceptionFactory;
+import io.epona.jms.link.AdminRequest;
+import io.epona.jms.link.AdminRequestSender.BulkStepResult;
 import io.epona.jms.link.ClientSession;
+import io.epona.jms.link.ShardRouting;
 import io.epona.jms.message.JmsMessageDecoder;
 import io.epona.jms.receive.BrowserEnumeration;
 import io.epona.jms.receive.BrowserSnapshot;
@@ -17,16 +20,14 @@ import jakarta.jms.Message;
 import java.util.ArrayList;
 import java.util.Enumeration;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
-/** Runs an administrative operation on all shards, of which a broker without shards is the only one. Thread-safe; methods block. */
+/**
+ * Sends an administrative request to the shards that its {@link ShardRouting} names. A broker without shards is the only one.
+ * Thread-safe; methods block.
+ */
 final class ShardFanOut {
-    /** A destination or subscription need not exist on every shard. */
-    private static final Set<String> MISSING =
-            Set.of(ErrorCode.NO_SUCH_DESTINATION.label(), ErrorCode.NO_SUCH_SUBSCRIPTION.label());
-
     private final ShardedConnection connection;
     private final ShardedSession session;
     /** Null unless a listing may leave out unreachable shards. */
@@ -34,17 +35,7 @@ final class ShardFanOut {
 
     /** An operation on one shard. */
     interface Operation<T> {
-        T run(AdminRequests shard) throws JMSException;
-    }
-
-    /** An operation on one shard that has no result. */
-    interface Action {
-        void run(AdminRequests shard) throws JMSException;
-    }
-
-    /** A bulk operation on one shard. */
-    interface BulkOperation {
-        MessagesHandled run(AdminRequests shard, long limit, LongConsumer progress) throws JMSException;
+        T run(AdminSession shard) throws JMSException;
     }
 
     ShardFanOut(ShardedConnection connection, ShardedSession session) {
@@ -70,17 +61,17 @@ final class ShardFanOut {
     }
 
     /** The shard that the URI has led to, or shard 0 if that has been removed. */
-    AdminRequests entry() throws JMSException {
+    AdminSession entry() throws JMSException {
         ClientSession entry = session.shards().on(connection.entryShard());
-        return new AdminRequests(entry == null ? session.shards().first() : entry);
+        return new AdminSession(entry == null ? session.shards().first() : entry);
     }
 
-    AdminRequests on(int shard) throws JMSException {
+    AdminSession on(int shard) throws JMSException {
         ClientSession found = session.shards().on(shard);
         if (found == null) {
             throw JmsExceptionFactory.of(ErrorCode.ILLEGAL_STATE, "no such shard: shard=" + shard);
         }
-        return new AdminRequests(found);
+        return new AdminSession(found);
     }
 
     /** The set of shards with slots of a destination. */
@@ -88,8 +79,30 @@ final class ShardFanOut {
         return isSingle() ? ShardSets.of(0) : map().shardsOf(name, isQueue);
     }
 
-    /** The only shard of a destination, for a feature that a partitioned one lacks. */
-    AdminRequests whole(String name, boolean isQueue, String feature) throws JMSException {
+    /** The shards that get a request. */
+    List<AdminSession> select(ShardRouting routing) throws JMSException {
+        return switch (routing.targets()) {
+            case ADDRESSED -> throw new IllegalArgumentException("the caller must choose the shard of this request");
+            case ENTRY -> List.of(entry());
+            case ALL -> all();
+            case READABLE -> reachable(onPartial);
+            case SLOTS -> withSlots(routing.destination(), routing.isQueue());
+            case HOME -> List.of(home(routing.destination(), routing.isQueue()));
+            case UNPARTITIONED -> List.of(unpartitioned(routing.destination(), routing.isQueue(), routing.feature()));
+        };
+    }
+
+    private List<AdminSession> withSlots(String name, boolean isQueue) throws JMSException {
+        return all().stream()
+                .filter(shard -> ShardSets.contains(shardsOf(name, isQueue), shard.shard()))
+                .toList();
+    }
+
+    private AdminSession home(String name, boolean isQueue) throws JMSException {
+        return isSingle() ? entry() : on(map().ruleFor(name, isQueue).home());
+    }
+
+    private AdminSession unpartitioned(String name, boolean isQueue, String feature) throws JMSException {
         int shards = shardsOf(name, isQueue);
         if (Integer.bitCount(shards) > 1) {
             throw JmsExceptionFactory.of(
@@ -100,16 +113,11 @@ final class ShardFanOut {
     }
 
     /** All shards, for a change. It must not begin unless all are reachable. */
-    List<AdminRequests> all() throws JMSException {
+    List<AdminSession> all() throws JMSException {
         return reachable(null);
     }
 
-    /** The shards for a listing. */
-    List<AdminRequests> readable() throws JMSException {
-        return reachable(onPartial);
-    }
-
-    private List<AdminRequests> reachable(Consumer<List<Integer>> onUnreachable) throws JMSException {
+    private List<AdminSession> reachable(Consumer<List<Integer>> onUnreachable) throws JMSException {
         connection.awaitFirstAttempts();
         List<ClientSession> sessions = session.shards().all();
         List<Integer> unreachable = sessions.stream()
@@ -125,32 +133,30 @@ final class ShardFanOut {
         }
         return sessions.stream()
                 .filter(each -> !unreachable.contains(each.shard()))
-                .map(AdminRequests::new)
+                .map(AdminSession::new)
                 .toList();
     }
 
-    /** Runs a change on all shards. */
-    void change(Action action) throws JMSException {
-        for (AdminRequests shard : all()) {
-            action.run(shard);
-        }
+    /** Sends a request, and returns the responses of the shards that have its subject. */
+    <R> List<R> call(AdminRequest<R> request) throws JMSException {
+        return run(request.routing(), shard -> shard.call(request));
     }
 
-    /** Runs an operation on those of some shards that have its subject, and fails like the last if none has. */
-    static <T> List<T> wherePresent(List<AdminRequests> shards, Operation<T> operation) throws JMSException {
-        return wherePresent(shards, MISSING, operation);
+    /** Runs an operation on those shards of a routing that have its subject, and fails like the last if none has. */
+    <T> List<T> run(ShardRouting routing, Operation<T> operation) throws JMSException {
+        return wherePresent(select(routing), routing, operation);
     }
 
-    /** @param missing the error codes of a shard that lacks the subject */
-    static <T> List<T> wherePresent(List<AdminRequests> shards, Set<String> missing, Operation<T> operation)
+    /** Like {@link #run}, on shards that are already selected. */
+    static <T> List<T> wherePresent(List<AdminSession> shards, ShardRouting routing, Operation<T> operation)
             throws JMSException {
         List<T> results = new ArrayList<>();
         JMSException last = null;
-        for (AdminRequests shard : shards) {
+        for (AdminSession shard : shards) {
             try {
                 results.add(operation.run(shard));
             } catch (JMSException e) {
-                if (!missing.contains(e.getErrorCode())) {
+                if (!routing.isMissing(e)) {
                     throw e;
                 }
                 last = e;
@@ -162,18 +168,10 @@ final class ShardFanOut {
         return results;
     }
 
-    /** Runs an action on the shard that has its subject. */
-    void onOwner(ErrorCode missing, Action action) throws JMSException {
-        wherePresent(readable(), Set.of(missing.label()), shard -> {
-            action.run(shard);
-            return shard;
-        });
-    }
-
     /** Lists the messages of one shard after the other. */
     Enumeration<Message> browse(Operation<BrowserSnapshot> snapshot) throws JMSException {
         ShardedBrowser browser = new ShardedBrowser();
-        wherePresent(readable(), shard -> {
+        run(ShardRouting.LISTING, shard -> {
             browser.add(shard.session(), snapshot.run(shard));
             return shard;
         });
@@ -188,24 +186,27 @@ final class ShardFanOut {
         });
     }
 
-    /** Adds up the results of a change on all shards that have its subject. */
-    long sum(Operation<Long> operation) throws JMSException {
-        return wherePresent(all(), operation).stream()
-                .mapToLong(Long::longValue)
-                .sum();
+    /** Sends a request, and adds up the messages that the shards have counted. */
+    long sum(AdminRequest<BulkStepResult> request) throws JMSException {
+        return call(request).stream().mapToLong(BulkStepResult::count).sum();
     }
 
     /** Runs a bulk operation on one shard after the other, within one limit. */
-    static MessagesHandled bulk(List<AdminRequests> shards, long limit, LongConsumer progress, BulkOperation operation)
+    MessagesHandled bulk(BulkRequest request, long limit, LongConsumer progress) throws JMSException {
+        return bulk(select(request.routing()), request, limit, progress);
+    }
+
+    /** The same, on shards that are already selected. */
+    static MessagesHandled bulk(List<AdminSession> shards, BulkRequest request, long limit, LongConsumer progress)
             throws JMSException {
         long[] count = {0};
-        List<MessagesHandled> results = wherePresent(shards, shard -> {
+        List<MessagesHandled> results = wherePresent(shards, request.routing(), shard -> {
             long before = count[0];
             if (before > 0 && before == limit) {
                 return new MessagesHandled(0, 0);
             }
-            MessagesHandled handled = operation.run(
-                    shard, limit == Long.MAX_VALUE ? limit : limit - before, done -> progress.accept(before + done));
+            MessagesHandled handled = shard.inSteps(
+                    request, limit == Long.MAX_VALUE ? limit : limit - before, done -> progress.accept(before + done));
             count[0] += handled.count();
             return handled;
         });

@@ -81,7 +81,7 @@ final class ShardMapEditor {
         ResumableConnection link = connection.connectTo(address);
         try {
             link.handshake("");
-            new AdminRequests(link.openSession(false)).setShardMap(shard, map);
+            new AdminSession(link.openSession(false)).call(BrokerRequests.setShardMap(shard, map));
         } finally {
             link.close();
         }
@@ -89,15 +89,15 @@ final class ShardMapEditor {
 
     /** Shard 0 is first, and rejects the map if another client has changed it meanwhile. */
     void publish(ShardMap map) throws JMSException {
-        shards.on(0).setShardMap(0, map);
+        shards.on(0).call(BrokerRequests.setShardMap(0, map));
         long startNs = lock.nowNs();
         // A shard that has just joined, or whose leader is being elected, is reachable shortly.
         await("shards are unreachable", () -> lock.nowNs() - startNs > FENCE_NS ? List.of() : unreachable(map));
-        shards.change(shard -> {
+        for (AdminSession shard : shards.all()) {
             if (shard.shard() != 0) {
-                shard.setShardMap(shard.shard(), map);
+                shard.call(BrokerRequests.setShardMap(shard.shard(), map));
             }
-        });
+        }
     }
 
     private List<String> unreachable(ShardMap map) {
@@ -160,7 +160,7 @@ final class ShardMapEditor {
     }
 
     /** A transaction that has sent before the slots were closed numbers its messages when it commits. */
-    private void awaitDrained(AdminRequests source) throws JMSException {
+    private void awaitDrained(AdminSession source) throws JMSException {
         String what = "shard " + source.shard() + " has earlier messages";
         String closedAt = Long.toString(ShardState.read(source).lastMessage());
         await(
@@ -174,7 +174,7 @@ final class ShardMapEditor {
 
     private List<String> behind() throws JMSException {
         List<String> lines = new ArrayList<>();
-        for (AdminRequests shard : shards.all()) {
+        for (AdminSession shard : shards.all()) {
             ShardState state = ShardState.read(shard);
             if (state.behind() > 0) {
                 lines.add(
@@ -193,7 +193,7 @@ final class ShardMapEditor {
         List<String> lines = new ArrayList<>(unreachable(map));
         for (int source : ShardSets.list(rule.phase() == MovePhase.ASSIGNED ? rule.sources() : 0)) {
             if (shards.isReachable(source)) {
-                AdminRequests shard = shards.on(source);
+                AdminSession shard = shards.on(source);
                 ShardState.backlog(shard, Long.toString(ShardState.read(shard).lastMessage()))
                         .forEach(line -> lines.add("shard=" + source + " " + line));
             }

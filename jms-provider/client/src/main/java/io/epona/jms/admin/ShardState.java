@@ -1,6 +1,7 @@
 package io.epona.jms.admin;
 
 import io.epona.jms.errors.JmsExceptionFactory;
+import io.epona.jms.link.MinVersion;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.shard.ShardMap;
@@ -26,9 +27,9 @@ record ShardState(
         long inDoubt,
         long behind,
         String firstBehind) {
-    static ShardState read(AdminRequests broker) throws JMSException {
+    static ShardState read(AdminSession broker) throws JMSException {
         if (broker.session().protocolVersion() != 0) {
-            broker.requireVersion(Protocol.SHARD_VERSION);
+            broker.require(MinVersion.of(Protocol.SHARD_VERSION));
         }
         Map<String, Object> row =
                 broker.session().administration().firstRow("shard", "").orElseThrow();
@@ -49,7 +50,7 @@ record ShardState(
      *
      * @param lastMessage the last message number that counts; empty for all that the broker has
      */
-    static List<String> backlog(AdminRequests broker, String lastMessage) throws JMSException {
+    static List<String> backlog(AdminSession broker, String lastMessage) throws JMSException {
         return broker.session().administration().page("shardBacklog", lastMessage, 0, Short.MAX_VALUE).rows().stream()
                 .map(row -> row.get("kind") + " " + row.get("subject"))
                 .toList();

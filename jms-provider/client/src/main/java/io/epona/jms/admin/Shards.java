@@ -129,12 +129,12 @@ public final class Shards {
         ResumableConnection link = connection.connectTo(canonical);
         try {
             link.handshake("");
-            AdminRequests joiner = new AdminRequests(link.openSession(false));
+            AdminSession joiner = new AdminSession(link.openSession(false));
             if (shard < 0) {
                 first.requireFit(current.addresses().get(0));
                 shard = join(editor, current, first.map() == null, joiner, canonical);
             } else {
-                joiner.setShardMap(shard, current);
+                joiner.call(BrokerRequests.setShardMap(shard, current));
             }
         } finally {
             link.close();
@@ -143,12 +143,12 @@ public final class Shards {
         return shard;
     }
 
-    private int join(ShardMapEditor editor, ShardMap known, boolean isFirst, AdminRequests joiner, String address)
+    private int join(ShardMapEditor editor, ShardMap known, boolean isFirst, AdminSession joiner, String address)
             throws JMSException {
         ShardMapEditor.valid(() -> known.withShard(address));
         requireEmpty(joiner, address);
         if (isFirst) {
-            shards.on(0).setShardMap(0, known);
+            shards.on(0).call(BrokerRequests.setShardMap(0, known));
             // One broker under two addresses would be shard 0 and lack shard 1 for good.
             if (ShardState.read(joiner).map() != null) {
                 throw JmsExceptionFactory.of(
@@ -158,12 +158,12 @@ public final class Shards {
         ShardMap current = editor.resume();
         new DefinitionCopier(shards.all(), (name, isQueue) -> true).copyTo(List.of(joiner));
         ShardMap next = ShardMapEditor.valid(() -> current.withShard(address));
-        shards.on(0).setShardMap(0, next);
-        joiner.setShardMap(current.nextShard(), next);
+        shards.on(0).call(BrokerRequests.setShardMap(0, next));
+        joiner.call(BrokerRequests.setShardMap(current.nextShard(), next));
         return current.nextShard();
     }
 
-    private static void requireEmpty(AdminRequests joiner, String address) throws JMSException {
+    private static void requireEmpty(AdminSession joiner, String address) throws JMSException {
         ShardState state = ShardState.read(joiner);
         state.requireFit(address);
         List<String> content = ShardState.backlog(joiner, "");
@@ -189,13 +189,13 @@ public final class Shards {
         ResumableConnection link = connection.connectTo(map.addresses().get(shard));
         try {
             link.handshake("");
-            AdminRequests joiner = new AdminRequests(link.openSession(false));
+            AdminSession joiner = new AdminSession(link.openSession(false));
             if (!map.blankPredecessor().equals(ShardState.read(joiner).map())) {
                 requireEmpty(joiner, map.addresses().get(shard));
                 new DefinitionCopier(List.of(shards.on(0)), (name, isQueue) -> true).copyTo(List.of(joiner));
-                joiner.setShardMap(shard, map.blankPredecessor());
+                joiner.call(BrokerRequests.setShardMap(shard, map.blankPredecessor()));
             }
-            joiner.setShardMap(shard, map);
+            joiner.call(BrokerRequests.setShardMap(shard, map));
         } finally {
             link.close();
         }
@@ -256,7 +256,7 @@ public final class Shards {
                 map = editor.move(map, rule.moveTo(others == 0 ? ShardSets.of(0) : others, rule.isUnordered()));
             }
         }
-        AdminRequests drained = shards.on(shard);
+        AdminSession drained = shards.on(shard);
         editor.await("shard " + shard + " is not empty", () -> ShardState.backlog(drained, ""));
         ShardMap next = map.withoutShard(shard);
         editor.publish(next);

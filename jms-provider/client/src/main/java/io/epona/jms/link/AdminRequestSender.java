@@ -13,9 +13,7 @@ import io.epona.protocol.text.StartPosition;
 import io.epona.protocol.text.Utf8;
 import io.epona.protocol.wire.DestinationKind;
 import io.epona.protocol.wire.DestinationsListedDecoder;
-import io.epona.protocol.wire.InspectEncoder;
 import io.epona.protocol.wire.InspectedDecoder;
-import io.epona.protocol.wire.LocateMessageEncoder;
 import io.epona.protocol.wire.MessageHeaderEncoder;
 import io.epona.protocol.wire.MessagesHandledDecoder;
 import jakarta.jms.JMSException;
@@ -27,7 +25,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.IntFunction;
-import org.agrona.MutableDirectBuffer;
 
 /**
  * Sends administrative requests over a session, decodes their responses, and looks up messages in the broker's log. Any
@@ -88,12 +85,6 @@ public final class AdminRequestSender {
     /** One page of a report, with each row's values by column name, and the cursor for the next page. */
     public record ReportPage(List<Map<String, Object>> rows, long next, boolean isComplete) {}
 
-    /** Encodes a request. It runs again for each resend. */
-    public interface RequestEncoding {
-        /** @return the length without the SBE header */
-        int encode(int request, MutableDirectBuffer buffer, int offset, MessageHeaderEncoder header);
-    }
-
     /**
      * Returns the source with its start position resolved to a message number. Blocks while the broker searches its
      * log.
@@ -130,47 +121,24 @@ public final class AdminRequestSender {
     }
 
     private BulkStepResult locate(DestinationKind kind, String destination, String messageId) throws JMSException {
-        BulkStepResult handled = null;
-        while (handled == null || !handled.isComplete()) {
-            long after = handled == null ? 0 : handled.cursor().afterMessage();
-            handled = (BulkStepResult) call(
-                    "locate messageId=" + messageId,
-                    List.of(destination, messageId),
-                    (request, buffer, offset, header) -> new LocateMessageEncoder()
-                            .wrapAndApplyHeader(buffer, offset, header)
-                            .request(request)
-                            .kind(kind)
-                            .afterMessage(after)
-                            .destination(destination)
-                            .messageId(messageId)
-                            .encodedLength());
+        AdminRequest<BulkStepResult> first = LookupRequests.locate(kind, destination, messageId, 0);
+        first.minVersion().require(transport.protocolVersion());
+        BulkStepResult handled = call(first);
+        while (!handled.isComplete()) {
+            long after = handled.cursor().afterMessage();
+            handled = call(LookupRequests.locate(kind, destination, messageId, after));
         }
         return handled;
     }
 
     /** Whether the broker's log contains the message. Blocks during the search. */
     public boolean isStored(String messageId) throws JMSException {
-        if (transport.protocolVersion() < Protocol.START_POSITION_VERSION) {
-            throw JmsExceptionFactory.of(
-                    ErrorCode.NOT_SUPPORTED,
-                    "broker is too old to search for messages: protocolVersion=" + transport.protocolVersion());
-        }
         return locate(DestinationKind.NONE, "", messageId).count() != 0;
     }
 
     /** Blocks until the broker has sent the page of a report that follows a cursor. */
     public ReportPage page(String report, String about, long after, int maxRows) throws JMSException {
-        return (ReportPage) call(
-                "report name=" + report,
-                List.of(report, about),
-                (request, buffer, offset, header) -> new InspectEncoder()
-                        .wrapAndApplyHeader(buffer, offset, header)
-                        .request(request)
-                        .maxRows(maxRows)
-                        .after(after)
-                        .report(report)
-                        .about(about)
-                        .encodedLength());
+        return call(LookupRequests.inspect(report, about, after, maxRows));
     }
 
     /** The row of a report that has at most one. Blocks. */
@@ -182,15 +150,15 @@ public final class AdminRequestSender {
      * Encodes a request once on trial, and returns its size. One that cannot be encoded, or that the broker would not
      * read, must never become an open request: it would fail again on each reconnect.
      */
-    private static int measure(String what, List<String> texts, RequestEncoding encoding) throws JMSException {
+    private static int measure(AdminRequest<?> request) throws JMSException {
         int maxLength = FIXED_LENGTH;
-        for (String text : texts) {
+        for (String text : request.texts()) {
             maxLength += FIXED_LENGTH + text.getBytes(StandardCharsets.UTF_8).length;
         }
         String problem;
         try {
             int length = Protocol.HEADER_LENGTH
-                    + encoding.encode(0, NioBuffer.allocate(maxLength), 0, new MessageHeaderEncoder());
+                    + request.encoding().encode(0, NioBuffer.allocate(maxLength), 0, new MessageHeaderEncoder());
             if (length <= Protocol.MAX_FRAME_LENGTH) {
                 return length;
             }
@@ -202,27 +170,31 @@ public final class AdminRequestSender {
         throw JmsExceptionFactory.of(
                 ErrorCode.FRAME_TOO_LONG,
                 "request or one of its fields is too long: " + problem + " request="
-                        + Utf8.truncate(what, QUOTED_LENGTH));
+                        + Utf8.truncate(request.description(), QUOTED_LENGTH));
     }
 
     /**
      * Sends a request, and blocks until the broker responds, through a reconnect too.
      *
-     * @param what describes the request in errors
-     * @param texts all variable-length fields of the request
      * @return the decoded response; null if it has no data
      */
-    public Object call(String what, List<String> texts, RequestEncoding encoding) throws JMSException {
-        int length = measure(what, texts, encoding);
+    public <R> R call(AdminRequest<R> request) throws JMSException {
+        int version = transport.protocolVersion();
+        // The version of a shard is 0 until it is first reached.
+        if (version != 0) {
+            request.minVersion().require(version);
+        }
+        int length = measure(request);
+        AdminRequest.Encoding encoding = request.encoding();
         IntFunction<OutgoingFrame> frame = number -> new OutgoingFrame(
                 length,
                 (buffer, offset, header) -> Protocol.HEADER_LENGTH + encoding.encode(number, buffer, offset, header));
         lock.lock();
         try {
-            RequestsAwaitingResponse.Request request = requests.call(frame, what);
-            Object response = responses.remove(request.number());
-            request.throwIfRejected();
-            return response;
+            RequestsAwaitingResponse.Request sent = requests.call(frame, request.description());
+            Object response = responses.remove(sent.number());
+            sent.throwIfRejected();
+            return request.response().cast(response);
         } finally {
             lock.unlock();
         }

@@ -1,0 +1,76 @@
+package io.epona.jms.admin;
+
+import io.epona.jms.link.AdminRequest;
+import io.epona.jms.link.MinVersion;
+import io.epona.jms.link.ShardRouting;
+import io.epona.protocol.ErrorCode;
+import io.epona.protocol.Protocol;
+import io.epona.protocol.shard.ShardMap;
+import io.epona.protocol.wire.CloseConnectionEncoder;
+import io.epona.protocol.wire.ReloadEncoder;
+import io.epona.protocol.wire.SetShardMapEncoder;
+import io.epona.protocol.wire.StepDownEncoder;
+import java.util.List;
+
+/** Defines the requests that control a broker, its connections and its shard map. */
+final class BrokerRequests {
+    private BrokerRequests() {}
+
+    static AdminRequest<Void> closeConnection(String connection) {
+        return new AdminRequest<>(
+                MinVersion.of(9),
+                ShardRouting.owner(ErrorCode.CLOSED),
+                Void.class,
+                "close connection=" + connection,
+                List.of(connection),
+                (request, buffer, offset, header) -> new CloseConnectionEncoder()
+                        .wrapAndApplyHeader(buffer, offset, header)
+                        .request(request)
+                        .connection(connection)
+                        .encodedLength());
+    }
+
+    static AdminRequest<Void> reload() {
+        return new AdminRequest<>(
+                new MinVersion(9, "broker is too old to reload, restart it instead"),
+                ShardRouting.ALL,
+                Void.class,
+                "reload",
+                List.of(),
+                (request, buffer, offset, header) -> new ReloadEncoder()
+                        .wrapAndApplyHeader(buffer, offset, header)
+                        .request(request)
+                        .encodedLength());
+    }
+
+    static AdminRequest<Void> stepDown(long term) {
+        return new AdminRequest<>(
+                MinVersion.of(14),
+                ShardRouting.ENTRY,
+                Void.class,
+                "step down term=" + term,
+                List.of(),
+                (request, buffer, offset, header) -> new StepDownEncoder()
+                        .wrapAndApplyHeader(buffer, offset, header)
+                        .request(request)
+                        .term(term)
+                        .encodedLength());
+    }
+
+    /** Makes the receiving broker this shard of a map. */
+    static AdminRequest<Void> setShardMap(int shard, ShardMap map) {
+        String text = map.toString();
+        return new AdminRequest<>(
+                MinVersion.of(Protocol.SHARD_VERSION),
+                ShardRouting.ADDRESSED,
+                Void.class,
+                "set shard map shard=" + shard,
+                List.of(text),
+                (request, buffer, offset, header) -> new SetShardMapEncoder()
+                        .wrapAndApplyHeader(buffer, offset, header)
+                        .request(request)
+                        .shard((short) shard)
+                        .text(text)
+                        .encodedLength());
+    }
+}

@@ -1,0 +1,94 @@
+package io.epona.jms.admin;
+
+import static io.epona.jms.link.AdminRequest.flag;
+
+import io.epona.jms.link.AdminRequest;
+import io.epona.jms.link.AdminRequestSender.BulkStepResult;
+import io.epona.jms.link.AdminRequestSender.ListingPage;
+import io.epona.jms.link.MinVersion;
+import io.epona.jms.link.ShardRouting;
+import io.epona.protocol.wire.CreateDestinationEncoder;
+import io.epona.protocol.wire.DeleteDestinationEncoder;
+import io.epona.protocol.wire.DestinationKind;
+import io.epona.protocol.wire.ListDestinationsEncoder;
+import io.epona.protocol.wire.SetPropertiesEncoder;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Defines the requests for queues and topics. */
+final class DestinationRequests {
+    private DestinationRequests() {}
+
+    /** @param kind NONE for queues and topics */
+    static ListingRequest list(DestinationKind kind, String pattern) {
+        return (after, maxRows) -> new AdminRequest<>(
+                MinVersion.ANY,
+                ShardRouting.LISTING,
+                ListingPage.class,
+                "list",
+                List.of(after.name(), pattern),
+                (request, buffer, offset, header) -> new ListDestinationsEncoder()
+                        .wrapAndApplyHeader(buffer, offset, header)
+                        .request(request)
+                        .kind(kind)
+                        .afterKind(after.kind())
+                        .maxRows(maxRows)
+                        .afterName(after.name())
+                        .pattern(pattern)
+                        .encodedLength());
+    }
+
+    static AdminRequest<Void> create(DestinationKind kind, String name) {
+        return new AdminRequest<>(
+                MinVersion.ANY,
+                ShardRouting.ALL,
+                Void.class,
+                "create name=" + name,
+                List.of(name),
+                (request, buffer, offset, header) -> new CreateDestinationEncoder()
+                        .wrapAndApplyHeader(buffer, offset, header)
+                        .request(request)
+                        .kind(kind)
+                        .name(name)
+                        .encodedLength());
+    }
+
+    /** @param changes values by key; a null value removes the property */
+    static AdminRequest<Void> setProperties(
+            DestinationKind kind, String name, boolean isToBeCreated, Map<String, String> changes) {
+        // A resend encodes the request again, and must not see what the caller has changed meanwhile.
+        Map<String, String> copy = new HashMap<>(changes);
+        return new AdminRequest<>(
+                MinVersion.ANY,
+                ShardRouting.WHERE_PRESENT,
+                Void.class,
+                "set name=" + name,
+                AdminRequest.textsOf(copy, name),
+                (request, buffer, offset, header) -> {
+                    SetPropertiesEncoder set = new SetPropertiesEncoder().wrapAndApplyHeader(buffer, offset, header);
+                    set.request(request).kind(kind).create(flag(isToBeCreated));
+                    SetPropertiesEncoder.ChangesEncoder group = set.changesCount(copy.size());
+                    copy.forEach((key, value) ->
+                            group.next().takenBack(flag(value == null)).key(key).value(value));
+                    return set.name(name).encodedLength();
+                });
+    }
+
+    /** The response counts the messages dropped. */
+    static AdminRequest<BulkStepResult> delete(DestinationKind kind, String name, boolean isForced) {
+        return new AdminRequest<>(
+                MinVersion.ANY,
+                ShardRouting.WHERE_PRESENT,
+                BulkStepResult.class,
+                "delete name=" + name,
+                List.of(name),
+                (request, buffer, offset, header) -> new DeleteDestinationEncoder()
+                        .wrapAndApplyHeader(buffer, offset, header)
+                        .request(request)
+                        .kind(kind)
+                        .force(flag(isForced))
+                        .name(name)
+                        .encodedLength());
+    }
+}
