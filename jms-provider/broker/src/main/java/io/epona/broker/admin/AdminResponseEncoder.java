@@ -140,7 +140,8 @@ public final class AdminResponseEncoder {
         socket.end(HEADER + chunk.encode(frame.request(request)).encodedLength());
     }
 
-    public static void inspected(ClientSocket socket, long request, List<String> columns, ReportPageBuilder page) {
+    public static void inspected(ClientSocket socket, long request, ReportPageBuilder<?> page) {
+        List<String> columns = page.columns();
         MutableDirectBuffer buffer = socket.begin(length(columns, page));
         InspectedEncoder frame = new InspectedEncoder()
                 .wrapAndApplyHeader(buffer, socket.offset(), new MessageHeaderEncoder())
@@ -179,7 +180,7 @@ public final class AdminResponseEncoder {
     }
 
     /** Returns an upper bound of the frame's size. */
-    private static int length(List<String> columns, ReportPageBuilder page) {
+    private static int length(List<String> columns, ReportPageBuilder<?> page) {
         int length = HEADER
                 + InspectedEncoder.BLOCK_LENGTH
                 + InspectedEncoder.ColumnsEncoder.HEADER_SIZE

@@ -80,6 +80,7 @@ import io.epona.broker.transaction.xa.XaBranchDeadLetterSender;
 import io.epona.broker.transaction.xa.XaReplayWindows;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalOpenException;
+import io.epona.protocol.report.ReportType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -300,8 +301,8 @@ final class CoreComponents {
         ShardConnections shardConnections = shardConnections();
         ShardMapHandler shardMaps =
                 new ShardMapHandler(state.destinations(), state.effects().versions(), shardConnections, isDurable);
-        reports.with("shard", new ShardReport(state, shardMaps, shardConnections, access))
-                .with("shardBacklog", new ShardBacklogReport(state, shardConnections));
+        reports.with(ReportType.SHARD, new ShardReport(state, shardMaps, shardConnections, access))
+                .with(ReportType.SHARD_BACKLOG, new ShardBacklogReport(state, shardConnections));
         return new AdminRequestDecoder(
                 responses,
                 new DestinationAdminHandler(
@@ -316,7 +317,7 @@ final class CoreComponents {
                 new ReplayRequestHandler(state, flow.throttle(), loop, indexedJournal, isDurable, clock),
                 new SubscriptionSeekHandler(state, catchUp, indexedJournal, isDurable, loop),
                 new ScheduleRequestHandler(state, scheduler),
-                reports.with("metricsHistory", new MetricsHistoryReport(metrics)),
+                reports.with(ReportType.METRICS_HISTORY, new MetricsHistoryReport(metrics)),
                 new BrokerControlHandler(access, connections, leadership, loop),
                 new BackupRequestHandler(indexedJournal, policies.shards(), state.effects(), isDurable, loop, clock),
                 shardMaps);

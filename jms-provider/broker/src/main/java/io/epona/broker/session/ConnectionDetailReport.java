@@ -3,23 +3,10 @@ package io.epona.broker.session;
 import io.epona.broker.runtime.report.Report;
 import io.epona.broker.runtime.report.ReportPageBuilder;
 import io.epona.broker.session.outbound.ClientSocket;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.stream.Stream;
+import io.epona.protocol.report.ConnectionDetailRow;
 
 /** Reports one connection, given by its id, with more columns than the list has. An unknown id yields no row. */
-public final class ConnectionDetailReport implements Report {
-    private static final List<String> COLUMNS = Stream.concat(
-                    ConnectionReport.COLUMNS.stream(),
-                    Stream.of(
-                            "protocolVersion",
-                            "reconnects",
-                            "certificateNames",
-                            "temporaryDestinations",
-                            "blockedSessions",
-                            "uncommittedSends"))
-            .toList();
-
+public final class ConnectionDetailReport implements Report<ConnectionDetailRow> {
     private final ConnectionRegistry connections;
 
     public ConnectionDetailReport(ConnectionRegistry connections) {
@@ -27,18 +14,11 @@ public final class ConnectionDetailReport implements Report {
     }
 
     @Override
-    public List<String> columns() {
-        return COLUMNS;
+    public void fill(ReportPageBuilder<ConnectionDetailRow> page, String about, long after) {
+        connections.find(about).ifPresent(connection -> page.add(row(connection)));
     }
 
-    @Override
-    public void fill(ReportPageBuilder page, String about, long after) {
-        connections
-                .find(about)
-                .ifPresent(connection -> page.add(cells(connection).toArray()));
-    }
-
-    private static List<Object> cells(BrokerConnection connection) {
+    private static ConnectionDetailRow row(BrokerConnection connection) {
         long blockedSessions = 0;
         long uncommittedSends = 0;
         for (BrokerSession session : connection.sessions()) {
@@ -46,14 +26,13 @@ public final class ConnectionDetailReport implements Report {
             uncommittedSends += session.transaction().sendCount();
         }
         ClientSocket socket = connection.clientSocket();
-        List<Object> cells = new ArrayList<>(ConnectionReport.cells(connection));
-        cells.addAll(List.of(
-                (long) connection.protocolVersion(),
+        return new ConnectionDetailRow(
+                ConnectionReport.row(connection),
+                connection.protocolVersion(),
                 connection.generation() - 1L,
                 socket == null ? "" : String.join(", ", socket.certificateNames()),
-                (long) connection.temporaries().size(),
+                connection.temporaries().size(),
                 blockedSessions,
-                uncommittedSends));
-        return cells;
+                uncommittedSends);
     }
 }

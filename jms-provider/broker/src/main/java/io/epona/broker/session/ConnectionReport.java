@@ -3,23 +3,10 @@ package io.epona.broker.session;
 import io.epona.broker.runtime.report.Report;
 import io.epona.broker.runtime.report.ReportPageBuilder;
 import io.epona.broker.session.outbound.ClientSocket;
-import java.util.List;
+import io.epona.protocol.report.ConnectionRow;
 
 /** Reports the connections, in creation order. */
-public final class ConnectionReport implements Report {
-    static final List<String> COLUMNS = List.of(
-            "connection",
-            "clientId",
-            "user",
-            "address",
-            "sinceMs",
-            "sessions",
-            "consumers",
-            "lost",
-            "takesData",
-            "name",
-            "protocol");
-
+public final class ConnectionReport implements Report<ConnectionRow> {
     private final ConnectionRegistry connections;
 
     public ConnectionReport(ConnectionRegistry connections) {
@@ -27,12 +14,7 @@ public final class ConnectionReport implements Report {
     }
 
     @Override
-    public List<String> columns() {
-        return COLUMNS;
-    }
-
-    @Override
-    public void fill(ReportPageBuilder page, String about, long after) {
+    public void fill(ReportPageBuilder<ConnectionRow> page, String about, long after) {
         long cursor = after;
         for (BrokerConnection connection : connections.from((int) after + 1)) {
             if (page.isFull()) {
@@ -40,21 +22,20 @@ public final class ConnectionReport implements Report {
                 return;
             }
             cursor = connection.number();
-            page.add(cells(connection).toArray());
+            page.add(row(connection));
         }
     }
 
-    /** Returns the values of the {@link #COLUMNS}. */
-    static List<Object> cells(BrokerConnection connection) {
+    static ConnectionRow row(BrokerConnection connection) {
         ClientSocket socket = connection.clientSocket();
-        return List.of(
+        return new ConnectionRow(
                 connection.id().toString(),
                 connection.clientId(),
                 connection.userName(),
                 connection.address(),
                 connection.sinceMs(),
-                (long) connection.sessions().size(),
-                (long) connection.consumers().count(),
+                connection.sessions().size(),
+                connection.consumers().count(),
                 socket == null,
                 socket != null && socket.isWritable(),
                 connection.displayName(),

@@ -9,28 +9,12 @@ import io.epona.broker.runtime.report.Report;
 import io.epona.broker.runtime.report.ReportPageBuilder;
 import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.report.ConsumerRow;
 import java.util.Comparator;
 import java.util.List;
 
 /** Reports all consumers or only the slow ones, optionally for one destination. */
-public final class ConsumerReport implements Report {
-    private static final List<String> COLUMNS = List.of(
-            "destination",
-            "subscription",
-            "connection",
-            "clientId",
-            "user",
-            "address",
-            "sinceMs",
-            "selector",
-            "prefetched",
-            "unacknowledged",
-            "acknowledgedMs",
-            "closed",
-            "slow",
-            "name",
-            "protocol");
-
+public final class ConsumerReport implements Report<ConsumerRow> {
     /** The maximum number of consumers and connections examined for one page. */
     private static final int SCAN_LIMIT = 1_000;
 
@@ -51,17 +35,12 @@ public final class ConsumerReport implements Report {
     }
 
     @Override
-    public List<String> columns() {
-        return COLUMNS;
-    }
-
-    @Override
     public boolean isByDestination() {
         return true;
     }
 
     @Override
-    public void fill(ReportPageBuilder page, String about, long after) throws RequestRejectedException {
+    public void fill(ReportPageBuilder<ConsumerRow> page, String about, long after) throws RequestRejectedException {
         checkDestination(about);
         long nowMs = state.branches().nowMs();
         int first = (int) (after >>> CONSUMER_BITS);
@@ -112,9 +91,10 @@ public final class ConsumerReport implements Report {
                 && (!isOfSlow || consumer.isSlow(nowMs));
     }
 
-    private static void add(ReportPageBuilder page, BrokerConnection connection, BrokerConsumer consumer, long nowMs) {
+    private static void add(
+            ReportPageBuilder<ConsumerRow> page, BrokerConnection connection, BrokerConsumer consumer, long nowMs) {
         QueueName name = consumer.queue().fullName();
-        page.add(
+        page.add(new ConsumerRow(
                 name.uri(),
                 name.subscription(),
                 connection.id().toString(),
@@ -129,7 +109,7 @@ public final class ConsumerReport implements Report {
                 consumer.isClosed(),
                 consumer.isSlow(nowMs),
                 connection.displayName(),
-                connection.protocol());
+                connection.protocol()));
     }
 
     /** Returns the consumers numbered above the given one, in ascending order; all of them for -1. */

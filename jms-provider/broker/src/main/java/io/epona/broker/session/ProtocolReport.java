@@ -2,11 +2,11 @@ package io.epona.broker.session;
 
 import io.epona.broker.runtime.report.Report;
 import io.epona.broker.runtime.report.ReportPageBuilder;
+import io.epona.protocol.report.ProtocolRow;
 import java.util.List;
 
 /** Counts the connections and consumers of each protocol, also of one without any. */
-public final class ProtocolReport implements Report {
-    private static final List<String> COLUMNS = List.of("protocol", "connections", "consumers");
+public final class ProtocolReport implements Report<ProtocolRow> {
     private static final List<String> PROTOCOLS = List.of(CurrentConnectionSocket.NATIVE_PROTOCOL, "amqp", "stomp");
 
     private final ConnectionRegistry connections;
@@ -16,12 +16,7 @@ public final class ProtocolReport implements Report {
     }
 
     @Override
-    public List<String> columns() {
-        return COLUMNS;
-    }
-
-    @Override
-    public void fill(ReportPageBuilder page, String about, long after) {
+    public void fill(ReportPageBuilder<ProtocolRow> page, String about, long after) {
         for (long row = Math.max(0, after); row < PROTOCOLS.size(); row++) {
             if (page.isFull()) {
                 page.continueAfter(row);
@@ -31,7 +26,7 @@ public final class ProtocolReport implements Report {
         }
     }
 
-    private void add(ReportPageBuilder page, String protocol) {
+    private void add(ReportPageBuilder<ProtocolRow> page, String protocol) {
         long connectionCount = 0;
         long consumerCount = 0;
         for (BrokerConnection connection : connections.from(0)) {
@@ -40,6 +35,6 @@ public final class ProtocolReport implements Report {
                 consumerCount += connection.consumers().count();
             }
         }
-        page.add(protocol, connectionCount, consumerCount);
+        page.add(new ProtocolRow(protocol, connectionCount, consumerCount));
     }
 }

@@ -1,7 +1,10 @@
 package io.epona.protocol.row;
 
+import static io.epona.protocol.row.Column.Omit.IF_EMPTY;
+import static io.epona.protocol.row.Column.Omit.IF_NULL;
+
 import java.lang.annotation.Annotation;
-import java.lang.reflect.Method;
+import java.lang.reflect.Field;
 import java.lang.reflect.RecordComponent;
 import java.util.Collection;
 import java.util.Map;
@@ -9,7 +12,7 @@ import java.util.Map;
 /** One component of a {@link Row}. */
 public final class RowComponent {
     private final RecordComponent component;
-    private final Method accessor;
+    private final Field field;
     private final String name;
     private final Column.Omit omit;
     private final boolean isInline;
@@ -20,8 +23,14 @@ public final class RowComponent {
         name = column == null || column.value().isEmpty() ? component.getName() : column.value();
         omit = column == null ? Column.Omit.NEVER : column.omit();
         isInline = component.isAnnotationPresent(Inline.class);
-        accessor = component.getAccessor();
-        accessor.setAccessible(true);
+        try {
+            // On JDK 17, calling the accessor instead would generate a class for each column, on the broker's event
+            // loop.
+            field = component.getDeclaringRecord().getDeclaredField(component.getName());
+        } catch (NoSuchFieldException e) {
+            throw new IllegalStateException("record has no field for its component: column=" + name, e);
+        }
+        field.setAccessible(true);
     }
 
     /** Returns the name of the column. */
@@ -45,8 +54,8 @@ public final class RowComponent {
 
     Object valueIn(Row row) {
         try {
-            return accessor.invoke(row);
-        } catch (ReflectiveOperationException e) {
+            return field.get(row);
+        } catch (IllegalAccessException e) {
             throw new IllegalStateException("cannot read a column: column=" + name, e);
         }
     }

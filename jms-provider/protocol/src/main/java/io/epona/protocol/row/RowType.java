@@ -28,7 +28,8 @@ public final class RowType<R extends Row> {
         if (!type.isRecord()) {
             throw new IllegalArgumentException("a row must be a record: class=" + type.getName());
         }
-        components = Stream.of(type.getRecordComponents()).map(RowComponent::new).toList();
+        components =
+                Stream.of(type.getRecordComponents()).map(RowComponent::new).toList();
         try {
             constructor = type.getDeclaredConstructor(
                     components.stream().map(RowComponent::type).toArray(Class<?>[]::new));
@@ -80,6 +81,24 @@ public final class RowType<R extends Row> {
             return constructor.newInstance(arguments);
         } catch (ReflectiveOperationException e) {
             throw new IllegalArgumentException("cannot create a row: class=" + constructor.getName(), e);
+        }
+    }
+
+    /** Returns the values of the {@link #columns}, with none omitted. All inlined components must be records, and not null. */
+    public List<Object> values(R row) {
+        List<Object> values = new ArrayList<>();
+        addValues(row, values);
+        return values;
+    }
+
+    private void addValues(Row row, List<Object> values) {
+        for (RowComponent component : components) {
+            Object value = component.valueIn(row);
+            if (component.isInline()) {
+                TYPES.get(component.type()).addValues((Row) value, values);
+            } else {
+                values.add(value);
+            }
         }
     }
 

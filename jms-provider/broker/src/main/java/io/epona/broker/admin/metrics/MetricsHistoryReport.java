@@ -6,22 +6,14 @@ import io.epona.broker.runtime.report.ReportPageBuilder;
 import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.ErrorCode;
-import java.util.List;
+import io.epona.protocol.report.MetricsSampleRow;
 
 /** Reports the samples of the broker or of one destination, oldest first. */
-public final class MetricsHistoryReport implements Report {
-    private static final List<String> COLUMNS =
-            List.of("timeMs", "durationMs", "received", "acknowledged", "messages", "syncs", "syncNs", "syncP99Ns");
-
+public final class MetricsHistoryReport implements Report<MetricsSampleRow> {
     private final MetricsHistorySampler sampler;
 
     public MetricsHistoryReport(MetricsHistorySampler sampler) {
         this.sampler = sampler;
-    }
-
-    @Override
-    public List<String> columns() {
-        return COLUMNS;
     }
 
     @Override
@@ -30,7 +22,8 @@ public final class MetricsHistoryReport implements Report {
     }
 
     @Override
-    public void fill(ReportPageBuilder page, String about, long after) throws RequestRejectedException {
+    public void fill(ReportPageBuilder<MetricsSampleRow> page, String about, long after)
+            throws RequestRejectedException {
         PermissionScope scope = about.isEmpty() ? PermissionScope.BROKER : Report.scope(about);
         if (!page.shows(scope)) {
             page.authorizer().require(Permission.ADMINISTER, scope);
@@ -48,7 +41,7 @@ public final class MetricsHistoryReport implements Report {
                 return;
             } else if (sample.timeMs() > after) {
                 FsyncInterval syncs = sample.syncs();
-                page.add(
+                page.add(new MetricsSampleRow(
                         sample.timeMs(),
                         sample.durationMs(),
                         sample.received(),
@@ -56,7 +49,7 @@ public final class MetricsHistoryReport implements Report {
                         sample.messages(),
                         syncs.count(),
                         syncs.sumNs(),
-                        syncs.p99Ns());
+                        syncs.p99Ns()));
             }
         }
     }

@@ -20,67 +20,12 @@ import io.epona.broker.storage.memory.InMemoryMessageStore;
 import io.epona.broker.transaction.xa.XaBranch;
 import io.epona.journal.Journal;
 import io.epona.protocol.gateway.GatewayUsage;
-import java.util.Arrays;
-import java.util.List;
+import io.epona.protocol.report.StatusRow;
 import java.util.LongSummaryStatistics;
-import java.util.stream.Stream;
 import org.agrona.concurrent.EpochClock;
 
 /** Reports the state of the whole broker in one row. */
-final class BrokerStatusReport implements Report {
-    private static final List<String> COLUMNS = List.of(
-            "startedMs",
-            "nowMs",
-            "durability",
-            "connections",
-            "lostConnections",
-            "sessions",
-            "consumers",
-            "waitingProducers",
-            "received",
-            "acknowledged",
-            "redelivered",
-            "deadLettered",
-            "expired",
-            "preparedBranches",
-            "oldestPreparedMs",
-            "memoryBytes",
-            "memoryLimitBytes",
-            "heapBudgetUsedBytes",
-            "heapBudgetBytes",
-            "heapBudgetRejections",
-            "socketBufferBytes",
-            "socketBufferBudgetBytes",
-            "sockets",
-            "socketBudget",
-            "journalBytes",
-            "journalNeededBytes",
-            "journalSegmentBytes",
-            "diskFreeBytes",
-            "diskFull",
-            "effectsVersion",
-            "supportedEffectsVersion",
-            "syncNs",
-            "failedRequests",
-            "limited",
-            "quarantined",
-            "damagedRecords",
-            "damagedInTransit",
-            "scrubbedBytes",
-            "lastScrubMs",
-            "reloadError",
-            "suspectDenyRule",
-            "lastBackupMs",
-            "queuePageBytes",
-            "queuePageReads",
-            "duplicatesDropped",
-            "gatewayBufferBytes",
-            "gatewayBufferBudgetBytes",
-            "gatewayPausedSenders",
-            "gatewayPausedReceivers",
-            "gatewayEvictions",
-            "addressConflicts");
-
+final class BrokerStatusReport implements Report<StatusRow> {
     private final BrokerState state;
     private final DeliveryScheduler deliveries;
     private final FlowControl flow;
@@ -114,25 +59,8 @@ final class BrokerStatusReport implements Report {
     }
 
     @Override
-    public List<String> columns() {
-        return COLUMNS;
-    }
-
-    @Override
-    public void fill(ReportPageBuilder page, String about, long after) {
+    public void fill(ReportPageBuilder<StatusRow> page, String about, long after) {
         BrokerEventLoop.SocketUsage sockets = connections.socketUsage();
-        GatewayUsage gateways = sockets.gateways();
-        Stream<Object> ofGateways = Stream.of(
-                gateways.bufferBytes(),
-                gateways.bufferBudgetBytes(),
-                gateways.pausedSenders(),
-                gateways.pausedReceivers(),
-                gateways.evictions(),
-                state.destinations().addresses().conflictCount());
-        page.add(Stream.concat(Arrays.stream(coreCells(sockets)), ofGateways).toArray());
-    }
-
-    private Object[] coreCells(BrokerEventLoop.SocketUsage sockets) {
         long nowMs = clock.time();
         LongSummaryStatistics preparedMs = state.branches().all().stream()
                 .filter(branch -> branch.is(XaBranch.XaBranchState.PREPARED))
@@ -140,56 +68,81 @@ final class BrokerStatusReport implements Report {
                 .summaryStatistics();
         DequeueCounters exits = deliveries.statistics().all();
         InMemoryMessageStore memory = state.memory();
+        QueuePager pager = state.destinations().queueMemory().pager();
+        page.add(new StatusRow(
+                startedMs,
+                nowMs,
+                settings.isDurable() ? settings.durability().label() : "none",
+                connections.count(),
+                connections.lostCount(),
+                connections.sessionCount(),
+                connections.consumerCount(),
+                flow.waitingCount(),
+                state.router().publishedCount(),
+                exits.acknowledged(deliveries.removal().removedCount()),
+                exits.redelivered(),
+                exits.deadLettered(),
+                exits.expired(),
+                preparedMs.getCount(),
+                nowMs - Math.min(nowMs, preparedMs.getMin()),
+                memory.used(),
+                memory.limit(),
+                budgets(sockets),
+                storage(),
+                state.effects().versions().active(),
+                EffectsSchemaVersions.SUPPORTED,
+                journal.syncTimes().sumNs(),
+                connections.failedRequestCount(),
+                exits.evicted(),
+                integrity(),
+                access.reloadError(),
+                access.users().suspectDenial(),
+                indexedJournal.lastBackupMs(),
+                pager == null ? 0L : pager.fileLength(),
+                pager == null ? 0L : pager.readCount(),
+                state.router().duplicates().droppedCount(),
+                gateways(sockets.gateways()),
+                state.destinations().addresses().conflictCount()));
+    }
+
+    private StatusRow.Budgets budgets(BrokerEventLoop.SocketUsage sockets) {
+        return new StatusRow.Budgets(
+                flow.throttle().heap().used(),
+                flow.throttle().heap().limit(),
+                flow.throttle().heap().rejectionCount(),
+                sockets.bufferBytes(),
+                sockets.bufferBudgetBytes(),
+                sockets.sockets(),
+                sockets.socketBudget());
+    }
+
+    private StatusRow.Storage storage() {
         boolean isDurable = settings.isDurable();
+        return new StatusRow.Storage(
+                isDurable ? journal.logLength() : 0,
+                isDurable ? journal.liveLength() : 0,
+                isDurable ? journal.segmentLength() : 0,
+                isDurable ? journal.usableSpace() : 0,
+                journal.isFull());
+    }
+
+    private StatusRow.Integrity integrity() {
         MessageQueue quarantine = state.destinations().findQueue(DestinationSettings.QUARANTINE_QUEUE);
         PendingCorruptionReports corruption = state.corruption();
-        QueuePager pager = state.destinations().queueMemory().pager();
-        return new Object[] {
-            startedMs,
-            nowMs,
-            isDurable ? settings.durability().label() : "none",
-            (long) connections.count(),
-            (long) connections.lostCount(),
-            (long) connections.sessionCount(),
-            (long) connections.consumerCount(),
-            (long) flow.waitingCount(),
-            state.router().publishedCount(),
-            exits.acknowledged(deliveries.removal().removedCount()),
-            exits.redelivered(),
-            exits.deadLettered(),
-            exits.expired(),
-            preparedMs.getCount(),
-            nowMs - Math.min(nowMs, preparedMs.getMin()),
-            memory.used(),
-            memory.limit(),
-            flow.throttle().heap().used(),
-            flow.throttle().heap().limit(),
-            flow.throttle().heap().rejectionCount(),
-            sockets.bufferBytes(),
-            sockets.bufferBudgetBytes(),
-            sockets.sockets(),
-            sockets.socketBudget(),
-            isDurable ? journal.logLength() : 0L,
-            isDurable ? journal.liveLength() : 0L,
-            isDurable ? journal.segmentLength() : 0L,
-            isDurable ? journal.usableSpace() : 0L,
-            journal.isFull(),
-            (long) state.effects().versions().active(),
-            (long) EffectsSchemaVersions.SUPPORTED,
-            journal.syncTimes().sumNs(),
-            connections.failedRequestCount(),
-            exits.evicted(),
-            quarantine == null ? 0L : quarantine.messageCount(),
-            corruption.damagedRecords(),
-            deliveries.statistics().damagedInTransit(),
-            corruption.scrubbedBytes(),
-            corruption.lastScrubMs(),
-            access.reloadError(),
-            access.users().suspectDenial(),
-            indexedJournal.lastBackupMs(),
-            pager == null ? 0L : pager.fileLength(),
-            pager == null ? 0L : pager.readCount(),
-            state.router().duplicates().droppedCount()
-        };
+        return new StatusRow.Integrity(
+                quarantine == null ? 0 : quarantine.messageCount(),
+                corruption.damagedRecords(),
+                deliveries.statistics().damagedInTransit(),
+                corruption.scrubbedBytes(),
+                corruption.lastScrubMs());
+    }
+
+    private static StatusRow.Gateways gateways(GatewayUsage usage) {
+        return new StatusRow.Gateways(
+                usage.bufferBytes(),
+                usage.bufferBudgetBytes(),
+                usage.pausedSenders(),
+                usage.pausedReceivers(),
+                usage.evictions());
     }
 }

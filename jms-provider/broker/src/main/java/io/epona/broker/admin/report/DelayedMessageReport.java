@@ -15,12 +15,10 @@ import io.epona.broker.runtime.report.ReportPageBuilder;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.ErrorCode;
-import java.util.List;
+import io.epona.protocol.report.DelayedMessageRow;
 
 /** Reports the delayed messages of one queue, in the order in which they would be delivered without their delay. */
-final class DelayedMessageReport implements Report {
-    private static final List<String> COLUMNS =
-            List.of("messageId", "dueMs", "timestampMs", "deliveries", "priority", "bytes", "type", "correlationId");
+final class DelayedMessageReport implements Report<DelayedMessageRow> {
     /** A cursor is the count of finished priorities followed by a message number of this many bits. */
     private static final int NUMBER_BITS = MessageNumbers.BITS;
 
@@ -34,17 +32,13 @@ final class DelayedMessageReport implements Report {
     }
 
     @Override
-    public List<String> columns() {
-        return COLUMNS;
-    }
-
-    @Override
     public boolean isByDestination() {
         return true;
     }
 
     @Override
-    public void fill(ReportPageBuilder page, String about, long after) throws RequestRejectedException {
+    public void fill(ReportPageBuilder<DelayedMessageRow> page, String about, long after)
+            throws RequestRejectedException {
         PermissionScope scope;
         try {
             scope = PermissionScope.parse(about);
@@ -70,17 +64,17 @@ final class DelayedMessageReport implements Report {
         }
     }
 
-    private void add(ReportPageBuilder page, QueueEntryChunk chunk, int index) {
+    private void add(ReportPageBuilder<DelayedMessageRow> page, QueueEntryChunk chunk, int index) {
         StoredMessage message = deliveries.stored(chunk, index);
         encoded.wrap(message.buffer(), message.offset(), message.length());
-        page.add(
+        page.add(new DelayedMessageRow(
                 encoded.text(MessagePart.MESSAGE_ID),
                 chunk.dueMs(index),
                 encoded.timestampMs(),
-                (long) chunk.deliveryCount(index),
-                (long) encoded.priority(),
-                (long) chunk.length(index),
+                chunk.deliveryCount(index),
+                encoded.priority(),
+                chunk.length(index),
                 encoded.text(MessagePart.TYPE),
-                encoded.isCorrelationIdBytes() ? "" : encoded.text(MessagePart.CORRELATION_ID));
+                encoded.isCorrelationIdBytes() ? "" : encoded.text(MessagePart.CORRELATION_ID)));
     }
 }

@@ -18,6 +18,7 @@ import io.epona.broker.storage.archive.HistoryArchive;
 import io.epona.broker.storage.archive.RetainedDestination;
 import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.report.DestinationRow;
 import java.util.List;
 import org.agrona.concurrent.EpochClock;
 
@@ -25,34 +26,7 @@ import org.agrona.concurrent.EpochClock;
  * Reports queues and topics in creation order. A topic's figures are the sums over its subscriptions, except for
  * wildcard subscriptions, which count toward their pattern.
  */
-final class DestinationReport implements Report {
-    private static final List<String> COLUMNS = List.of(
-            "destination",
-            "messages",
-            "bytes",
-            "inFlight",
-            "delayed",
-            "oldestMs",
-            "consumers",
-            "subscriptions",
-            "received",
-            "acknowledged",
-            "redelivered",
-            "deadLettered",
-            "expired",
-            "deadLetterQueue",
-            "paused",
-            "pauseReason",
-            "maxMessages",
-            "maxBytes",
-            "maxAgeMs",
-            "atLimit",
-            "limited",
-            "retainedBytes",
-            "duplicateIds",
-            "duplicateWindow",
-            "effectiveDuplicateWindow");
-
+final class DestinationReport implements Report<DestinationRow> {
     /** The maximum destination numbers examined for one page, including those of deleted destinations. */
     private static final int SCAN_LIMIT = 2_000;
 
@@ -76,17 +50,12 @@ final class DestinationReport implements Report {
     }
 
     @Override
-    public List<String> columns() {
-        return COLUMNS;
-    }
-
-    @Override
     public boolean isByDestination() {
         return true;
     }
 
     @Override
-    public void fill(ReportPageBuilder page, String about, long after) throws RequestRejectedException {
+    public void fill(ReportPageBuilder<DestinationRow> page, String about, long after) throws RequestRejectedException {
         if (!about.isEmpty()) {
             fill(page, about);
             return;
@@ -110,7 +79,7 @@ final class DestinationReport implements Report {
         }
     }
 
-    private void fill(ReportPageBuilder page, String about) throws RequestRejectedException {
+    private void fill(ReportPageBuilder<DestinationRow> page, String about) throws RequestRejectedException {
         PermissionScope scope = Report.scope(about);
         MessageQueue queue = scope.kind() == PermissionScope.Kind.QUEUE ? destinations.findQueue(scope.name()) : null;
         Topic topic = scope.kind() == PermissionScope.Kind.TOPIC ? destinations.findTopic(scope.name()) : null;
@@ -123,13 +92,13 @@ final class DestinationReport implements Report {
         }
     }
 
-    private void add(ReportPageBuilder page, MessageQueue queue) {
+    private void add(ReportPageBuilder<DestinationRow> page, MessageQueue queue) {
         QueueStatistics figures = QueueStatistics.of(queue);
         DequeueCounters exits = statistics.of(queue);
         DestinationProperties properties = policies.properties(queue.name(), false);
         DestinationLimits limits = policies.limits(queue.name(), false);
         int window = duplicateWindow(queue.name(), false);
-        page.add(
+        page.add(new DestinationRow(
                 queue.fullName().uri(),
                 figures.messages(),
                 figures.bytes(),
@@ -153,12 +122,12 @@ final class DestinationReport implements Report {
                 limits.atLimit().label(),
                 exits.evicted(),
                 retainedBytes(queue.number()),
-                (long) destinations.duplicateIds().idCount(queue.number()),
-                (long) window,
-                (long) destinations.duplicateIds().effectiveWindow(queue.number(), window));
+                destinations.duplicateIds().idCount(queue.number()),
+                window,
+                destinations.duplicateIds().effectiveWindow(queue.number(), window)));
     }
 
-    private void add(ReportPageBuilder page, Topic topic) {
+    private void add(ReportPageBuilder<DestinationRow> page, Topic topic) {
         List<MessageQueue> subscriptions = topic.ownSubscriptions();
         QueueStatistics figures = QueueStatistics.NONE;
         DestinationProperties properties = policies.properties(topic.name(), true);
@@ -180,7 +149,7 @@ final class DestinationReport implements Report {
             limited += exits.evicted();
             expired += exits.expired();
         }
-        page.add(
+        page.add(new DestinationRow(
                 "topic://" + topic.name(),
                 figures.messages(),
                 figures.bytes(),
@@ -189,7 +158,7 @@ final class DestinationReport implements Report {
                 figures.oldestAgeMs(
                         clock.time(), destinations.sendDestinations().ages()),
                 figures.consumers(),
-                (long) subscriptions.size(),
+                subscriptions.size(),
                 topic.publishedCount(),
                 acknowledged,
                 redelivered,
@@ -204,9 +173,9 @@ final class DestinationReport implements Report {
                 limits.atLimit().label(),
                 limited,
                 retainedBytes(topic.number()),
-                (long) destinations.duplicateIds().idCount(topic.number()),
-                (long) window,
-                (long) destinations.duplicateIds().effectiveWindow(topic.number(), window));
+                destinations.duplicateIds().idCount(topic.number()),
+                window,
+                destinations.duplicateIds().effectiveWindow(topic.number(), window)));
     }
 
     /** The setting, or 0 if the destination checks no ids. */

@@ -15,26 +15,11 @@ import io.epona.broker.runtime.report.ReportPageBuilder;
 import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.ErrorCode;
-import java.util.List;
+import io.epona.protocol.report.SubscriptionRow;
 import org.agrona.concurrent.EpochClock;
 
 /** Reports the durable subscriptions of one topic or of all, in creation order, with definition and backlog. */
-final class DurableSubscriptionReport implements Report {
-    private static final List<String> COLUMNS = List.of(
-            "topic",
-            "clientId",
-            "subscription",
-            "selector",
-            "shared",
-            "noLocal",
-            "consumers",
-            "messages",
-            "bytes",
-            "inFlight",
-            "delayed",
-            "oldestMs",
-            "catchingUp");
-
+final class DurableSubscriptionReport implements Report<SubscriptionRow> {
     private static final String TOPIC_SCHEME = "topic://";
 
     /** The maximum destination numbers examined for one page, including those of queues and deleted destinations. */
@@ -52,17 +37,13 @@ final class DurableSubscriptionReport implements Report {
     }
 
     @Override
-    public List<String> columns() {
-        return COLUMNS;
-    }
-
-    @Override
     public boolean isByDestination() {
         return true;
     }
 
     @Override
-    public void fill(ReportPageBuilder page, String about, long after) throws RequestRejectedException {
+    public void fill(ReportPageBuilder<SubscriptionRow> page, String about, long after)
+            throws RequestRejectedException {
         Topic topic = about.isEmpty() ? null : requireTopic(page, about);
         int last = destinations.subscriptions().isEmpty() ? 0 : destinations.lastNumber();
         int number = (int) after;
@@ -79,7 +60,7 @@ final class DurableSubscriptionReport implements Report {
         }
     }
 
-    private Topic requireTopic(ReportPageBuilder page, String about) throws RequestRejectedException {
+    private Topic requireTopic(ReportPageBuilder<SubscriptionRow> page, String about) throws RequestRejectedException {
         if (!about.startsWith(TOPIC_SCHEME)) {
             throw new RequestRejectedException(
                     ErrorCode.INVALID_DESTINATION, "topic must be topic://name: destination=" + about);
@@ -104,9 +85,9 @@ final class DurableSubscriptionReport implements Report {
         return destinations.subscription(new SubscriptionKey(name.clientId(), name.subscription()));
     }
 
-    void add(ReportPageBuilder page, DurableSubscription subscription) {
+    void add(ReportPageBuilder<SubscriptionRow> page, DurableSubscription subscription) {
         QueueStatistics backlog = QueueStatistics.of(subscription.queue());
-        page.add(
+        page.add(new SubscriptionRow(
                 subscription.topic().name(),
                 subscription.key().clientId(),
                 subscription.key().name(),
@@ -120,6 +101,6 @@ final class DurableSubscriptionReport implements Report {
                 backlog.delayed(),
                 backlog.oldestAgeMs(
                         clock.time(), destinations.sendDestinations().ages()),
-                catchUp.isReadingHistory(subscription.queue()));
+                catchUp.isReadingHistory(subscription.queue())));
     }
 }

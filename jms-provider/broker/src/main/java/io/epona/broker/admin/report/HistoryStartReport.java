@@ -10,13 +10,13 @@ import io.epona.broker.runtime.report.Report;
 import io.epona.broker.runtime.report.ReportPageBuilder;
 import io.epona.broker.storage.archive.MessageHistoryMetadata;
 import io.epona.broker.users.PermissionScope;
-import java.util.List;
+import io.epona.protocol.report.HistoryStartRow;
 
 /**
  * Reports from when the history of a destination is complete or, without an argument, that of each. There is no row for one
  * that is unknown, a wildcard, or not visible.
  */
-final class HistoryStartReport implements Report {
+final class HistoryStartReport implements Report<HistoryStartRow> {
 
     /** How many destination numbers one page looks at. */
     private static final int SCAN_LIMIT = 1_000;
@@ -30,17 +30,13 @@ final class HistoryStartReport implements Report {
     }
 
     @Override
-    public List<String> columns() {
-        return List.of("destination", "completeFromMs");
-    }
-
-    @Override
     public boolean isByDestination() {
         return true;
     }
 
     @Override
-    public void fill(ReportPageBuilder page, String about, long after) throws RequestRejectedException {
+    public void fill(ReportPageBuilder<HistoryStartRow> page, String about, long after)
+            throws RequestRejectedException {
         if (!about.isEmpty()) {
             add(page, Report.scope(about));
             return;
@@ -61,13 +57,13 @@ final class HistoryStartReport implements Report {
         }
     }
 
-    private void add(ReportPageBuilder page, PermissionScope scope) {
+    private void add(ReportPageBuilder<HistoryStartRow> page, PermissionScope scope) {
         SendDestination destination = page.shows(scope) ? find(scope) : null;
         if (destination != null) {
-            page.add(
+            page.add(new HistoryStartRow(
                     scope.toString(),
                     MessageNumbers.ceilingMs(
-                            history.oldestStart(destination.number(), destination.isQueue(), destination.name())));
+                            history.oldestStart(destination.number(), destination.isQueue(), destination.name()))));
         }
     }
 

@@ -19,7 +19,7 @@ import io.epona.broker.storage.index.IndexedJournal;
 import io.epona.broker.users.PermissionScope;
 import io.epona.journal.JournalFailedException;
 import io.epona.protocol.ErrorCode;
-import java.util.List;
+import io.epona.protocol.report.HistoryMessageRow;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -29,9 +29,7 @@ import java.util.regex.Pattern;
  * {@code *}, start and end time in milliseconds, and a selector. A destination with spaces is in double quotes,
  * with its own quotes doubled. Each page reads a bounded part of the log.
  */
-final class MessageHistoryReport implements Report {
-    private static final List<String> COLUMNS = List.of(
-            "messageId", "destination", "cameMs", "state", "bytes", "priority", "timestampMs", "type", "correlationId");
+final class MessageHistoryReport implements Report<HistoryMessageRow> {
     private static final int PIECE_LENGTH = 512 * 1024;
     private static final Pattern ARGUMENT =
             Pattern.compile("(?:\"((?:[^\"]++|\"\")*+)\"|([^ ]+)) ([^ ]+) ([^ ]+)(?: (.*))?", Pattern.DOTALL);
@@ -66,17 +64,13 @@ final class MessageHistoryReport implements Report {
             StoredMessageSearch storedMessageSearch) {}
 
     @Override
-    public List<String> columns() {
-        return COLUMNS;
-    }
-
-    @Override
     public boolean isByDestination() {
         return true;
     }
 
     @Override
-    public void fill(ReportPageBuilder page, String about, long after) throws RequestRejectedException {
+    public void fill(ReportPageBuilder<HistoryMessageRow> page, String about, long after)
+            throws RequestRejectedException {
         Search search = after == 0 ? begin(about) : searches.take(after);
         if (search == null || search.storedMessageSearch().isLost()) {
             throw new RequestRejectedException(
@@ -133,7 +127,7 @@ final class MessageHistoryReport implements Report {
         return each.isQueue() ? PermissionScope.queue(each.name()) : PermissionScope.topic(each.name());
     }
 
-    private void add(ReportPageBuilder page, Search search) {
+    private void add(ReportPageBuilder<HistoryMessageRow> page, Search search) {
         StoredMessage message = search.storedMessageSearch().message();
         MessageSelector selector = search.selector();
         if (selector != null && !selector.matches(message.buffer(), message.offset(), message.length())) {
@@ -146,16 +140,16 @@ final class MessageHistoryReport implements Report {
                 && page.authorizer().mayReadMessages(destination);
         String state = isMeant ? state(search.storedMessageSearch(), message) : null;
         if (state != null) {
-            page.add(
+            page.add(new HistoryMessageRow(
                     encoded.text(MessagePart.MESSAGE_ID),
                     destination.toString(),
                     ages.arrivalMs(search.storedMessageSearch().found()),
                     state,
-                    (long) message.size(),
-                    (long) encoded.priority(),
+                    message.size(),
+                    encoded.priority(),
                     encoded.timestampMs(),
                     encoded.text(MessagePart.TYPE),
-                    encoded.isCorrelationIdBytes() ? "" : encoded.text(MessagePart.CORRELATION_ID));
+                    encoded.isCorrelationIdBytes() ? "" : encoded.text(MessagePart.CORRELATION_ID)));
         }
     }
 

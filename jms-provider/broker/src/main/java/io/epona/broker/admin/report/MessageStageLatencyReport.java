@@ -5,11 +5,11 @@ import io.epona.broker.runtime.MessageStageLatencies.Stage;
 import io.epona.broker.runtime.report.Report;
 import io.epona.broker.runtime.report.ReportPageBuilder;
 import io.epona.journal.timing.DurationHistogram;
-import java.util.List;
+import io.epona.protocol.report.LatencyBucketRow;
+import io.epona.protocol.report.StageLatencyRow;
 
 /** Reports the latency histogram of each message stage, in the form of {@link FsyncLatencyReport}. */
-final class MessageStageLatencyReport implements Report {
-    private static final List<String> COLUMNS = List.of("stage", "upToNs", "count", "sumNs");
+final class MessageStageLatencyReport implements Report<StageLatencyRow> {
     private static final Stage[] STAGES = Stage.values();
 
     private final MessageStageLatencies stages;
@@ -19,12 +19,7 @@ final class MessageStageLatencyReport implements Report {
     }
 
     @Override
-    public List<String> columns() {
-        return COLUMNS;
-    }
-
-    @Override
-    public void fill(ReportPageBuilder page, String about, long after) {
+    public void fill(ReportPageBuilder<StageLatencyRow> page, String about, long after) {
         int size = stages.of(STAGES[0]).size();
         for (int at = (int) after; at < size * STAGES.length; at++) {
             if (page.isFull()) {
@@ -33,7 +28,10 @@ final class MessageStageLatencyReport implements Report {
             }
             Stage stage = STAGES[at / size];
             DurationHistogram times = stages.of(stage);
-            page.add(stage.label(), times.boundNs(at % size), times.count(at % size), times.sumNs());
+            page.add(new StageLatencyRow(
+                    stage.label(),
+                    new LatencyBucketRow(times.boundNs(at % size), times.count(at % size)),
+                    times.sumNs()));
         }
     }
 }

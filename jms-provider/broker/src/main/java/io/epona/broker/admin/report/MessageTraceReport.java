@@ -11,11 +11,10 @@ import io.epona.broker.storage.archive.MessageHistoryMetadata;
 import io.epona.broker.storage.index.IndexedJournal;
 import io.epona.journal.JournalFailedException;
 import io.epona.protocol.ErrorCode;
-import java.util.List;
+import io.epona.protocol.report.TraceEventRow;
 
 /** Reports the lifecycle of one message, as far as the log records it. Each page reads a bounded part of the log. */
-final class MessageTraceReport implements Report {
-    private static final List<String> COLUMNS = List.of("timeMs", "event", "destination", "detail", "subscription");
+final class MessageTraceReport implements Report<TraceEventRow> {
     private static final int PIECE_LENGTH = 512 * 1024;
 
     private final DestinationRegistry destinations;
@@ -40,12 +39,7 @@ final class MessageTraceReport implements Report {
     }
 
     @Override
-    public List<String> columns() {
-        return COLUMNS;
-    }
-
-    @Override
-    public void fill(ReportPageBuilder page, String about, long after) throws RequestRejectedException {
+    public void fill(ReportPageBuilder<TraceEventRow> page, String about, long after) throws RequestRejectedException {
         if (!isDurable) {
             throw new RequestRejectedException(ErrorCode.ILLEGAL_STATE, "in-memory broker keeps no history");
         }

@@ -7,19 +7,14 @@ import io.epona.broker.runtime.report.ReportPageBuilder;
 import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.ErrorCode;
-import java.util.List;
+import io.epona.protocol.report.BrowsableQueueRow;
 
 /** Reports whether a queue exists, to a user who may browse it. Opening a browser would create the queue. */
-final class QueueExistenceReport implements Report {
+final class QueueExistenceReport implements Report<BrowsableQueueRow> {
     private final DestinationRegistry destinations;
 
     QueueExistenceReport(DestinationRegistry destinations) {
         this.destinations = destinations;
-    }
-
-    @Override
-    public List<String> columns() {
-        return List.of("destination");
     }
 
     @Override
@@ -28,12 +23,13 @@ final class QueueExistenceReport implements Report {
     }
 
     @Override
-    public void fill(ReportPageBuilder page, String name, long after) throws RequestRejectedException {
+    public void fill(ReportPageBuilder<BrowsableQueueRow> page, String name, long after)
+            throws RequestRejectedException {
         PermissionScope queue = PermissionScope.queue(name);
         page.authorizer().require(Permission.BROWSE, queue);
         if (destinations.findQueue(name) == null) {
             throw new RequestRejectedException(ErrorCode.NO_SUCH_DESTINATION, "no such queue: name=" + name);
         }
-        page.add(queue.toString());
+        page.add(new BrowsableQueueRow(queue.toString()));
     }
 }

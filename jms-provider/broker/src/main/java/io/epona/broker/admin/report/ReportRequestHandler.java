@@ -26,6 +26,8 @@ import io.epona.broker.storage.index.IndexedJournal;
 import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.report.ReportType;
+import io.epona.protocol.row.Row;
 import java.util.Map;
 import java.util.TreeMap;
 import org.agrona.concurrent.EpochClock;
@@ -36,7 +38,16 @@ import org.agrona.concurrent.EpochClock;
 public final class ReportRequestHandler {
 
     private final AccessControl access;
-    private final Map<String, Report> byName = new TreeMap<>();
+    private final Map<String, Registration<?>> byName = new TreeMap<>();
+
+    private record Registration<R extends Row>(ReportType<R> type, Report<R> report) {
+        ReportPageBuilder<R> fill(ConnectionAuthorizer authorizer, String about, long after, int maxRows)
+                throws RequestRejectedException {
+            ReportPageBuilder<R> page = new ReportPageBuilder<>(type.rowType(), maxRows, authorizer);
+            report.fill(page, about, after);
+            return page;
+        }
+    }
 
     public ReportRequestHandler(
             BrokerState state,
@@ -54,35 +65,35 @@ public final class ReportRequestHandler {
         this.access = access;
 
         boolean isDurable = settings.isDurable();
-        byName.put(
-                "status",
+        with(
+                ReportType.STATUS,
                 new BrokerStatusReport(state, deliveries, flow, connections, journal, settings, access, clock));
-        byName.put("cluster", new ClusterReport(leadership::view));
-        byName.put("syncs", new FsyncLatencyReport(journal.journal()));
-        byName.put("stages", new MessageStageLatencyReport(deliveries.stages()));
-        byName.put("users", new UserListReport(access));
-        byName.put("permissions", new EffectivePermissionReport(access));
-        byName.put("connections", new ConnectionReport(connections));
-        byName.put("connection", new ConnectionDetailReport(connections));
-        byName.put("protocols", new ProtocolReport(connections));
-        byName.put("consumers", new ConsumerReport(state, connections, false));
-        byName.put("slowConsumers", new ConsumerReport(state, connections, true));
-        byName.put("browsableQueue", new QueueExistenceReport(state.destinations()));
+        with(ReportType.CLUSTER, new ClusterReport(leadership::view));
+        with(ReportType.SYNCS, new FsyncLatencyReport(journal.journal()));
+        with(ReportType.STAGES, new MessageStageLatencyReport(deliveries.stages()));
+        with(ReportType.USERS, new UserListReport(access));
+        with(ReportType.PERMISSIONS, new EffectivePermissionReport(access));
+        with(ReportType.CONNECTIONS, new ConnectionReport(connections));
+        with(ReportType.CONNECTION, new ConnectionDetailReport(connections));
+        with(ReportType.PROTOCOLS, new ProtocolReport(connections));
+        with(ReportType.CONSUMERS, new ConsumerReport(state, connections, false));
+        with(ReportType.SLOW_CONSUMERS, new ConsumerReport(state, connections, true));
+        with(ReportType.BROWSABLE_QUEUE, new QueueExistenceReport(state.destinations()));
         DurableSubscriptionReport subscriptions = new DurableSubscriptionReport(state.destinations(), catchUp, clock);
-        byName.put("subscriptions", subscriptions);
-        byName.put("subscription", new SingleSubscriptionReport(state.destinations(), subscriptions));
-        byName.put("schedules", new ScheduleReport(scheduler));
-        byName.put("scheduleMessage", new ScheduleMessageReport(state.schedules()));
-        byName.put("delayedMessages", new DelayedMessageReport(state.destinations(), deliveries));
-        byName.put(
-                "pastMessages",
+        with(ReportType.SUBSCRIPTIONS, subscriptions);
+        with(ReportType.SUBSCRIPTION, new SingleSubscriptionReport(state.destinations(), subscriptions));
+        with(ReportType.SCHEDULES, new ScheduleReport(scheduler));
+        with(ReportType.SCHEDULE_MESSAGE, new ScheduleMessageReport(state.schedules()));
+        with(ReportType.DELAYED_MESSAGES, new DelayedMessageReport(state.destinations(), deliveries));
+        with(
+                ReportType.PAST_MESSAGES,
                 new MessageHistoryReport(state.router(), journal, state.history(), state.ages(), isDurable));
-        byName.put("historyStart", new HistoryStartReport(state.destinations(), state.history()));
-        byName.put(
-                "messageTrace",
+        with(ReportType.HISTORY_START, new HistoryStartReport(state.destinations(), state.history()));
+        with(
+                ReportType.MESSAGE_TRACE,
                 new MessageTraceReport(state.destinations(), deliveries, journal, state.history(), isDurable));
-        byName.put(
-                "destinations",
+        with(
+                ReportType.DESTINATIONS,
                 new DestinationReport(
                         state.destinations(),
                         policies,
@@ -92,8 +103,8 @@ public final class ReportRequestHandler {
     }
 
     /** Adds a report, and returns this handler. */
-    public ReportRequestHandler with(String name, Report report) {
-        byName.put(name, report);
+    public <R extends Row> ReportRequestHandler with(ReportType<R> type, Report<R> report) {
+        byName.put(type.name(), new Registration<>(type, report));
         return this;
     }
 
@@ -101,20 +112,20 @@ public final class ReportRequestHandler {
     public void inspect(AdminRequest request, String name, String about, long after, int maxRows)
             throws RequestRejectedException {
         request.check(() -> {
-            Report report = byName.get(name);
-            if (report == null) {
+            Registration<?> registration = byName.get(name);
+            if (registration == null) {
                 throw new RequestRejectedException(
                         ErrorCode.NOT_SUPPORTED, "no such report: report=" + name + " known=" + byName.keySet());
             }
+            Report<?> report = registration.report();
             ConnectionAuthorizer authorizer = request.authorizer();
             boolean isFiltered = report.checksPermission() || report.isByDestination() && access.hasPermissionRules();
             if (!isFiltered && !authorizer.isMonitor()) {
                 authorizer.require(Permission.ADMINISTER, PermissionScope.BROKER);
             }
-            ReportPageBuilder page = new ReportPageBuilder(maxRows, authorizer);
-            report.fill(page, about, after);
-            Runnable respond = () -> request.respond(
-                    socket -> AdminResponseEncoder.inspected(socket, request.number(), report.columns(), page));
+            ReportPageBuilder<?> page = registration.fill(authorizer, about, after, maxRows);
+            Runnable respond =
+                    () -> request.respond(socket -> AdminResponseEncoder.inspected(socket, request.number(), page));
             if (report.awaitsDurability()) {
                 request.whenDurable(respond);
             } else {

@@ -5,22 +5,14 @@ import io.epona.broker.destination.schedule.CronScheduler;
 import io.epona.broker.runtime.report.Report;
 import io.epona.broker.runtime.report.ReportPageBuilder;
 import io.epona.broker.users.PermissionScope;
-import java.util.List;
+import io.epona.protocol.report.ScheduleRow;
 
 /** Reports the schedules, ordered by name. */
-final class ScheduleReport implements Report {
-    private static final List<String> COLUMNS =
-            List.of("name", "cron", "zone", "destination", "nextMs", "body", "bodyLength");
-
+final class ScheduleReport implements Report<ScheduleRow> {
     private final CronScheduler scheduler;
 
     ScheduleReport(CronScheduler scheduler) {
         this.scheduler = scheduler;
-    }
-
-    @Override
-    public List<String> columns() {
-        return COLUMNS;
     }
 
     @Override
@@ -29,7 +21,7 @@ final class ScheduleReport implements Report {
     }
 
     @Override
-    public void fill(ReportPageBuilder page, String about, long after) {
+    public void fill(ReportPageBuilder<ScheduleRow> page, String about, long after) {
         int at = 0;
         for (CronSchedule schedule : scheduler.schedules().all()) {
             if (at++ < after) {
@@ -42,14 +34,14 @@ final class ScheduleReport implements Report {
                     ? PermissionScope.queue(schedule.destination())
                     : PermissionScope.topic(schedule.destination());
             if (page.shows(scope)) {
-                page.add(
+                page.add(new ScheduleRow(
                         schedule.name(),
                         schedule.cron().toString(),
                         schedule.cron().zone().getId(),
                         schedule.uri(),
                         scheduler.nextMs(schedule),
                         page.authorizer().mayReadMessages(scope) ? schedule.body() : "",
-                        (long) schedule.body().length());
+                        schedule.body().length()));
             }
         }
     }

@@ -11,16 +11,15 @@ import io.epona.broker.runtime.report.ReportPageBuilder;
 import io.epona.broker.session.ShardConnections;
 import io.epona.broker.transaction.xa.XaBranch;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.report.ShardBacklogRow;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.ShardRule;
-import java.util.List;
 
 /**
  * Reports what keeps a move from ending on this shard: the open transactions, and the queues of the moving rule, that have messages from
  * before a message number. Without a number, it reports all that keeps the shard from being empty. One page, which may leave rows out.
  */
-public final class ShardBacklogReport implements Report {
-    private static final List<String> COLUMNS = List.of("kind", "subject");
+public final class ShardBacklogReport implements Report<ShardBacklogRow> {
     private static final long ALL = Long.MAX_VALUE - 1;
 
     private final BrokerState state;
@@ -32,17 +31,13 @@ public final class ShardBacklogReport implements Report {
     }
 
     @Override
-    public List<String> columns() {
-        return COLUMNS;
-    }
-
-    @Override
     public boolean awaitsDurability() {
         return true;
     }
 
     @Override
-    public void fill(ReportPageBuilder page, String about, long after) throws RequestRejectedException {
+    public void fill(ReportPageBuilder<ShardBacklogRow> page, String about, long after)
+            throws RequestRejectedException {
         if (!about.matches("\\d{0,18}")) {
             throw new RequestRejectedException(ErrorCode.ILLEGAL_STATE, "not a message number: about=" + about);
         }
@@ -70,9 +65,9 @@ public final class ShardBacklogReport implements Report {
         }
     }
 
-    private static void add(ReportPageBuilder page, String kind, String subject) {
+    private static void add(ReportPageBuilder<ShardBacklogRow> page, String kind, String subject) {
         if (!page.isFull()) {
-            page.add(kind, subject);
+            page.add(new ShardBacklogRow(kind, subject));
         }
     }
 

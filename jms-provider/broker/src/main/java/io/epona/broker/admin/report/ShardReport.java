@@ -8,13 +8,11 @@ import io.epona.broker.runtime.report.Report;
 import io.epona.broker.runtime.report.ReportPageBuilder;
 import io.epona.broker.security.access.AccessControl;
 import io.epona.broker.session.ShardConnections;
+import io.epona.protocol.report.ShardRow;
 import java.util.List;
 
 /** Reports this broker as a shard, in one row. The map is empty if it is none. */
-public final class ShardReport implements Report {
-    private static final List<String> COLUMNS = List.of(
-            "shard", "map", "unfit", "lastMessage", "messages", "inDoubt", "behind", "firstBehind", "accessHash");
-
+public final class ShardReport implements Report<ShardRow> {
     private final BrokerState state;
     private final ShardMapHandler maps;
     private final ShardConnections connections;
@@ -28,16 +26,11 @@ public final class ShardReport implements Report {
     }
 
     @Override
-    public List<String> columns() {
-        return COLUMNS;
-    }
-
-    @Override
-    public void fill(ReportPageBuilder page, String about, long after) {
+    public void fill(ReportPageBuilder<ShardRow> page, String about, long after) {
         ShardMembership shards = state.destinations().shards();
         List<String> behind = connections.behind();
-        page.add(
-                (long) shards.shard(),
+        page.add(new ShardRow(
+                shards.shard(),
                 shards.durableMap() == null ? "" : shards.durableMap().toString(),
                 maps.whyUnfit(),
                 state.router().lastNumber(),
@@ -48,8 +41,8 @@ public final class ShardReport implements Report {
                 state.branches().all().stream()
                         .filter(branch -> branch.shards() != 0)
                         .count(),
-                (long) behind.size(),
+                behind.size(),
                 behind.isEmpty() ? "" : behind.get(0),
-                (long) access.users().accessHash());
+                access.users().accessHash()));
     }
 }

@@ -8,13 +8,13 @@ import io.epona.broker.runtime.report.Report;
 import io.epona.broker.runtime.report.ReportPageBuilder;
 import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;
-import java.util.List;
+import io.epona.protocol.report.SubscriptionRow;
 
 /**
  * Reports one durable subscription, or no row if it does not exist. A user who may receive from its topic can read it,
  * because opening a subscription with another definition would delete it.
  */
-final class SingleSubscriptionReport implements Report {
+final class SingleSubscriptionReport implements Report<SubscriptionRow> {
     private final DestinationRegistry destinations;
     private final DurableSubscriptionReport all;
 
@@ -24,18 +24,14 @@ final class SingleSubscriptionReport implements Report {
     }
 
     @Override
-    public List<String> columns() {
-        return all.columns();
-    }
-
-    @Override
     public boolean checksPermission() {
         return true;
     }
 
     /** @param about the client id, a line feed, and the name, which has no control characters */
     @Override
-    public void fill(ReportPageBuilder page, String about, long after) throws RequestRejectedException {
+    public void fill(ReportPageBuilder<SubscriptionRow> page, String about, long after)
+            throws RequestRejectedException {
         int end = about.lastIndexOf('\n');
         DurableSubscription subscription = destinations.subscription(
                 new SubscriptionKey(about.substring(0, Math.max(0, end)), about.substring(end + 1)));

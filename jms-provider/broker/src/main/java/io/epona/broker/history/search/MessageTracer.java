@@ -25,6 +25,7 @@ import io.epona.broker.storage.index.JournalReaderPins;
 import io.epona.broker.storage.index.MessageIndexQuery;
 import io.epona.broker.users.PermissionScope;
 import io.epona.journal.JournalRecordView;
+import io.epona.protocol.report.TraceEventRow;
 import io.epona.shaded.org.agrona.collections.LongHashSet;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -114,14 +115,15 @@ public final class MessageTracer {
     }
 
     /** Reads up to this many bytes of log, and adds the message's events to the page. */
-    public void read(int length, ReportPageBuilder page) {
+    public void read(int length, ReportPageBuilder<TraceEventRow> page) {
         budget.refill(length);
         readArchive();
         while (archive.isAtEnd() && !page.isFull() && !isAtEnd()) {
             if (!rows.isEmpty()) {
                 Row row = rows.remove();
                 if (row.scope() == null || page.authorizer().mayTrace(row.scope())) {
-                    page.add(row.timeMs(), row.event(), row.destination(), row.detail(), row.subscription());
+                    page.add(new TraceEventRow(
+                            row.timeMs(), row.event(), row.destination(), row.detail(), row.subscription()));
                 }
             } else if (scan.next(record, budget)) {
                 add();

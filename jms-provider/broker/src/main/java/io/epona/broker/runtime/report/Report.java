@@ -3,16 +3,15 @@ package io.epona.broker.runtime.report;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.ErrorCode;
-import java.util.List;
+import io.epona.protocol.row.Row;
 
 /**
  * A tabular monitoring report, read in pages. It runs on the event loop, so each page must be cheap enough not to delay
  * sends.
+ *
+ * @param <R> the record that defines its columns
  */
-public interface Report {
-    /** Returns the column names. */
-    List<String> columns();
-
+public interface Report<R extends Row> {
     /** Whether any user may request the report, because {@link #fill} checks the permission. */
     default boolean checksPermission() {
         return false;
@@ -35,7 +34,7 @@ public interface Report {
      * @param after the {@linkplain ReportPageBuilder#continueAfter cursor} of the previous page; 0 for the first
      * @throws RequestRejectedException if the subject does not exist
      */
-    void fill(ReportPageBuilder page, String about, long after) throws RequestRejectedException;
+    void fill(ReportPageBuilder<R> page, String about, long after) throws RequestRejectedException;
 
     /** Parses a subject that names a destination or the broker. */
     static PermissionScope scope(String about) throws RequestRejectedException {

@@ -2,17 +2,24 @@ package io.epona.broker.runtime.report;
 
 import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.row.Row;
+import io.epona.protocol.row.RowType;
 import io.epona.protocol.text.Utf8;
 import java.util.ArrayList;
 import java.util.List;
 
-/** One page of a report's rows, with the cursor for the next page. */
-public final class ReportPageBuilder {
+/**
+ * One page of a report's rows, with the cursor for the next page.
+ *
+ * @param <R> the record of a row
+ */
+public final class ReportPageBuilder<R extends Row> {
     /** Collecting this many rows takes about 30 microseconds. */
     private static final int MAX_ROWS = 100;
     /** In characters. The row that reaches it is the last, so a page is far smaller than the largest frame. */
     private static final int TEXT_LIMIT = 64 * 1024;
 
+    private final RowType<R> type;
     private final int limit;
     private final ReportAuthorizer authorizer;
     private final List<Object[]> rows = new ArrayList<>();
@@ -25,7 +32,8 @@ public final class ReportPageBuilder {
      *
      * @param wantedRows the requested number of rows; the page may hold fewer
      */
-    public ReportPageBuilder(int wantedRows, ReportAuthorizer authorizer) {
+    public ReportPageBuilder(RowType<R> type, int wantedRows, ReportAuthorizer authorizer) {
+        this.type = type;
         this.authorizer = authorizer;
         limit = Math.max(1, Math.min(MAX_ROWS, wantedRows));
     }
@@ -44,13 +52,16 @@ public final class ReportPageBuilder {
         return authorizer;
     }
 
-    /** @param values for each column a {@link Long}, a {@link Boolean} or text; text that exceeds a cell is truncated */
-    public void add(Object... values) {
+    /** Adds a row. Text that exceeds a cell is truncated. */
+    public void add(R row) {
+        Object[] values = type.values(row).toArray();
         for (int i = 0; i < values.length; i++) {
             if (values[i] instanceof String text) {
                 String cell = Utf8.truncate(text, Protocol.MAX_TEXT_LENGTH);
                 values[i] = cell;
                 textLength += cell.length();
+            } else if (values[i] instanceof Integer number) {
+                values[i] = number.longValue();
             }
         }
         rows.add(values);
@@ -62,6 +73,11 @@ public final class ReportPageBuilder {
         isComplete = false;
     }
 
+    public List<String> columns() {
+        return type.names();
+    }
+
+    /** Returns the cells of each row: a {@link Long}, a {@link Boolean} or text. */
     public List<Object[]> rows() {
         return rows;
     }

@@ -9,6 +9,7 @@ import io.epona.broker.users.PermissionScope;
 import io.epona.broker.users.User;
 import io.epona.broker.users.Users;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.report.PermissionRow;
 import java.util.List;
 
 /**
@@ -16,18 +17,11 @@ import java.util.List;
  * argument is the user's name, which is empty for anonymous clients, a space, and a destination or {@code broker}.
  * Without an argument there are no rows.
  */
-public final class EffectivePermissionReport implements Report {
-    private static final List<String> COLUMNS = List.of("permission", "allowed", "line", "reason");
-
+public final class EffectivePermissionReport implements Report<PermissionRow> {
     private final AccessControl access;
 
     public EffectivePermissionReport(AccessControl access) {
         this.access = access;
-    }
-
-    @Override
-    public List<String> columns() {
-        return COLUMNS;
     }
 
     @Override
@@ -36,7 +30,7 @@ public final class EffectivePermissionReport implements Report {
     }
 
     @Override
-    public void fill(ReportPageBuilder page, String about, long after) throws RequestRejectedException {
+    public void fill(ReportPageBuilder<PermissionRow> page, String about, long after) throws RequestRejectedException {
         page.authorizer().require(Permission.ADMINISTER, PermissionScope.BROKER);
         if (about.isEmpty()) {
             return;
@@ -58,7 +52,7 @@ public final class EffectivePermissionReport implements Report {
             }
             Permission permission = rights.get((int) row);
             AuthorizationDecision decision = users.decide(user, permission, scope);
-            page.add(permission.label(), decision.isAllowed(), (long) decision.line(), decision.reason());
+            page.add(new PermissionRow(permission.label(), decision.isAllowed(), decision.line(), decision.reason()));
         }
     }
 }

@@ -7,24 +7,18 @@ import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;
 import io.epona.broker.users.User;
 import io.epona.broker.users.Users;
+import io.epona.protocol.report.UserRow;
 import java.util.List;
 
 /**
  * Reports the users in force with their roles, sorted by name, to an administrator of the broker. If anonymous clients are
  * accepted, they come first, with an empty name. Password verifiers are never reported.
  */
-public final class UserListReport implements Report {
-    private static final List<String> COLUMNS = List.of("user", "roles", "monitor");
-
+public final class UserListReport implements Report<UserRow> {
     private final AccessControl access;
 
     public UserListReport(AccessControl access) {
         this.access = access;
-    }
-
-    @Override
-    public List<String> columns() {
-        return COLUMNS;
     }
 
     @Override
@@ -33,12 +27,12 @@ public final class UserListReport implements Report {
     }
 
     @Override
-    public void fill(ReportPageBuilder page, String about, long after) throws RequestRejectedException {
+    public void fill(ReportPageBuilder<UserRow> page, String about, long after) throws RequestRejectedException {
         page.authorizer().require(Permission.ADMINISTER, PermissionScope.BROKER);
         Users users = access.users();
         // Row 0 is that of anonymous clients.
         if (after == 0 && users.isAnonymousAllowed()) {
-            page.add("", "", users.isMonitor(null));
+            page.add(new UserRow("", "", users.isMonitor(null)));
         }
         List<User> all = users.all();
         for (long row = Math.max(1, after); row <= all.size(); row++) {
@@ -47,7 +41,7 @@ public final class UserListReport implements Report {
                 return;
             }
             User user = all.get((int) row - 1);
-            page.add(user.name(), String.join(",", user.roles()), users.isMonitor(user));
+            page.add(new UserRow(user.name(), String.join(",", user.roles()), users.isMonitor(user)));
         }
     }
 }

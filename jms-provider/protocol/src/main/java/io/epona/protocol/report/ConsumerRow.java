@@ -1,0 +1,27 @@
+package io.epona.protocol.report;
+
+import io.epona.protocol.row.Column;
+import io.epona.protocol.row.Row;
+
+/**
+ * A consumer, with its connection.
+ *
+ * @param name the name of the connection
+ */
+public record ConsumerRow(
+        String destination,
+        String subscription,
+        String connection,
+        String clientId,
+        String user,
+        String address,
+        long sinceMs,
+        String selector,
+        long prefetched,
+        long unacknowledged,
+        long acknowledgedMs,
+        @Column("closed") boolean isClosed,
+        @Column("slow") boolean isSlow,
+        String name,
+        String protocol)
+        implements Row {}

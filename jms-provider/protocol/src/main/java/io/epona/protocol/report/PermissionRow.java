@@ -1,0 +1,12 @@
+package io.epona.protocol.report;
+
+import io.epona.protocol.row.Column;
+import io.epona.protocol.row.Row;
+
+/**
+ * The decision on one permission of a user.
+ *
+ * @param line the deciding line of the permissions file, or 0
+ */
+public record PermissionRow(
+        String permission, @Column("allowed") boolean isAllowed, long line, String reason) implements Row {}

@@ -1,0 +1,10 @@
+package io.epona.protocol.report;
+
+import io.epona.protocol.row.Row;
+
+/**
+ * Something that keeps a move from ending on a shard.
+ *
+ * @param kind {@code transaction}, {@code backlog} or {@code schedule}
+ */
+public record ShardBacklogRow(String kind, String subject) implements Row {}

@@ -1,0 +1,25 @@
+package io.epona.protocol.report;
+
+import io.epona.protocol.row.Row;
+
+/**
+ * A broker's state as a shard.
+ *
+ * @param map the text of the durable shard map; empty if the broker is no shard
+ * @param unfit why it cannot become one; empty if it can
+ * @param lastMessage the number of its last message
+ * @param behind how many connections have yet to apply the map
+ * @param firstBehind describes one of them
+ * @param accessHash equal on shards with the same users, roles and permissions
+ */
+public record ShardRow(
+        int shard,
+        String map,
+        String unfit,
+        long lastMessage,
+        long messages,
+        long inDoubt,
+        long behind,
+        String firstBehind,
+        long accessHash)
+        implements Row {}
