@@ -1,5 +1,7 @@
 package io.epona.demo;
 
+import io.epona.harness.ledger.SendOutcome;
+import io.epona.harness.ledger.SentMessages;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageProducer;

@@ -1,5 +1,7 @@
 package io.epona.demo;
 
+import io.epona.harness.ledger.DeliveryLedger;
+import io.epona.harness.ledger.VerificationResult;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;

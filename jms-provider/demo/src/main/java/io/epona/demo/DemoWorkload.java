@@ -1,5 +1,8 @@
 package io.epona.demo;
 
+import io.epona.harness.ledger.DeliveryLedger;
+import io.epona.harness.ledger.ReceivedMessages;
+import io.epona.harness.ledger.SentMessages;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.Connection;
 import jakarta.jms.ConnectionFactory;

@@ -1,6 +1,9 @@
 package io.epona.demo;
 
 import io.epona.harness.Ports;
+import io.epona.harness.ledger.DeliveryLedger;
+import io.epona.harness.ledger.SentMessages;
+import io.epona.harness.ledger.VerificationResult;
 import io.epona.jms.EponaConnectionFactory;
 import java.io.Closeable;
 import java.io.IOException;

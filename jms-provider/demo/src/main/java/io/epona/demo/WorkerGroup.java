@@ -1,5 +1,6 @@
 package io.epona.demo;
 
+import io.epona.harness.ledger.DeliveryLedger;
 import io.epona.protocol.WaitTimeouts;
 import java.util.ArrayList;
 import java.util.List;

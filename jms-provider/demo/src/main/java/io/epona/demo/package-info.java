@@ -1,7 +1,7 @@
 /**
- * The failover demo, and the ledger and process control that the system tests share with it. Entry type: {@link
+ * The failover demo, and the workers and brokers that the system tests share with it. Entry type: {@link
  * io.epona.demo.FailoverDemo}. Each worker has its own thread and connection.
  *
- * <p>Start with {@link io.epona.demo.FailoverDemo} and {@code DeliveryLedger}.
+ * <p>Start with {@link io.epona.demo.FailoverDemo} and {@code DemoWorkload}.
  */
 package io.epona.demo;

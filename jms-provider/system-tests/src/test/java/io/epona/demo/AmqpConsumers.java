@@ -1,5 +1,8 @@
 package io.epona.demo;
 
+import io.epona.harness.ledger.DeliveryOutcome;
+import io.epona.harness.ledger.ReceivedMessages;
+import io.epona.harness.ledger.SendOutcome;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;

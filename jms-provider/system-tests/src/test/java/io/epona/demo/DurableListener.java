@@ -1,5 +1,7 @@
 package io.epona.demo;
 
+import io.epona.harness.ledger.DeliveryOutcome;
+import io.epona.harness.ledger.ReceivedMessages;
 import io.epona.server.shell.DestinationUriParser;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.harness.Ports;
+import io.epona.harness.ledger.DeliveryLedger;
+import io.epona.harness.ledger.VerificationResult;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.server.cli.EponaCli;
 import io.epona.system.jvm.QuickJvm;

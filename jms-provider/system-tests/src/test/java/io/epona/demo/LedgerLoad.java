@@ -3,6 +3,8 @@ package io.epona.demo;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.epona.harness.ledger.DeliveryLedger;
+import io.epona.harness.ledger.VerificationResult;
 import jakarta.jms.ConnectionFactory;
 import java.util.Collections;
 import java.util.List;

@@ -1,5 +1,10 @@
 package io.epona.demo;
 
+import io.epona.harness.ledger.DeliveryOutcome;
+import io.epona.harness.ledger.ReceivedMessages;
+import io.epona.harness.ledger.SendOutcome;
+import io.epona.harness.ledger.SentMessages;
+import io.epona.harness.ledger.SentTransaction;
 import io.epona.testing.production.Login;
 import io.epona.testing.production.LoopbackTls;
 import java.io.IOException;

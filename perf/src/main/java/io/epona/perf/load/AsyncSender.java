@@ -1,5 +1,7 @@
 package io.epona.perf.load;
 
+import io.epona.harness.ledger.SendOutcome;
+import io.epona.harness.ledger.SentMessages;
 import io.epona.perf.driver.BenchmarkDriverProducer;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
@@ -12,7 +14,7 @@ final class AsyncSender implements SendStrategy {
     private static final long FINISH_LIMIT_S = 30;
 
     private final MessageEmitter emitter;
-    private final SendLedger ledger;
+    private final SentMessages sent;
     private final LatencyRecorder latencies;
     private final int window;
     private final Semaphore permits;
@@ -20,9 +22,9 @@ final class AsyncSender implements SendStrategy {
     /** Permits are taken all at once, so that the producer seldom contends with the confirming thread. */
     private int takenPermits;
 
-    AsyncSender(MessageEmitter emitter, SendLedger ledger, LatencyRecorder latencies, int window) {
+    AsyncSender(MessageEmitter emitter, SentMessages sent, LatencyRecorder latencies, int window) {
         this.emitter = emitter;
-        this.ledger = ledger;
+        this.sent = sent;
         this.latencies = latencies;
         this.window = window;
         permits = new Semaphore(window);
@@ -35,11 +37,11 @@ final class AsyncSender implements SendStrategy {
             takenPermits = 1 + permits.drainPermits();
         }
         takenPermits--;
-        ledger.sent();
+        sent.next();
         try {
             emitter.send(sequence, intendedNs, new Confirmation(sequence, intendedNs));
         } catch (Exception e) {
-            ledger.inDoubt(sequence);
+            sent.settle((int) sequence, SendOutcome.UNKNOWN);
             permits.release();
             throw e;
         }
@@ -77,13 +79,13 @@ final class AsyncSender implements SendStrategy {
         @Override
         public void onConfirmed() {
             latencies.confirmed(intendedNs, System.nanoTime());
-            ledger.confirmed(1);
+            sent.countConfirmed(1);
             permits.release();
         }
 
         @Override
         public void onFailed(Exception e) {
-            ledger.inDoubt(sequence);
+            sent.settle((int) sequence, SendOutcome.UNKNOWN);
             failure.compareAndSet(null, e);
             permits.release();
         }

@@ -1,14 +1,14 @@
 package io.epona.perf.load;
 
+import io.epona.harness.ledger.SendOutcome;
+import io.epona.harness.ledger.SentMessages;
 import io.epona.perf.driver.BenchmarkDriver;
 import io.epona.perf.driver.BenchmarkDriverConsumer;
 import io.epona.perf.driver.BenchmarkDriverProducer;
 import io.epona.perf.driver.BenchmarkRunContext;
 import io.epona.perf.workload.BenchmarkWorkload;
-import io.epona.perf.workload.MessagePlan;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.IntStream;
 
 /** All producers and consumers of a run, with their send and receive records. Confined to the run's thread. */
 final class BenchmarkClients implements AutoCloseable {
@@ -16,8 +16,9 @@ final class BenchmarkClients implements AutoCloseable {
     private final BenchmarkRunContext context;
     private final ErrorCollector errors;
     private final BodyPool bodies;
-    private final List<SendLedger> ledgers;
-    private final List<ReceiveLedger> receipts;
+    private final DeliveryVerifier verifier;
+    private final List<SentMessages> streams;
+    private final List<ReceiptCheck> receipts;
     private final List<BenchmarkProducer> producers = new ArrayList<>();
     /** Closed in this order. */
     private final List<AutoCloseable> resources = new ArrayList<>();
@@ -28,11 +29,9 @@ final class BenchmarkClients implements AutoCloseable {
         this.errors = errors;
         BenchmarkWorkload workload = context.workload();
         bodies = new BodyPool(workload.messageSettings());
-        int count = workload.producerSettings().producers();
-        ledgers = IntStream.range(0, count).mapToObj(i -> new SendLedger()).toList();
-        receipts = IntStream.range(0, workload.consuming().consumers())
-                .mapToObj(i -> new ReceiveLedger(new MessagePlan(workload), context.selectedPartOf(i), count))
-                .toList();
+        verifier = new DeliveryVerifier(workload, context::selectedPartOf);
+        streams = verifier.streams();
+        receipts = verifier.receipts();
     }
 
     void createDestinations() throws Exception {
@@ -42,7 +41,7 @@ final class BenchmarkClients implements AutoCloseable {
 
     /** Opens all producers without starting them. */
     void openProducers(LatencyRecorder latencies, InFlightLimiter limiter) throws Exception {
-        for (int number = 0; number < ledgers.size(); number++) {
+        for (int number = 0; number < streams.size(); number++) {
             BenchmarkDriverProducer client = driver.openProducer(context, e -> errors.add("connection", e));
             resources.add(0, client::close);
             producers.add(BenchmarkProducer.of(
@@ -50,7 +49,7 @@ final class BenchmarkClients implements AutoCloseable {
                     context,
                     bodies,
                     number,
-                    new BenchmarkProducer.ProducerTracking(ledgers.get(number), latencies, limiter)));
+                    new BenchmarkProducer.ProducerTracking(streams.get(number), latencies, limiter)));
         }
     }
 
@@ -74,26 +73,30 @@ final class BenchmarkClients implements AutoCloseable {
         return producers;
     }
 
-    List<SendLedger> ledgers() {
-        return ledgers;
+    List<SentMessages> streams() {
+        return streams;
     }
 
-    List<ReceiveLedger> receipts() {
+    List<ReceiptCheck> receipts() {
         return receipts;
     }
 
+    DeliveryVerifier verifier() {
+        return verifier;
+    }
+
     long confirmedCount() {
-        return ledgers.stream().mapToLong(SendLedger::confirmedCount).sum();
+        return streams.stream().mapToLong(SentMessages::confirmedCount).sum();
     }
 
     long receivedCount() {
-        return receipts.stream().mapToLong(ReceiveLedger::received).sum();
+        return receipts.stream().mapToLong(ReceiptCheck::received).sum();
     }
 
     /** The number of deliveries expected by the end of the run. */
     long expectedCount() {
-        long sure = ledgers.stream()
-                .mapToLong(ledger -> ledger.sentCount() - ledger.inDoubtCount())
+        long sure = streams.stream()
+                .mapToLong(sent -> sent.count() - sent.count(SendOutcome.UNKNOWN))
                 .sum();
         return Math.round(sure * context.workload().deliveriesPerMessage());
     }

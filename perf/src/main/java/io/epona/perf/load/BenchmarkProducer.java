@@ -1,5 +1,6 @@
 package io.epona.perf.load;
 
+import io.epona.harness.ledger.SentMessages;
 import io.epona.perf.driver.BenchmarkDriverProducer;
 import io.epona.perf.driver.BenchmarkRunContext;
 import io.epona.perf.machine.TimedWaitPrecision;
@@ -20,7 +21,7 @@ final class BenchmarkProducer {
     }
 
     /** The recorders that a producer updates and the limiter that it obeys. */
-    record ProducerTracking(SendLedger ledger, LatencyRecorder latencies, InFlightLimiter limiter) {}
+    record ProducerTracking(SentMessages sent, LatencyRecorder latencies, InFlightLimiter limiter) {}
 
     static BenchmarkProducer of(
             BenchmarkDriverProducer client,
@@ -30,15 +31,15 @@ final class BenchmarkProducer {
             ProducerTracking tracking) {
         ProducerSettings producerSettings = context.workload().producerSettings();
         MessageEmitter outlet = new MessageEmitter(client, context, bodies, number);
-        SendLedger ledger = tracking.ledger();
+        SentMessages sent = tracking.sent();
         LatencyRecorder latencies = tracking.latencies();
         SendStrategy sender;
         if (producerSettings.batch() > 0) {
-            sender = new TransactedSender(client, outlet, ledger, latencies, producerSettings.batch());
+            sender = new TransactedSender(client, outlet, sent, latencies, producerSettings.batch());
         } else if (producerSettings.window() > 0) {
-            sender = new AsyncSender(outlet, ledger, latencies, producerSettings.window());
+            sender = new AsyncSender(outlet, sent, latencies, producerSettings.window());
         } else {
-            sender = new BlockingSender(outlet, ledger, latencies);
+            sender = new BlockingSender(outlet, sent, latencies);
         }
         return new BenchmarkProducer(
                 sender,

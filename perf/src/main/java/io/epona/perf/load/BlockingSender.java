@@ -1,31 +1,34 @@
 package io.epona.perf.load;
 
+import io.epona.harness.ledger.SendOutcome;
+import io.epona.harness.ledger.SentMessages;
+
 /**
  * Sends synchronously. A message is confirmed when the send returns; the guarantee depends on the delivery mode and the
  * provider.
  */
 final class BlockingSender implements SendStrategy {
     private final MessageEmitter emitter;
-    private final SendLedger ledger;
+    private final SentMessages sent;
     private final LatencyRecorder latencies;
 
-    BlockingSender(MessageEmitter emitter, SendLedger ledger, LatencyRecorder latencies) {
+    BlockingSender(MessageEmitter emitter, SentMessages sent, LatencyRecorder latencies) {
         this.emitter = emitter;
-        this.ledger = ledger;
+        this.sent = sent;
         this.latencies = latencies;
     }
 
     @Override
     public void send(long sequence, long intendedNs) throws Exception {
-        ledger.sent();
+        sent.next();
         try {
             emitter.send(sequence, intendedNs);
         } catch (Exception e) {
-            ledger.inDoubt(sequence);
+            sent.settle((int) sequence, SendOutcome.UNKNOWN);
             throw e;
         }
         latencies.confirmed(intendedNs, System.nanoTime());
-        ledger.confirmed(1);
+        sent.countConfirmed(1);
     }
 
     @Override

@@ -6,14 +6,14 @@ import io.epona.perf.driver.BenchmarkDeliveryListener;
 final class DeliveryRecorder implements BenchmarkDeliveryListener {
     private final int run;
     private final BodyPool bodies;
-    private final ReceiveLedger receipts;
+    private final ReceiptCheck receipts;
     private final LatencyRecorder latencies;
     private final ErrorCollector errors;
     private final MessageHeader header = new MessageHeader();
 
     /** @param latencies null to record no latencies, as when draining a backlog */
     DeliveryRecorder(
-            int run, BodyPool bodies, ReceiveLedger receipts, LatencyRecorder latencies, ErrorCollector errors) {
+            int run, BodyPool bodies, ReceiptCheck receipts, LatencyRecorder latencies, ErrorCollector errors) {
         this.run = run;
         this.bodies = bodies;
         this.receipts = receipts;

@@ -1,85 +1,84 @@
 package io.epona.perf.load;
 
+import io.epona.harness.ledger.DeliveryLedger;
+import io.epona.harness.ledger.ReceivedMessages;
+import io.epona.harness.ledger.SendOutcome;
+import io.epona.harness.ledger.SentMessages;
+import io.epona.harness.ledger.VerificationResult;
+import io.epona.harness.ledger.Violation;
 import io.epona.perf.result.DeliveryCheckResult;
 import io.epona.perf.workload.BenchmarkWorkload;
 import io.epona.perf.workload.MessagePlan;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.IntUnaryOperator;
 
-/** Compares the sent messages with the received ones after all clients have stopped. */
+/** Sets up the ledger for a workload, and turns its findings into a result after all clients have stopped. */
 final class DeliveryVerifier {
     private static final int EXAMPLE_LIMIT = 5;
 
+    /** A producer's stream spans all destinations; {@link ReceiptCheck} checks the routing. */
+    private static final String ALL_DESTINATIONS = "all";
+
     private final BenchmarkWorkload workload;
     private final MessagePlan plan;
-    private final List<SendLedger> sent;
-    private final List<ReceiveLedger> received;
-    private final List<String> examples = new ArrayList<>();
-    private long lost;
-    private long doubled;
+    private final DeliveryLedger ledger = new DeliveryLedger();
+    private final List<SentMessages> sent = new ArrayList<>();
+    private final List<ReceiptCheck> received = new ArrayList<>();
 
-    DeliveryVerifier(BenchmarkWorkload workload, List<SendLedger> sent, List<ReceiveLedger> received) {
+    /** @param partOfConsumer the partition that each consumer's selector matches */
+    DeliveryVerifier(BenchmarkWorkload workload, IntUnaryOperator partOfConsumer) {
         this.workload = workload;
-        this.sent = sent;
-        this.received = received;
         plan = new MessagePlan(workload);
+        for (int i = 0; i < workload.producerSettings().producers(); i++) {
+            // Every message must arrive unless its send fails, so that a successful send records nothing but counts.
+            sent.add(ledger.stream(Integer.toString(i), ALL_DESTINATIONS, SendOutcome.CONFIRMED));
+        }
+        for (int i = 0; i < workload.consuming().consumers(); i++) {
+            int part = partOfConsumer.applyAsInt(i);
+            // Queue consumers share one copy of each message; each topic subscriber gets its own copy.
+            ReceivedMessages log = workload.destinations().isTopic()
+                    ? ledger.log("subscriber" + i, ALL_DESTINATIONS, n -> !plan.hasParts() || plan.part(n) == part)
+                    : ledger.log("queues", ALL_DESTINATIONS);
+            received.add(new ReceiptCheck(plan, part, log));
+        }
+    }
+
+    /** By producer. */
+    List<SentMessages> streams() {
+        return sent;
+    }
+
+    /** By consumer. */
+    List<ReceiptCheck> receipts() {
+        return received;
     }
 
     /** @param errors failures in producer and consumer threads */
     DeliveryCheckResult verify(List<String> errors) {
-        // Queue consumers share one copy of each message; each topic subscriber gets its own copy.
-        if (workload.destinations().isTopic()) {
-            received.forEach(receipts -> verifyCopy(List.of(receipts)));
-        } else {
-            verifyCopy(received);
-        }
+        // A transaction that was still open at the end counts as received.
+        received.forEach(ReceiptCheck::commit);
+        List<String> examples = new ArrayList<>();
+        VerificationResult findings = ledger.check((violation, producer, sequence) -> {
+            if (violation == Violation.LOST && examples.size() < EXAMPLE_LIMIT) {
+                examples.add("lost: producer=" + producer + " sequence=" + sequence + " place="
+                        + plan.destinationIndex(sequence));
+            }
+        });
         return new DeliveryCheckResult(
-                sent.stream().mapToLong(SendLedger::sentCount).sum(),
-                sent.stream().mapToLong(SendLedger::inDoubtCount).sum(),
-                received.stream().mapToLong(ReceiveLedger::received).sum(),
-                lost,
-                doubled + received.stream().mapToLong(ReceiveLedger::doubled).sum(),
-                received.stream().mapToLong(ReceiveLedger::reordered).sum(),
-                received.stream().mapToLong(ReceiveLedger::misrouted).sum(),
-                received.stream().mapToLong(ReceiveLedger::damaged).sum(),
-                received.stream().mapToLong(ReceiveLedger::foreign).sum(),
+                findings.sent(),
+                findings.unknown(),
+                findings.consumed(),
+                findings.lost(),
+                findings.duplicated(),
+                findings.reordered(),
+                received.stream().mapToLong(ReceiptCheck::misrouted).sum(),
+                received.stream().mapToLong(ReceiptCheck::damaged).sum() + findings.phantom(),
+                received.stream().mapToLong(ReceiptCheck::foreign).sum(),
                 splitGroups(),
                 List.copyOf(examples),
                 List.copyOf(errors));
-    }
-
-    private void verifyCopy(List<ReceiveLedger> sharers) {
-        for (int producer = 0; producer < sent.size(); producer++) {
-            BitSet union = new BitSet();
-            long arrivals = 0;
-            for (ReceiveLedger receipts : sharers) {
-                union.or(receipts.seen(producer));
-                arrivals += receipts.seen(producer).cardinality();
-            }
-            doubled += arrivals - union.cardinality();
-            countLost(producer, union, sharers);
-        }
-    }
-
-    private void countLost(int producer, BitSet union, List<ReceiveLedger> sharers) {
-        SendLedger ledger = sent.get(producer);
-        long limit = ledger.sentCount();
-        for (int sequence = union.nextClearBit(0); sequence < limit; sequence = union.nextClearBit(sequence + 1)) {
-            if (isExpected(sequence, sharers) && !ledger.isInDoubt(sequence)) {
-                lost++;
-                if (examples.size() < EXAMPLE_LIMIT) {
-                    examples.add("lost: producer=" + producer + " sequence=" + sequence + " place="
-                            + plan.destinationIndex(sequence));
-                }
-            }
-        }
-    }
-
-    private boolean isExpected(long sequence, List<ReceiveLedger> sharers) {
-        return !plan.hasParts()
-                || sharers.size() > 1
-                || plan.part(sequence) == sharers.get(0).part();
     }
 
     /** Groups that more than one consumer of the same queues received. */
@@ -89,7 +88,7 @@ final class DeliveryVerifier {
         }
         BitSet once = new BitSet();
         BitSet again = new BitSet();
-        for (ReceiveLedger receipts : received) {
+        for (ReceiptCheck receipts : received) {
             BitSet both = (BitSet) once.clone();
             both.and(receipts.groups());
             again.or(both);

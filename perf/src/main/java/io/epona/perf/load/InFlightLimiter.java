@@ -1,5 +1,6 @@
 package io.epona.perf.load;
 
+import io.epona.harness.ledger.SentMessages;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -16,11 +17,11 @@ final class InFlightLimiter {
 
     private final long limit;
     private final double deliveriesPerMessage;
-    private final List<SendLedger> sent;
-    private final List<ReceiveLedger> received;
+    private final List<SentMessages> sent;
+    private final List<ReceiptCheck> received;
 
     /** @param limit maximum messages in flight; 0: no limit */
-    InFlightLimiter(long limit, double deliveriesPerMessage, List<SendLedger> sent, List<ReceiveLedger> received) {
+    InFlightLimiter(long limit, double deliveriesPerMessage, List<SentMessages> sent, List<ReceiptCheck> received) {
         this.limit = limit;
         this.deliveriesPerMessage = deliveriesPerMessage;
         this.sent = sent;
@@ -47,12 +48,12 @@ final class InFlightLimiter {
      */
     long inFlight() {
         long deliveries = 0;
-        for (ReceiveLedger ledger : received) {
-            deliveries += ledger.received();
+        for (ReceiptCheck receipts : received) {
+            deliveries += receipts.received();
         }
         long messages = 0;
-        for (SendLedger ledger : sent) {
-            messages += ledger.confirmedCount();
+        for (SentMessages stream : sent) {
+            messages += stream.confirmedCount();
         }
         // A message can be received before its send is confirmed.
         return Math.max(0, messages - (long) (deliveries / deliveriesPerMessage));

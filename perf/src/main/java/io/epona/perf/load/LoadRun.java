@@ -95,7 +95,7 @@ public final class LoadRun {
         int limit = workload.durations().isBacklog()
                 ? 0
                 : workload.producerSettings().inFlightLimit();
-        limiter = new InFlightLimiter(limit, workload.deliveriesPerMessage(), clients.ledgers(), clients.receipts());
+        limiter = new InFlightLimiter(limit, workload.deliveriesPerMessage(), clients.streams(), clients.receipts());
     }
 
     /**
@@ -121,7 +121,7 @@ public final class LoadRun {
                 throughput(),
                 latencies.allSends(),
                 latencies.allDeliveries(),
-                new DeliveryVerifier(workload, clients.ledgers(), clients.receipts()).verify(errors.texts()),
+                clients.verifier().verify(errors.texts()),
                 warmUp.result(steal.share()),
                 cpuCost(),
                 new Histogram(0));

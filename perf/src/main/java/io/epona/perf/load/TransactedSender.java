@@ -1,12 +1,14 @@
 package io.epona.perf.load;
 
+import io.epona.harness.ledger.SendOutcome;
+import io.epona.harness.ledger.SentMessages;
 import io.epona.perf.driver.BenchmarkDriverProducer;
 
 /** Sends in fixed-size transactions. A message is confirmed when its commit returns. */
 final class TransactedSender implements SendStrategy {
     private final BenchmarkDriverProducer producer;
     private final MessageEmitter emitter;
-    private final SendLedger ledger;
+    private final SentMessages sent;
     private final LatencyRecorder latencies;
     private final long[] intended;
     private int count;
@@ -15,12 +17,12 @@ final class TransactedSender implements SendStrategy {
     TransactedSender(
             BenchmarkDriverProducer producer,
             MessageEmitter emitter,
-            SendLedger ledger,
+            SentMessages sent,
             LatencyRecorder latencies,
             int batch) {
         this.producer = producer;
         this.emitter = emitter;
-        this.ledger = ledger;
+        this.sent = sent;
         this.latencies = latencies;
         intended = new long[batch];
     }
@@ -30,7 +32,7 @@ final class TransactedSender implements SendStrategy {
         if (count == 0) {
             producer.begin();
         }
-        ledger.sent();
+        sent.next();
         intended[count++] = intendedNs;
         nextSequence = sequence + 1;
         try {
@@ -62,13 +64,13 @@ final class TransactedSender implements SendStrategy {
         for (int i = 0; i < count; i++) {
             latencies.confirmed(intended[i], nowNs);
         }
-        ledger.confirmed(count);
+        sent.countConfirmed(count);
         count = 0;
     }
 
     private void markBatchInDoubt() {
         for (long sequence = nextSequence - count; sequence < nextSequence; sequence++) {
-            ledger.inDoubt(sequence);
+            sent.settle((int) sequence, SendOutcome.UNKNOWN);
         }
         count = 0;
     }

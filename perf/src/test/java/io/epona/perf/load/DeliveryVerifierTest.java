@@ -4,52 +4,55 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.epona.harness.ledger.SendOutcome;
+import io.epona.harness.ledger.SentMessages;
 import io.epona.perf.result.DeliveryCheckResult;
 import io.epona.perf.workload.BenchmarkDestinationSettings;
-import io.epona.perf.workload.BenchmarkWorkload;
 import io.epona.perf.workload.ConsumerSettings;
 import io.epona.perf.workload.ConsumerSettings.Acknowledge;
-import io.epona.perf.workload.MessagePlan;
 import io.epona.perf.workload.MessageSettings;
 import io.epona.perf.workload.MessageSizeDistribution;
 import io.epona.perf.workload.Workloads;
 import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class DeliveryVerifierTest {
     private static final Workloads TWO_CONSUMERS =
             Workloads.of(10).with(new ConsumerSettings(2, Acknowledge.AUTO, 1, true, false));
 
-    private BenchmarkWorkload workload = TWO_CONSUMERS.build();
-    private final SendLedger ledger = new SendLedger();
-    private ReceiveLedger first = receipts(0);
-    private ReceiveLedger second = receipts(1);
+    private DeliveryVerifier verifier;
+    private SentMessages sent;
+    private ReceiptCheck first;
+    private ReceiptCheck second;
 
-    private ReceiveLedger receipts(int part) {
-        return new ReceiveLedger(new MessagePlan(workload), part, 1);
+    @BeforeEach
+    void useTwoConsumers() {
+        use(TWO_CONSUMERS);
     }
 
-    private void use(Workloads other) {
-        workload = other.build();
-        first = receipts(0);
-        second = receipts(1);
+    private void use(Workloads workload) {
+        verifier = new DeliveryVerifier(workload.build(), consumer -> consumer);
+        sent = verifier.streams().get(0);
+        first = verifier.receipts().get(0);
+        second = verifier.receipts().get(1);
     }
 
     private void send(int count) {
         for (int i = 0; i < count; i++) {
-            ledger.sent();
-            ledger.confirmed(1);
+            sent.next();
+            sent.countConfirmed(1);
         }
     }
 
-    private static void receive(ReceiveLedger receipts, int... sequences) {
+    private static void receive(ReceiptCheck receipts, int... sequences) {
         for (int sequence : sequences) {
             receipts.accept(0, sequence, 0);
         }
     }
 
     private DeliveryCheckResult verify() {
-        return new DeliveryVerifier(workload, List.of(ledger), List.of(first, second)).verify(List.of());
+        return verifier.verify(List.of());
     }
 
     @Test
@@ -75,7 +78,7 @@ class DeliveryVerifierTest {
     @Test
     void shouldNotCountInDoubtMessagesAsLost() {
         send(3);
-        ledger.inDoubt(1);
+        sent.settle(1, SendOutcome.UNKNOWN);
         receive(first, 0, 2);
 
         assertTrue(verify().isGood(), verify().text());

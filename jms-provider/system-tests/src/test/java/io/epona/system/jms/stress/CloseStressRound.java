@@ -6,8 +6,8 @@ import static io.epona.protocol.ErrorCode.TAKEN_BY_OTHERS;
 import static io.epona.protocol.ErrorCode.TRANSACTION_ROLLED_BACK;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.epona.harness.ledger.DeliveryOutcome;
 import io.epona.protocol.ErrorCode;
-import io.epona.system.jms.stress.StressLedger.Outcome;
 import jakarta.jms.Connection;
 import jakarta.jms.ConnectionFactory;
 import jakarta.jms.JMSContext;
@@ -42,7 +42,7 @@ final class CloseStressRound {
     private static final int RECENT_OBJECTS = 12;
 
     private final Queue queue;
-    private final StressLedger ledger;
+    private final StressMessages messages;
     private final Call networkFault;
     private final Connection connection;
     private final JMSContext context;
@@ -59,10 +59,10 @@ final class CloseStressRound {
         void run() throws Exception;
     }
 
-    CloseStressRound(ConnectionFactory factory, Queue queue, StressLedger ledger, Call networkFault)
+    CloseStressRound(ConnectionFactory factory, Queue queue, StressMessages messages, Call networkFault)
             throws JMSException {
         this.queue = queue;
-        this.ledger = ledger;
+        this.messages = messages;
         this.networkFault = networkFault;
         connection = factory.createConnection();
         connection.setExceptionListener(failures::add);
@@ -89,7 +89,7 @@ final class CloseStressRound {
         }
         // The contexts that share the connection keep it open.
         closes.forEach(this::close);
-        ledger.onConsumed(autoAcknowledged, hasUnconfirmedClose ? Outcome.UNKNOWN : Outcome.CONFIRMED);
+        messages.onSettled(autoAcknowledged, hasUnconfirmedClose ? DeliveryOutcome.UNKNOWN : DeliveryOutcome.CONSUMED);
         if (!failures.isEmpty()) {
             throw new AssertionError("unspecified exceptions: " + failures, failures.get(0));
         }
@@ -209,7 +209,7 @@ final class CloseStressRound {
         return queue;
     }
 
-    StressLedger ledger() {
-        return ledger;
+    StressMessages messages() {
+        return messages;
     }
 }

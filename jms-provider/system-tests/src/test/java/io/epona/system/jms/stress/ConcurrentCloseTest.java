@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import io.epona.broker.BrokerBuilder;
 import io.epona.broker.settings.DeliveryPolicy;
 import io.epona.broker.settings.DestinationSettings;
+import io.epona.harness.ledger.DeliveryOutcome;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.EponaRuntime;
 import io.epona.jms.destination.EponaQueue;
 import io.epona.system.jms.JmsTest;
-import io.epona.system.jms.stress.StressLedger.Outcome;
 import io.epona.system.proxy.FrameProxy;
 import io.epona.testing.SeedTests;
 import io.epona.testing.Seeds;
@@ -58,7 +58,7 @@ class ConcurrentCloseTest extends JmsTest {
         Random random = new Random(seed);
         Random faults = new Random(random.nextLong());
         Queue queue = new EponaQueue("stress" + seed);
-        StressLedger ledger = new StressLedger();
+        StressMessages messages = new StressMessages();
         // Never closed: the threads must end with the last connection.
         EponaRuntime runtime = new EponaRuntime();
         try (FrameProxy proxy = new FrameProxy(URI.create(uri()).getPort())) {
@@ -66,12 +66,12 @@ class ConcurrentCloseTest extends JmsTest {
                 String url = proxy.uri() + "?prefetchMessages=" + PREFETCHES[random.nextInt(PREFETCHES.length)]
                         + "&connectionsPerSocket=" + (1 + random.nextInt(2));
                 ConnectionFactory factory = new EponaConnectionFactory(url).with(runtime);
-                new CloseStressRound(factory, queue, ledger, () -> disconnect(proxy, faults)).run(random);
+                new CloseStressRound(factory, queue, messages, () -> disconnect(proxy, faults)).run(random);
             }
         }
-        drain(new EponaConnectionFactory(uri()).with(runtime), queue, ledger);
-        System.out.println("drained: seed=" + seed + " " + ledger);
-        ledger.assertBalanced();
+        drain(new EponaConnectionFactory(uri()).with(runtime), queue, messages);
+        System.out.println("drained: seed=" + seed + " " + messages);
+        messages.assertBalanced();
         for (Thread thread : clientThreads()) {
             if (!before.contains(thread)) {
                 thread.join(TIMEOUT_MS);
@@ -88,10 +88,10 @@ class ConcurrentCloseTest extends JmsTest {
         }
     }
 
-    private static void drain(ConnectionFactory factory, Queue queue, StressLedger ledger) {
+    private static void drain(ConnectionFactory factory, Queue queue, StressMessages messages) {
         try (JMSContext context = factory.createContext()) {
             JMSConsumer consumer = context.createConsumer(queue);
-            Set<Integer> outstanding = ledger.outstanding();
+            Set<Integer> outstanding = messages.outstanding();
             while (true) {
                 String id = outstanding.isEmpty()
                         ? consumer.receiveBodyNoWait(String.class)
@@ -100,7 +100,7 @@ class ConcurrentCloseTest extends JmsTest {
                     return;
                 }
                 outstanding.remove(Integer.valueOf(id));
-                ledger.onConsumed(List.of(Integer.valueOf(id)), Outcome.CONFIRMED);
+                messages.onSettled(List.of(Integer.valueOf(id)), DeliveryOutcome.CONSUMED);
             }
         }
     }

@@ -1,7 +1,8 @@
 package io.epona.system.jms.stress;
 
+import io.epona.harness.ledger.DeliveryOutcome;
+import io.epona.harness.ledger.SendOutcome;
 import io.epona.protocol.ErrorCode;
-import io.epona.system.jms.stress.StressLedger.Outcome;
 import jakarta.jms.CompletionListener;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
@@ -66,10 +67,9 @@ final class SessionWorkload {
     }
 
     private void send() throws JMSException {
-        List<Integer> id = List.of(round.ledger().nextId());
         boolean isTransacted = mode == Session.SESSION_TRANSACTED;
-        round.ledger().onSent(id, isTransacted ? Outcome.ROLLED_BACK : Outcome.UNKNOWN);
-        Runnable onSent = isTransacted ? () -> {} : () -> round.ledger().onSent(id, Outcome.CONFIRMED);
+        List<Integer> id = List.of(round.messages().nextId(isTransacted));
+        Runnable onSent = isTransacted ? () -> {} : () -> round.messages().onSent(id, SendOutcome.CONFIRMED);
         if (random.nextBoolean()) {
             endpoint.send(id.get(0), null);
             onSent.run();
@@ -111,7 +111,7 @@ final class SessionWorkload {
                         message.getIntProperty("JMSXDeliveryCount"),
                         Thread.currentThread().getName(),
                         Clock.systemUTC().instant());
-        round.ledger().onDelivered(id, delivery);
+        round.messages().onDelivered(id, delivery);
         if (mode == Session.AUTO_ACKNOWLEDGE || mode == Session.DUPS_OK_ACKNOWLEDGE) {
             round.onAutoAcknowledged(id);
         } else {
@@ -126,31 +126,39 @@ final class SessionWorkload {
         if (choice > 3 || uncommittedSends.isEmpty() && unacknowledged.isEmpty()) {
             return;
         }
-        Outcome outcome = Outcome.ROLLED_BACK;
+        SendOutcome outcome = SendOutcome.ROLLED_BACK;
         try {
             if (choice == 0) {
                 endpoint.undo();
             } else {
-                outcome = Outcome.UNKNOWN;
+                outcome = SendOutcome.UNKNOWN;
                 outcome = commit();
             }
         } finally {
-            round.ledger().onSent(uncommittedSends, outcome);
-            round.ledger().onConsumed(unacknowledged, outcome);
+            round.messages().onSent(uncommittedSends, outcome);
+            round.messages().onSettled(unacknowledged, ofDeliveries(outcome));
             uncommittedSends.clear();
             unacknowledged.clear();
         }
     }
 
-    private Outcome commit() {
+    private static DeliveryOutcome ofDeliveries(SendOutcome commit) {
+        return switch (commit) {
+            case CONFIRMED -> DeliveryOutcome.CONSUMED;
+            case ROLLED_BACK -> DeliveryOutcome.RETURNED;
+            case UNKNOWN -> DeliveryOutcome.UNKNOWN;
+        };
+    }
+
+    private SendOutcome commit() {
         CloseStressRound.Call commit =
                 mode == Session.SESSION_TRANSACTED ? endpoint::commit : lastReceived::acknowledge;
         ErrorCode code = round.attempt(commit, CloseStressRound.COMMIT_ERRORS);
         if (code == null) {
-            return Outcome.CONFIRMED;
+            return SendOutcome.CONFIRMED;
         }
         return code == ErrorCode.TRANSACTION_ROLLED_BACK || code == ErrorCode.TAKEN_BY_OTHERS
-                ? Outcome.ROLLED_BACK
-                : Outcome.UNKNOWN;
+                ? SendOutcome.ROLLED_BACK
+                : SendOutcome.UNKNOWN;
     }
 }

@@ -1,7 +1,7 @@
-package io.epona.demo;
+package io.epona.harness.ledger;
 
 /** The outcome of a send, as far as its producer knows. */
-enum SendOutcome {
+public enum SendOutcome {
     /** No response, or an inconclusive one: the message may arrive once, or not at all. */
     UNKNOWN,
     /** The broker confirmed it: the message must arrive exactly once. */

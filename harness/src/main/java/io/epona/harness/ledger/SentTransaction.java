@@ -1,38 +1,39 @@
-package io.epona.demo;
+package io.epona.harness.ledger;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** The messages of one transaction, which share one outcome. Confined to the producer's thread. */
-final class SentTransaction {
+public final class SentTransaction {
     /** One message of the batch. */
-    record Entry(SentMessages sent, int sequence) {}
+    public record Entry(SentMessages sent, int sequence) {}
 
-    private final DeliveryLedger ledger;
+    private final Consumer<List<Entry>> onUnknown;
     private List<Entry> entries = new ArrayList<>();
 
-    SentTransaction(DeliveryLedger ledger) {
-        this.ledger = ledger;
+    SentTransaction(Consumer<List<Entry>> onUnknown) {
+        this.onUnknown = onUnknown;
     }
 
-    int count() {
+    public int count() {
         return entries.size();
     }
 
     /** Notes that a message is about to be sent. */
-    int next(SentMessages sent) {
+    public int next(SentMessages sent) {
         int sequence = sent.next();
         entries.add(new Entry(sent, sequence));
         return sequence;
     }
 
     /** Ends the transaction and begins the next one. */
-    void settle(SendOutcome outcome) {
+    public void settle(SendOutcome outcome) {
         for (Entry entry : entries) {
             entry.sent().settle(entry.sequence(), outcome);
         }
         if (outcome == SendOutcome.UNKNOWN) {
-            ledger.addUnknown(entries);
+            onUnknown.accept(entries);
         }
         entries = new ArrayList<>();
     }

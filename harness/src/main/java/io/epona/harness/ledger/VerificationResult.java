@@ -1,4 +1,4 @@
-package io.epona.demo;
+package io.epona.harness.ledger;
 
 import java.util.List;
 
@@ -18,7 +18,7 @@ import java.util.List;
  * @param torn transactions with an unknown outcome that arrived partially
  * @param examples descriptions of the first few violations
  */
-record VerificationResult(
+public record VerificationResult(
         long sent,
         long confirmed,
         long rolledBack,
@@ -30,7 +30,7 @@ record VerificationResult(
         long phantom,
         long torn,
         List<String> examples) {
-    boolean isClean() {
+    public boolean isClean() {
         return lost + duplicated + reordered + phantom + torn == 0;
     }
 }

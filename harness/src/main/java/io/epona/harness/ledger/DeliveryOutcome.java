@@ -1,7 +1,7 @@
-package io.epona.demo;
+package io.epona.harness.ledger;
 
 /** How a consumer's deliveries were settled. */
-enum DeliveryOutcome {
+public enum DeliveryOutcome {
     /** Acknowledged or committed: they must not be redelivered. */
     CONSUMED,
     /** Rolled back: they must be redelivered. */

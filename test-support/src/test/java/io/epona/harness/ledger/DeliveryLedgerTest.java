@@ -1,10 +1,12 @@
-package io.epona.demo;
+package io.epona.harness.ledger;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Plants faults in histories: the ledger has to flag each one, and nothing else. */
@@ -239,6 +241,70 @@ class DeliveryLedgerTest {
 
         assertFaults(0, 0, 0, 0, 0);
         assertEquals(0, ledger.check().consumed());
+    }
+
+    @Test
+    void shouldFlagALateRedeliveryWithinAGroupAtAnyConsumer() {
+        String queue = QUEUE + SentMessages.GROUPS;
+        SentMessages group = ledger.stream("p", queue, SendOutcome.CONFIRMED);
+        ReceivedMessages first = ledger.log(queue, queue);
+        ReceivedMessages second = ledger.log(queue, queue);
+        first.delivered(group.id(), group.next());
+        first.settle(DeliveryOutcome.RETURNED);
+
+        second.consumed(group.id(), group.next(), 0);
+        second.consumed(group.id(), 0, 0);
+
+        assertFaults(0, 0, 1, 0, 0);
+    }
+
+    @Test
+    void shouldCheckOrderOnlyWithinALane() {
+        send(SendOutcome.CONFIRMED, 5);
+
+        received.consumed(sent.id(), 4, 9);
+        received.consumed(sent.id(), 3, 0);
+        received.consumed(sent.id(), 2, ReceivedMessages.UNORDERED);
+        received.consumed(sent.id(), 1, ReceivedMessages.UNORDERED);
+        received.consumed(sent.id(), 0, 9);
+
+        assertFaults(0, 0, 1, 0, 0);
+    }
+
+    @Test
+    void shouldApplyThePresumedOutcomeToSendsThatAreNotSettled() {
+        SentMessages optimistic = ledger.stream("q", QUEUE, SendOutcome.CONFIRMED);
+        SentMessages uncommitted = ledger.stream("r", QUEUE, SendOutcome.ROLLED_BACK);
+        optimistic.next();
+        optimistic.settle(optimistic.next(), SendOutcome.UNKNOWN);
+
+        received.consumed(uncommitted.id(), uncommitted.next(), 0);
+
+        assertFaults(1, 0, 0, 1, 0);
+        assertEquals(1, ledger.check().unknown());
+    }
+
+    @Test
+    void shouldFlagSequencesBeyondTheLastSend() {
+        send(SendOutcome.CONFIRMED, 1);
+
+        receive(DeliveryOutcome.CONSUMED, 0, 1, -1, Integer.MAX_VALUE);
+
+        assertFaults(0, 0, 0, 3, 0);
+    }
+
+    @Test
+    void shouldReportEachViolationOfASelectedMessage() {
+        SentMessages news = ledger.stream("p", "topic://news", SendOutcome.CONFIRMED);
+        ReceivedMessages even = ledger.log("even", "topic://news", sequence -> sequence % 2 == 0);
+        IntStream.range(0, 4).forEach(i -> news.next());
+        even.consumed(news.id(), 0, 0);
+        even.consumed(news.id(), 0, 0);
+
+        List<String> found = new ArrayList<>();
+        ledger.check((violation, stream, sequence) -> found.add(violation + " " + sequence));
+
+        assertEquals(List.of("DUPLICATED 0", "LOST 2"), found);
     }
 
     private void send(SendOutcome outcome, int count) {
