@@ -22,7 +22,6 @@ import jakarta.jms.JMSException;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -80,10 +79,10 @@ public final class BackupCommand implements Callable<Integer> {
                 summaries.put(
                         shard, backup.reader(shard, printer.ofShard(shard)).verify());
             }
-            return printer.finish("backup is intact", summaries, shard -> Map.of());
+            return printer.finish("backup is intact", summaries, shard -> null);
         }
         BackupReader reader = BackupReader.open(DataDirectoryRestore.existing(directory), printer);
-        return printer.finish("backup is intact", reader.verify(), Map.of());
+        return printer.finish("backup is intact", reader.verify(), null);
     }
 
     private int backUp(BackupProgressPrinter printer) throws CommandFailedException, IOException, JMSException {
@@ -101,7 +100,7 @@ public final class BackupCommand implements Callable<Integer> {
             }
             BackupWriter writer = new BackupWriter(FileSystemDirectory.withPrivateFiles(directory), source, printer);
             BackupSummary summary = writer.run();
-            return printer.finish("backup is complete", summary, Map.of("copiedBytes", writer.transferredLength()));
+            return printer.finish("backup is complete", summary, new BackupResult.Copied( writer.transferredLength()));
         }
     }
 
@@ -113,7 +112,7 @@ public final class BackupCommand implements Callable<Integer> {
             return printer.finish(
                     "backup is complete",
                     writer.run(printer),
-                    shard -> Map.of("copiedBytes", writer.transferredLength(shard)));
+                    shard -> new BackupResult.Copied( writer.transferredLength(shard)));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.epona.server.backup;
 
+import io.epona.protocol.row.Row;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandErrorReporter;
 import io.epona.server.text.JsonWriter;
@@ -7,15 +8,11 @@ import io.epona.tools.backup.BackupProgress;
 import io.epona.tools.backup.BackupSummary;
 import java.io.PrintWriter;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import java.util.function.IntFunction;
-import java.util.stream.Collectors;
 import picocli.CommandLine;
 
 /** Prints a command's progress on standard error every second, and its result on standard output. */
@@ -70,7 +67,7 @@ final class BackupProgressPrinter implements BackupProgress {
     /** Prints a failure as the JSON result. The caller reports it on standard error in any case. */
     void onFailure(Exception failure) {
         if (isJson) {
-            out.println(JsonWriter.of(Map.of("error", CommandErrorReporter.cause(failure))));
+            out.println(JsonWriter.of(new BackupResult.Failure(CommandErrorReporter.cause(failure))));
             out.flush();
         }
     }
@@ -78,50 +75,30 @@ final class BackupProgressPrinter implements BackupProgress {
     /**
      * Prints the result, and returns the exit code.
      *
-     * @param more the fields that follow those of the summary
+     * @param work as in {@link BackupResult.Figures}
      */
-    int finish(String outcome, BackupSummary summary, Map<String, Object> more) {
-        return print(outcome, List.of(fields(Map.of(), summary, more)), List.of(summary), results -> results.get(0));
+    int finish(String outcome, BackupSummary summary, Row work) {
+        BackupResult result = BackupResult.of(null, summary, work);
+        return print(outcome, List.of(result), result);
     }
 
     /** Prints a result for each shard, and returns the exit code. */
-    int finish(String outcome, SortedMap<Integer, BackupSummary> summaries, IntFunction<Map<String, Object>> more) {
-        List<Map<String, Object>> results = new ArrayList<>();
-        summaries.forEach((shard, summary) -> results.add(fields(Map.of("shard", shard), summary, more.apply(shard))));
-        return print(outcome, results, List.copyOf(summaries.values()), all -> Map.of("shards", all));
+    int finish(String outcome, SortedMap<Integer, BackupSummary> summaries, IntFunction<Row> work) {
+        List<BackupResult> results = new ArrayList<>();
+        summaries.forEach((shard, summary) -> results.add(BackupResult.of(shard, summary, work.apply(shard))));
+        return print(outcome, results, new BackupResult.Shards(results));
     }
 
-    private Map<String, Object> fields(Map<String, Object> first, BackupSummary summary, Map<String, Object> more) {
-        Map<String, Object> fields = new LinkedHashMap<>(first);
-        fields.put("origin", summary.origin());
-        fields.put("time", summary.time().toString());
-        fields.put("messages", summary.messageCount());
-        fields.put("bytes", summary.length());
-        fields.putAll(more);
+    private int print(String outcome, List<BackupResult> results, Row json) {
         if (isJson) {
-            fields.put("findings", summary.findings());
-        }
-        return fields;
-    }
-
-    private int print(
-            String outcome,
-            List<Map<String, Object>> results,
-            List<BackupSummary> summaries,
-            Function<List<Map<String, Object>>, Map<String, Object>> toJson) {
-        if (isJson) {
-            out.println(JsonWriter.of(toJson.apply(results)));
+            out.println(JsonWriter.of(json));
         } else {
-            for (int i = 0; i < results.size(); i++) {
-                out.println(results.get(i).entrySet().stream()
-                        .map(field -> field.getKey() + "=" + field.getValue())
-                        .collect(Collectors.joining(" ", outcome + ": ", "")));
-                summaries.get(i).findings().forEach(this::onWarning);
+            for (BackupResult result : results) {
+                out.println(result.line(outcome));
+                result.findings().forEach(this::onWarning);
             }
         }
         out.flush();
-        return summaries.stream().allMatch(summary -> summary.findings().isEmpty())
-                ? CliExitCode.OK
-                : CliExitCode.INCOMPLETE;
+        return results.stream().allMatch(result -> result.findings().isEmpty()) ? CliExitCode.OK : CliExitCode.INCOMPLETE;
     }
 }

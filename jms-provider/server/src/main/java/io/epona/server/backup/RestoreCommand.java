@@ -11,9 +11,7 @@ import io.epona.tools.backup.ShardedBackup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import picocli.CommandLine.Command;
@@ -85,7 +83,7 @@ public final class RestoreCommand implements Callable<Integer> {
                 return restoreShard(ShardedBackup.open(backup), printer);
             }
             return printer.finish(
-                    "restored", DataDirectoryRestore.run(backup, data, printer), Map.of("directory", data.toString()));
+                    "restored", DataDirectoryRestore.run(backup, data, printer), new BackupResult.Restored(data.toString(), null));
         } catch (IOException e) {
             printer.onFailure(e);
             throw e;
@@ -111,8 +109,7 @@ public final class RestoreCommand implements Callable<Integer> {
                     + shards.shards());
         }
         BackupSummary summary = shards.restore(shard, data, isWithAllShards, printer);
-        Map<String, Object> fields = new TreeMap<>(Map.of("directory", data.toString(), "shard", shard));
-        return printer.finish("restored", summary, fields);
+        return printer.finish("restored", summary, new BackupResult.Restored(data.toString(), shard));
     }
 
     private static CommandFailedException usage(String problem) {

@@ -2,6 +2,7 @@ package io.epona.server.cluster;
 
 import io.epona.broker.replica.ClusterView;
 import io.epona.jms.admin.EponaAdmin;
+import io.epona.protocol.row.Row;
 import io.epona.server.monitor.ClusterHealthFindings;
 import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliExitCode;
@@ -10,8 +11,6 @@ import io.epona.server.text.JsonWriter;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -42,6 +41,8 @@ final class ClusterCanStopCommand implements Callable<Integer> {
     @Mixin
     private AdminCommandOptions options;
 
+    private record Result(int node, boolean canStop, long remaining, int quorum, String reloadError) implements Row {}
+
     @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
         ClusterView view;
@@ -52,13 +53,8 @@ final class ClusterCanStopCommand implements Callable<Integer> {
         long remaining = view.remainingWithout(node);
         try (PrintWriter out = options.output()) {
             if (options.isJson()) {
-                Map<String, Object> fields = new LinkedHashMap<>();
-                fields.put("node", (long) node);
-                fields.put("canStop", canStop);
-                fields.put("remaining", remaining);
-                fields.put("quorum", (long) view.quorum());
-                fields.put("reloadError", view.members().get(node).reloadError());
-                out.println(JsonWriter.of(fields));
+                String reloadError = view.members().get(node).reloadError();
+out.println(JsonWriter.of(new Result(node, canStop, remaining, view.quorum(), reloadError)));
             } else {
                 out.println("node " + node + verdict(view) + ": remaining=" + remaining + " quorum=" + view.quorum());
                 ClusterHealthFindings.in(view).forEach(finding -> out.println(finding.line()));

@@ -4,6 +4,7 @@ import io.epona.broker.replica.BatchId;
 import io.epona.cluster.BatchRange;
 import io.epona.cluster.NodeInspection;
 import io.epona.logging.FileErrors;
+import io.epona.protocol.row.Row;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.LoggingOptions;
@@ -12,9 +13,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.HexFormat;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -60,7 +59,7 @@ final class ClusterInspectCommand implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         for (NodeInspection files : found) {
             if (isJson) {
-                out.println(JsonWriter.of(fields(files)));
+                out.println(JsonWriter.of(NodeRow.of(files)));
             } else {
                 print(files, out);
             }
@@ -72,38 +71,29 @@ final class ClusterInspectCommand implements Callable<Integer> {
     private static void print(NodeInspection files, PrintWriter out) {
         String ranges = files.raftLog().stream().map(BatchRange::toString).collect(Collectors.joining(","));
         out.println("committed=" + files.committed() + " raftLog=" + (ranges.isEmpty() ? "none" : ranges) + " last="
-                + files.last() + " clusterId=" + clusterId(files) + " directory=" + files.directory());
+                + files.last() + " clusterId=" + clusterIdOf(files) + " directory=" + files.directory());
         files.problems().forEach(problem -> out.println("! " + problem));
     }
 
-    private static String clusterId(NodeInspection files) {
+    private static String clusterIdOf(NodeInspection files) {
         return files.clusterId() == 0 ? "" : HexFormat.of().toHexDigits(files.clusterId());
     }
 
-    private static Map<String, Object> fields(NodeInspection files) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("committed", fields(files.committed()));
-        fields.put(
-                "raftLog",
-                files.raftLog().stream().map(ClusterInspectCommand::fields).toList());
-        fields.put("last", fields(files.last()));
-        fields.put("clusterId", clusterId(files));
-        fields.put("directory", files.directory().toString());
-        fields.put("problems", files.problems());
-        return fields;
+    private record NodeRow(BatchRow committed, List<RangeRow> raftLog, BatchRow last, String clusterId, String directory, List<String> problems) implements Row {
+        static NodeRow of(NodeInspection files) {
+            return new NodeRow(BatchRow.of(files.committed()), files.raftLog().stream().map(RangeRow::of).toList(), BatchRow.of(files.last()), clusterIdOf(files), files.directory().toString(), files.problems());
+        }
     }
 
-    private static Map<String, Object> fields(BatchRange range) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("first", fields(range.first()));
-        fields.put("last", fields(range.last()));
-        return fields;
+    private record RangeRow(BatchRow first, BatchRow last) implements Row {
+        static RangeRow of(BatchRange range) {
+            return new RangeRow(BatchRow.of(range.first()), BatchRow.of(range.last()));
+        }
     }
 
-    private static Map<String, Object> fields(BatchId batchId) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("term", batchId.term());
-        fields.put("batch", batchId.sequence());
-        return fields;
+    private record BatchRow(long term, long batch) implements Row {
+        static BatchRow of(BatchId batchId) {
+            return new BatchRow(batchId.term(), batchId.sequence());
+        }
     }
 }

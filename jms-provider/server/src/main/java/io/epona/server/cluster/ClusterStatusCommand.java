@@ -2,23 +2,17 @@ package io.epona.server.cluster;
 
 import io.epona.broker.replica.ClusterView;
 import io.epona.cluster.ClusterStatus;
-import io.epona.cluster.peer.NodeFormatVersions;
 import io.epona.server.monitor.ClusterStatusJsonFields;
 import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.BrokerLoginOptions;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandFailedException;
-import io.epona.server.text.CliTextTable;
 import io.epona.server.text.JsonWriter;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -82,74 +76,14 @@ final class ClusterStatusCommand implements Callable<Integer> {
         } catch (IOException e) {
             throw new CommandFailedException(CliExitCode.FAILED, e.getMessage(), e);
         }
-        List<Optional<NodeFormatVersions>> formats =
-                status.members().stream().map(ClusterStatus.Member::askFormat).toList();
+        LocalClusterReport report = LocalClusterReport.query(status);
         PrintWriter out = spec.commandLine().getOut();
         if (options.isJson()) {
-            out.println(JsonWriter.of(fields(status, formats)));
+            out.println(JsonWriter.of(report));
         } else {
-            out.println(status.leader() < 0 ? "no node leads" : "node " + status.leader() + " leads");
-            table(status, formats).lines().forEach(out::println);
-            activeVersion(formats).ifPresent(version -> out.println("effects version " + version + " is active"));
+            report.lines().forEach(out::println);
         }
         out.flush();
-        return status.leader() < 0 ? CliExitCode.FAILED : CliExitCode.OK;
-    }
-
-    /** The highest that any node reports: a follower may not have the activation yet. */
-    private static Optional<Long> activeVersion(List<Optional<NodeFormatVersions>> formats) {
-        return formats.stream()
-                .flatMap(Optional::stream)
-                .filter(format -> format.active() != NodeFormatVersions.NOT_OPEN)
-                .map(format -> (long) format.active())
-                .max(Long::compare);
-    }
-
-    private static CliTextTable table(ClusterStatus status, List<Optional<NodeFormatVersions>> formats) {
-        CliTextTable table = status.isOfLeader()
-                ? new CliTextTable("node", "address", "behind", "silent ms", "supports")
-                : new CliTextTable("node", "address", "supports");
-        for (ClusterStatus.Member member : status.members()) {
-            String supported = formats.get(member.number())
-                    .map(format -> Integer.toString(format.supported()))
-                    .orElse("unknown");
-            if (!status.isOfLeader()) {
-                table.add(member.number(), member.address(), supported);
-            } else {
-                long silentMs = member.number() == status.node() ? 0L : member.silentMs();
-                table.add(member.number(), member.address(), status.lag(member), silentMs, supported);
-            }
-        }
-        return table;
-    }
-
-    private static Map<String, Object> fields(ClusterStatus status, List<Optional<NodeFormatVersions>> formats) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("node", (long) status.node());
-        fields.put("leader", (long) status.leader());
-        fields.put("majority", status.leader() >= 0);
-        activeVersion(formats).ifPresent(version -> fields.put("effectsVersion", version));
-        fields.put(
-                "members",
-                status.members().stream()
-                        .map(member -> fields(status, member, formats.get(member.number())))
-                        .toList());
-        return fields;
-    }
-
-    private static Map<String, Object> fields(
-            ClusterStatus status, ClusterStatus.Member member, Optional<NodeFormatVersions> format) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("node", (long) member.number());
-        fields.put("address", member.address());
-        fields.put("role", member.number() == status.leader() ? "leader" : "follower");
-        format.ifPresent(known -> fields.put("supportedEffectsVersion", (long) known.supported()));
-        if (status.isOfLeader()) {
-            fields.put("term", member.term());
-            fields.put("logPosition", member.logPosition());
-            fields.put("behind", status.lag(member));
-            fields.put("silentMs", member.number() == status.node() ? 0L : member.silentMs());
-        }
-        return fields;
+        return report.hasLeader() ? CliExitCode.OK : CliExitCode.FAILED;
     }
 }

@@ -70,7 +70,7 @@ final class ClusterStepDownCommand implements Callable<Integer> {
         try (PrintWriter out = options.output()) {
             out.println(
                     options.isJson()
-                            ? JsonWriter.of(succession.fields())
+                            ? JsonWriter.of(succession.summary())
                             : "node " + former.node() + " stepped down, node "
                                     + succession.leader().node() + " leads in term "
                                     + succession.leader().term());

@@ -2,9 +2,8 @@ package io.epona.server.cluster;
 
 import io.epona.broker.replica.ClusterView;
 import io.epona.broker.replica.ClusterView.Member;
+import io.epona.protocol.row.Row;
 import java.time.Duration;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -46,12 +45,10 @@ public record LeadershipTransferResult(Member former, Member leader) {
                 : Optional.empty();
     }
 
-    /** Returns the fields for JSON output. */
-    public Map<String, Object> fields() {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("formerLeader", (long) former.node());
-        fields.put("leader", (long) leader.node());
-        fields.put("term", leader.term());
-        return fields;
+    /** The JSON output of a step-down. */
+    public record Summary(int formerLeader, int leader, long term) implements Row {}
+
+    public Summary summary() {
+        return new Summary(former.node(), leader.node(), leader.term());
     }
 }

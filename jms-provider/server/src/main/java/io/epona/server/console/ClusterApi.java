@@ -42,6 +42,6 @@ final class ClusterApi {
         if (failure.isPresent()) {
             throw new HttpException(HttpException.CONFLICT, failure.get());
         }
-        return HttpHandlerResponse.json(succession.fields());
+        return HttpHandlerResponse.json(succession.summary());
     }
 }

@@ -1,11 +1,9 @@
 package io.epona.server.journal;
 
 import io.epona.journal.JournalDamagedRange;
-import io.epona.server.text.KeyValueFormat;
 import io.epona.tools.inspect.JournalContentSummary;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 
 /** A damaged region of the journal, with the messages and queues that it is known to affect. */
@@ -17,6 +15,7 @@ final class DamagedJournalRegion {
     private final List<LostJournalRecord> lost = new ArrayList<>();
     private long firstNumberAfter;
     private int lostCount;
+    /** Whether the content of the region is unknown. */
     private boolean isUnknown = true;
 
     DamagedJournalRegion(JournalDamagedRange damage, long lastNumberBefore) {
@@ -43,11 +42,6 @@ final class DamagedJournalRegion {
         return lost;
     }
 
-    /** Whether the content of the damaged region is unknown. */
-    boolean isUnknown() {
-        return isUnknown;
-    }
-
     /** Whether a record at this position was salvaged from the region. */
     boolean contains(long position) {
         return position < damage.endPosition();
@@ -63,38 +57,10 @@ final class DamagedJournalRegion {
     }
 
     /**
-     * Returns the fields for JSON output.
-     *
      * @param content the tally of the whole journal
      * @param missing the file names of missing segments
      */
-    Map<String, Object> fields(JournalContentSummary content, Set<String> missing) {
-        Map<String, Object> fields = JournalReportFormat.of(JournalReportFormat.named(damage, missing));
-        fields.put("lastMessageBefore", lastNumberBefore);
-        fields.put("firstMessageBehind", firstNumberAfter == 0 ? null : firstNumberAfter);
-        fields.put("lostRecords", lostCount);
-        fields.put("isContentKnown", !isUnknown);
-        fields.put("lost", lost.stream().map(record -> record.fields(content)).toList());
-        return fields;
-    }
-
-    /** Returns the same information as human-readable lines. */
-    List<String> lines(JournalContentSummary content, Set<String> missing) {
-        List<String> lines = new ArrayList<>();
-        lines.add("damaged: " + KeyValueFormat.of(JournalReportFormat.of(JournalReportFormat.named(damage, missing))));
-        lines.add("  neighbouring messages: lastBefore=" + lastNumberBefore + " firstBehind="
-                + (firstNumberAfter == 0 ? "none" : firstNumberAfter));
-        for (LostJournalRecord record : lost) {
-            lines.add(
-                    (record.isIntact() ? "  intact, but lost with its group: " : "  damaged record, apparent content: ")
-                            + KeyValueFormat.of(record.fields(content)));
-        }
-        if (lostCount > lost.size()) {
-            lines.add("  and " + (lostCount - lost.size()) + " more records");
-        }
-        if (isUnknown) {
-            lines.add("  content is unknown: messages may be lost, and removed messages may reappear");
-        }
-        return lines;
+    DamagedRegionRow row(JournalContentSummary content, Set<String> missing) {
+        return new DamagedRegionRow(DamageRow.of(damage, missing), lastNumberBefore, firstNumberAfter == 0 ? null : firstNumberAfter, lostCount, !isUnknown, lost.stream().map(record -> record.row(content)).toList());
     }
 }

@@ -1,6 +1,8 @@
 package io.epona.server.journal;
 
 import io.epona.journal.JournalFailedException;
+import io.epona.protocol.row.Column;
+import io.epona.protocol.row.Row;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandErrorReporter;
 import io.epona.server.shell.CommandFailedException;
@@ -11,7 +13,6 @@ import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.PrintWriter;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -170,16 +171,17 @@ final class ExportFileImporter {
         return failure instanceof InvalidImportException ? source.lineNumber() : resumeLine;
     }
 
-    Map<String, Object> summary() {
-        Map<String, Object> summary = new LinkedHashMap<>();
-        summary.put("ok", failure == null);
-        summary.put("imported", target == null ? 0 : target.confirmedCount());
-        summary.put("leftOut", target == null ? 0 : target.skippedCount());
-        summary.put("unknownFields", List.copyOf(survey.unknownFields()));
-        summary.put("line", failedLine());
-        summary.put("problem", failure == null ? null : CommandErrorReporter.cause(failure));
-        return summary;
+    Summary summary() {
+        return new Summary(failure == null, target == null ? 0 : target.confirmedCount(), target == null ? 0 : target.skippedCount(), List.copyOf(survey.unknownFields()), failedLine(), failure == null ? null : CommandErrorReporter.cause(failure));
     }
+
+    /**
+     * The output of {@code epona journal import}.
+     *
+     * @param line null if no line is at fault
+     * @param problem null if the import succeeded
+     */
+    record Summary(@Column("ok") boolean isOk, long imported, long leftOut, List<String> unknownFields, Long line, String problem) implements Row {}
 
     /** The import ran to its end, but the target has not kept everything. */
     private static final class LossException extends Exception {

@@ -113,7 +113,7 @@ final class JournalDump implements JournalVisitor {
     @Override
     public void onDamage(JournalDamagedRange damage) {
         isDamaged = true;
-        err.println("damaged: " + KeyValueFormat.of(JournalReportFormat.of(damage)));
+        err.println(DamageRow.of(damage).line());
     }
 
     @Override

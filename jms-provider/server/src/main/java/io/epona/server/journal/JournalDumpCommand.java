@@ -67,9 +67,7 @@ final class JournalDumpCommand implements Callable<Integer> {
             JournalDump dump = new JournalDump(inspection, out, err, options.isJson(), describer);
             dump.select(from, to == null ? Long.MAX_VALUE : to, types);
             JournalEndState end = inspection.read(dump);
-            if (JournalReportFormat.isTorn(end)) {
-                err.println(JournalReportFormat.tornTail(end, inspection));
-            }
+            JournalEndRow.of(end, inspection).tornTail().ifPresent(err::println);
             return dump.isDamaged() ? CliExitCode.FAILED : CliExitCode.OK;
         }
     }

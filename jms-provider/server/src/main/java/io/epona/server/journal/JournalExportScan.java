@@ -5,7 +5,6 @@ import io.epona.journal.JournalDamagedRange;
 import io.epona.journal.JournalEndState;
 import io.epona.journal.JournalRecordView;
 import io.epona.journal.JournalVisitor;
-import io.epona.server.text.KeyValueFormat;
 import io.epona.tools.inspect.IntactJournalGroupReader;
 import io.epona.tools.offline.DamageTolerantJournal;
 import io.epona.tools.transfer.DestinationUri;
@@ -81,9 +80,7 @@ final class JournalExportScan implements JournalVisitor, Closeable {
         all.addAll(damages);
         all.stream()
                 .limit(SHOWN_LIMIT)
-                .forEach(damage -> err.println("damaged: "
-                        + KeyValueFormat.of(
-                                JournalReportFormat.of(JournalReportFormat.named(damage, journal.missing())))));
+                .forEach(damage -> err.println(DamageRow.of(damage, journal.missing()).line()));
         if (!all.isEmpty()) {
             err.println("damaged: places=" + all.size()
                     + "; the export may lack messages, or include removed ones;"
@@ -97,9 +94,7 @@ final class JournalExportScan implements JournalVisitor, Closeable {
             err.println("queue or subscription has no name in the journal; its messages are exported as sent: index=?"
                     + queue.number() + " messages=" + queue.messageCount());
         }
-        if (JournalReportFormat.isTorn(end)) {
-            err.println(JournalReportFormat.tornTail(end, journal.inspection()));
-        }
+        JournalEndRow.of(end, journal.inspection()).tornTail().ifPresent(err::println);
         err.flush();
         return all.isEmpty()
                 && source.unknownCount() == 0

@@ -157,9 +157,7 @@ final class JournalRepair implements AutoCloseable {
     }
 
     private void noteTail(JournalEndState end, DamageTolerantJournal journal) {
-        if (JournalReportFormat.isTorn(end)) {
-            tornTail = JournalReportFormat.tornTail(end, journal.inspection());
-        }
+        tornTail = JournalEndRow.of(end, journal.inspection()).tornTail().orElse(null);
     }
 
     /** The broker preallocates segments at full size, so something else has truncated a shorter file. */

@@ -60,9 +60,9 @@ final class JournalRepairCommand implements Callable<Integer> {
 
     private void print(JournalRepair repair) {
         try (PrintWriter out = StandardStreams.of(spec).bufferedOut()) {
-            JournalRepairReport report = new JournalRepairReport(repair, target);
+            JournalRepairReport report = JournalRepairReport.of(repair, target);
             if (options.isJson()) {
-                out.println(JsonWriter.of(report.fields()));
+                out.println(JsonWriter.of(report));
             } else {
                 report.lines().forEach(out::println);
             }

@@ -1,87 +1,42 @@
 package io.epona.server.journal;
 
-import io.epona.journal.JournalDamagedRange;
+import io.epona.protocol.row.Column;
+import io.epona.protocol.row.Inline;
+import io.epona.protocol.row.Row;
 import io.epona.server.text.KeyValueFormat;
 import io.epona.tools.inspect.JournalContentSummary;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 
-/** Formats the result of a journal repair as text or JSON. */
-final class JournalRepairReport {
-    private final JournalRepair repair;
-    private final Path target;
-    private final JournalContentSummary content;
-    private final List<DamagedJournalRegion> findings;
+/**
+ * The output of {@code epona journal repair}.
+ *
+ * @param segments the damage to whole segments
+ * @param tornTail null if there is none
+ */
+record JournalRepairReport(@Column("ok") boolean isOk, String copy, @Inline Counts counts, boolean isLossKnown, List<DamageRow> segments, List<DamagedRegionRow> damage, List<String> notes, String tornTail) implements Row {
+    record Counts(long records, long liveMessages, @Column("damagedPlaces") int damageCount, long lostMessages, long returningMessages) implements Row {}
 
-    JournalRepairReport(JournalRepair repair, Path target) {
-        this.repair = repair;
-        this.target = target;
-        content = repair.verification().content();
-        findings = repair.verification().findings();
-    }
-
-    private long lostMessages() {
-        return findings.stream()
-                .flatMap(region -> region.lost().stream())
-                .filter(record -> record.losesMessage(content))
-                .count();
-    }
-
-    private long returningMessages() {
-        return findings.stream()
-                .flatMap(region -> region.lost().stream())
-                .mapToLong(record -> record.reappearingMessages(content).size())
-                .sum();
-    }
-
-    private boolean isSomethingUnknown() {
-        return findings.stream().anyMatch(DamagedJournalRegion::isUnknown);
-    }
-
-    private Map<String, Object> ofFinding(DamagedJournalRegion region) {
-        return region.fields(content, repair.missing());
-    }
-
-    Map<String, Object> fields() {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("ok", !repair.isDamaged());
-        fields.put("copy", target.toString());
-        fields.putAll(counts());
-        fields.put("isLossKnown", !isSomethingUnknown());
-        fields.put(
-                "segments",
-                repair.segmentDamages().stream().map(JournalReportFormat::of).toList());
-        fields.put("damage", findings.stream().map(this::ofFinding).toList());
-        fields.put("notes", repair.notes());
-        fields.put("tornTail", repair.tornTail());
-        return fields;
-    }
-
-    private Map<String, Object> counts() {
-        Map<String, Object> counts = new LinkedHashMap<>();
-        counts.put("records", repair.copiedCount());
-        counts.put("liveMessages", repair.liveCount());
-        counts.put("damagedPlaces", findings.size());
-        counts.put("lostMessages", lostMessages());
-        counts.put("returningMessages", returningMessages());
-        return counts;
+    static JournalRepairReport of(JournalRepair repair, Path target) {
+        JournalContentSummary content = repair.verification().content();
+        List<DamagedJournalRegion> findings = repair.verification().findings();
+        List<LostJournalRecord> lost = findings.stream().flatMap(region -> region.lost().stream()).toList();
+        List<DamagedRegionRow> damage = findings.stream().map(region -> region.row(content, repair.missing())).toList();
+        Counts counts = new Counts(repair.copiedCount(), repair.liveCount(), findings.size(), lost.stream().filter(record -> record.losesMessage(content)).count(), lost.stream().mapToLong(record -> record.reappearingMessages(content).size()).sum());
+        return new JournalRepairReport(!repair.isDamaged(), target.toString(), counts, damage.stream().allMatch(DamagedRegionRow::isContentKnown), repair.segmentDamages().stream().map(DamageRow::of).toList(), damage, repair.notes(), repair.tornTail());
     }
 
     List<String> lines() {
         List<String> lines = new ArrayList<>();
-        for (JournalDamagedRange damage : repair.segmentDamages()) {
-            lines.add("segment: " + KeyValueFormat.of(JournalReportFormat.of(damage)));
+        segments.forEach(segment -> lines.add("segment: " + KeyValueFormat.of(segment)));
+        damage.forEach(region -> lines.addAll(region.lines()));
+        notes.forEach(note -> lines.add("note: " + note));
+        if (tornTail != null) {
+            lines.add(tornTail);
         }
-        findings.forEach(region -> lines.addAll(region.lines(content, repair.missing())));
-        repair.notes().forEach(note -> lines.add("note: " + note));
-        if (repair.tornTail() != null) {
-            lines.add(repair.tornTail());
-        }
-        lines.add((repair.isDamaged() ? "REPAIRED: " : "COPIED: ") + KeyValueFormat.of(counts()) + " copy=" + target);
-        if (isSomethingUnknown()) {
+        lines.add((isOk ? "COPIED: " : "REPAIRED: ") + KeyValueFormat.of(counts) + " copy=" + copy);
+        if (!isLossKnown) {
             lines.add("more messages may be lost, and removed messages may have reappeared, because the content of a"
                     + " damaged region is unknown");
         }

@@ -46,9 +46,9 @@ final class JournalStatsCommand implements Callable<Integer> {
         JournalEndState end = groups.end();
         try (statistics;
                 PrintWriter out = StandardStreams.of(spec).bufferedOut()) {
-            JournalStatisticsReport report = new JournalStatisticsReport(inspection, statistics, end);
+            JournalStatisticsReport report = JournalStatisticsReport.of(inspection, statistics, end);
             if (options.isJson()) {
-                out.println(JsonWriter.of(report.fields()));
+                out.println(JsonWriter.of(report));
             } else {
                 report.lines().forEach(out::println);
             }

@@ -4,9 +4,7 @@ import io.epona.tools.inspect.JournalContentSummary;
 import io.epona.tools.inspect.JournalEffectDescription;
 import io.epona.tools.inspect.QueueContentSummary;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 
 /** A record that is lost to damage. Later records determine the consequences of the loss. */
@@ -69,20 +67,7 @@ final class LostJournalRecord {
         return queues.isEmpty() ? "none, the message was removed later" : "none, the message is elsewhere in the log";
     }
 
-    Map<String, Object> fields(JournalContentSummary content) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("position", position);
-        fields.put("isIntact", isIntact);
-        fields.put("type", effect.type());
-        fields.put("messages", effect.messageNumbers());
-        fields.put("queues", effect.queueNumbers().stream().map(content::nameOf).toList());
-        if (effect.holdsMessage()) {
-            fields.put("messageId", effect.messageHeader("messageId"));
-        }
-        fields.put("consequence", consequence(content));
-        if (!reappearingMessages(content).isEmpty()) {
-            fields.put("returning", reappearingMessages(content));
-        }
-        return fields;
+    LostRecordRow row(JournalContentSummary content) {
+        return new LostRecordRow(position, isIntact, effect.type(), effect.messageNumbers(), effect.queueNumbers().stream().map(content::nameOf).toList(), effect.holdsMessage() ? new LostRecordRow.ContainedMessage(effect.messageHeader("messageId")) : null, consequence(content), reappearingMessages(content));
     }
 }

@@ -63,8 +63,8 @@ class JournalRepairRandomTest {
 
         assertEquals(before, original.listing());
         assertEquals(List.of(copy.resolve("journal")), list(copy));
-        assertTrue(new JournalRepairReport(repair, copy).lines().size() > 0);
-        JsonCheck.assertObjects(1, List.of(JsonWriter.of(new JournalRepairReport(repair, copy).fields())));
+        assertTrue(JournalRepairReport.of(repair, copy).lines().size() > 0);
+        JsonCheck.assertObjects(1, List.of(JsonWriter.of(JournalRepairReport.of(repair, copy))));
         assertTrue(repair.copiedCount() > 0);
         assertTrue(repair.verification().content().liveCount() > 0);
     }
