@@ -108,7 +108,7 @@ public final class BrokerDefinitionsClient implements AutoCloseable {
     public List<String> findProblems(DefinitionsPlan plan) throws JMSException {
         List<String> problems = new ArrayList<>();
         for (BrokerDefinition definition : plan.changed(BrokerDefinition.class)) {
-            if (!isWellFormed(definition.fields())) {
+            if (!isWellFormed(definition.row().toMap())) {
                 problems.add("text has half of a surrogate pair: " + definition.describe());
             }
         }

@@ -146,7 +146,7 @@ final class DefinitionsApplyCommand implements Callable<Integer> {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("action", label(step.action()));
         fields.put("kind", step.definition().kind());
-        fields.put("definition", step.definition().fields());
+        fields.put("definition", step.definition().row());
         fields.put("current", current);
         return fields;
     }

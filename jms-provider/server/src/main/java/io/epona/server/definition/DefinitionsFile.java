@@ -31,7 +31,7 @@ final class DefinitionsFile {
             out.print(",\n  \"" + kind + "s\": [");
             String separator = "\n    ";
             for (BrokerDefinition definition : definitions.ofKind(kind)) {
-                out.print(separator + JsonWriter.of(definition.fields()));
+                out.print(separator + JsonWriter.of(definition.row()));
                 separator = ",\n    ";
             }
             out.print(definitions.ofKind(kind).isEmpty() ? "]" : "\n  ]");

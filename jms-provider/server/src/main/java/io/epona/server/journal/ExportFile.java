@@ -1,5 +1,7 @@
 package io.epona.server.journal;
 
+import io.epona.protocol.row.Column;
+import io.epona.protocol.row.Row;
 import io.epona.protocol.text.TextLineReader;
 import java.io.Closeable;
 import java.io.IOException;
@@ -9,8 +11,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.Map;
-import java.util.TreeMap;
 
 /**
  * The input of an import, which is read more than once: it is validated before anything is written. A pipe is copied to
@@ -44,9 +44,14 @@ final class ExportFile implements Closeable {
     }
 
     /** The first line of an export. */
-    static Map<String, Object> header(long version) {
-        return new TreeMap<>(Map.of("epona", "messages", "version", version));
+    record Header(String epona, long version) implements Row {
+        Header(long version) {
+            this("messages", version);
+        }
     }
+
+    /** The fields of the record {@link #END}. */
+    record End(long messages, @Column("complete") boolean isComplete) implements Row {}
 
     /**
      * @param file null for standard input

@@ -107,7 +107,7 @@ final class ExportFileReader {
                 || !"messages".equals(header.get("epona"))
                 || !(header.get("version") instanceof Long found)) {
             throw new InvalidImportException("input is not an export, expected the header "
-                    + JsonWriter.of(ExportFile.header(ExportFile.VERSION)));
+                    + JsonWriter.of(new ExportFile.Header(ExportFile.VERSION)));
         } else if (found < ExportFile.MESSAGES_VERSION || found > ExportFile.ENVELOPE_VERSION) {
             throw new InvalidImportException(
                     "unsupported export version: version=" + found + " known=" + ExportFile.ENVELOPE_VERSION);

@@ -1,10 +1,12 @@
 package io.epona.server.journal;
 
 import io.epona.journal.JournalOpenException;
+import io.epona.protocol.row.Row;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.MessageProgressMeter;
 import io.epona.server.text.JsonWriter;
+import io.epona.tools.inspect.ExportedMessage;
 import io.epona.tools.inspect.IntactJournalGroupReader;
 import io.epona.tools.inspect.OfflineMessageReader;
 import io.epona.tools.offline.DamageTolerantJournal;
@@ -21,9 +23,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -76,11 +76,8 @@ final class JournalExport {
             isDone = scanAndPrint(isFirst);
         }
         if (!filter.isMessagesOnly()) {
-            Map<String, Object> end = new LinkedHashMap<>();
-            end.put(ExportedBrokerState.RECORD, ExportFile.END);
-            end.put("messages", progress.count());
-            end.put("complete", isIntact && !hasOmissions);
-            printLine(end);
+            ExportFile.End end = new ExportFile.End(progress.count(), isIntact && !hasOmissions);
+printLine(new ExportedBrokerState.Entry(ExportFile.END, end));
         }
         progress.finish();
         if (omittedEnvelopeCount > 0) {
@@ -146,7 +143,7 @@ final class JournalExport {
 
     private void start(JournalExportSource source, ExportedBrokerState state) {
         version = requiredVersion(source);
-        printLine(ExportFile.header(version));
+        printLine(new ExportFile.Header(version));
         boolean isWhole = filter.isEverything() && !filter.isMessagesOnly();
         source.shard()
                 .ifPresent(shard -> err.println("journal is that of a shard, and the export has only its part"
@@ -184,7 +181,7 @@ final class JournalExport {
     private boolean printMessages(ExportedMessageIterator messages, OfflineMessageReader reader) throws IOException {
         while (messages.next()) {
             if (messages.number() > lastNumber) {
-                List<Map<String, Object>> entries = messages.read(reader);
+                List<ExportedMessage> entries = messages.read(reader);
                 if (entries == null) {
                     return false;
                 }
@@ -203,8 +200,8 @@ final class JournalExport {
             exported.consumed().keySet().forEach(queue -> touched.add(queue.destination()));
             if (!filter.isEverything()) {
                 readSent(branch, reader, entry -> {
-                    if (!entry.isEmpty()) {
-                        touched.add(DestinationUri.parse((String) entry.get("destination")));
+                    if (!entry.isDamaged()) {
+                        touched.add(DestinationUri.parse(entry.destination()));
                     }
                 });
             }
@@ -221,7 +218,7 @@ final class JournalExport {
     }
 
     private static void readSent(
-            PreparedBranchExport branch, OfflineMessageReader reader, Consumer<Map<String, Object>> messages)
+            PreparedBranchExport branch, OfflineMessageReader reader, Consumer<ExportedMessage> messages)
             throws IOException {
         // Another scan would not help: the branch may have been completed, and some of its messages are printed.
         if (!branch.forEachSent(reader, messages)) {
@@ -230,21 +227,23 @@ final class JournalExport {
         }
     }
 
-    private void printMessage(Map<String, Object> entry, Supplier<String> description) {
-        if (entry.isEmpty()) {
+    private void printMessage(ExportedMessage entry, Supplier<String> description) {
+        if (entry.isDamaged()) {
             // An import would give it a new checksum, and so hide the damage.
             err.println("message skipped, checksum mismatch: " + description.get());
             isIntact = false;
         } else {
-            if (version == ExportFile.MESSAGES_VERSION && entry.remove("envelope") != null) {
+            if (version == ExportFile.MESSAGES_VERSION && entry.hasEnvelope()) {
                 omittedEnvelopeCount++;
+                printLine(entry.withoutEnvelope());
+            } else {
+                printLine(entry);
             }
-            printLine(entry);
             progress.add(1);
         }
     }
 
-    private void printLine(Map<String, Object> line) {
+    private void printLine(Row line) {
         try {
             // Not as one string: escapes can make a line six times as long as its message.
             JsonWriter.write(line, out::write);

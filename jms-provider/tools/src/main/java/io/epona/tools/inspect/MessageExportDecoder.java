@@ -8,7 +8,6 @@ import io.epona.protocol.wire.BodyKind;
 import io.epona.protocol.wire.DestinationKind;
 import java.util.Arrays;
 import java.util.Base64;
-import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -20,81 +19,55 @@ import java.util.stream.Stream;
 final class MessageExportDecoder {
     private MessageExportDecoder() {}
 
-    /**
-     * Decodes a message.
-     *
-     * @return the fields that it has, starting with its destination
-     */
-    static Map<String, Object> read(EncodedMessage message) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("destination", destination(message.destinationKind(), message.text(MessagePart.DESTINATION)));
-        putIf(message.has(MessagePart.MESSAGE_ID), fields, "messageId", header(message, MessagePart.MESSAGE_ID));
-        putCorrelationId(fields, message);
-        putIf(message.has(MessagePart.TYPE), fields, "type", header(message, MessagePart.TYPE));
-        String replyTo = destination(message.replyToKind(), header(message, MessagePart.REPLY_TO));
-        putIf(message.has(MessagePart.REPLY_TO), fields, "replyTo", replyTo);
-        NumericHeader.putAll(message, NumericHeader::exportName, fields);
-        putIf(message.isDelayed(), fields, "delayed", true);
-        fields.put("priority", message.priority());
-        fields.put("persistent", message.isPersistent());
-        putProperties(fields, message);
-        putBody(fields, message);
-        return fields;
+    static ExportedMessage read(EncodedMessage message) {
+        String destination = destination(message.destinationKind(), message.text(MessagePart.DESTINATION));
+        return new ExportedMessage(destination, null, headers(message), properties(message), body(message));
     }
 
-    /** Decodes as a consumer does. Malformed bytes grow as they are replaced, and must still fit into the field. */
+    private static ExportedMessage.Headers headers(EncodedMessage message) {
+        byte[] correlationId = message.has(MessagePart.CORRELATION_ID) ? message.bytes(MessagePart.CORRELATION_ID) : null;
+        String correlationText = correlationId == null || message.isCorrelationIdBytes() ? null : Utf8.decodeExactly(correlationId);
+        String replyTo = header(message, MessagePart.REPLY_TO);
+        return new ExportedMessage.Headers(header(message, MessagePart.MESSAGE_ID), correlationText, correlationId == null || correlationText != null ? null : base64(correlationId), header(message, MessagePart.TYPE), replyTo == null ? null : destination(message.replyToKind(), replyTo), message.hasTimestamp() || message.timestampMs() != 0 ? message.timestampMs() : null, message.expirationMs(), message.deliveryTimeMs(), message.isDelayed(), message.priority(), message.isPersistent());
+    }
+
+    /**
+     * Decodes as a consumer does. Malformed bytes grow as they are replaced, and must still fit into the field.
+     *
+     * @return null if the message has no such header
+     */
     private static String header(EncodedMessage message, MessagePart part) {
-        return Utf8.truncate(Utf8.decode(message.bytes(part)), Protocol.MAX_TEXT_LENGTH);
+        return message.has(part) ? Utf8.truncate(Utf8.decode(message.bytes(part)), Protocol.MAX_TEXT_LENGTH) : null;
     }
 
     private static String destination(int kind, String name) {
         return (kind == DestinationKind.QUEUE.value() ? "queue://" : "topic://") + name;
     }
 
-    private static void putIf(boolean isPresent, Map<String, Object> fields, String name, Object value) {
-        if (isPresent) {
-            fields.put(name, value);
-        }
-    }
-
-    private static void putCorrelationId(Map<String, Object> fields, EncodedMessage message) {
-        if (message.has(MessagePart.CORRELATION_ID)) {
-            byte[] bytes = message.bytes(MessagePart.CORRELATION_ID);
-            String text = message.isCorrelationIdBytes() ? null : Utf8.decodeExactly(bytes);
-            fields.put(text == null ? "correlationIdBytes" : "correlationId", text == null ? base64(bytes) : text);
-        }
-    }
-
-    private static void putProperties(Map<String, Object> fields, EncodedMessage message) {
+    private static ExportedMessage.Properties properties(EncodedMessage message) {
         if (!message.has(MessagePart.PROPERTIES)) {
-            return;
+            return ExportedMessage.Properties.NONE;
         }
         byte[] encoded = message.bytes(MessagePart.PROPERTIES);
         byte[] values = message.propertyValues();
         Map<String, Object> properties = TypedValueExportDecoder.named(values);
         if (properties == null) {
-            fields.put("propertiesBase64", base64(encoded));
-            return;
+            return new ExportedMessage.Properties(null, base64(encoded), null);
         }
-        fields.put("properties", properties);
-        if (values.length < encoded.length) {
-            fields.put("envelope", base64(Arrays.copyOfRange(encoded, values.length, encoded.length)));
-        }
+        String envelope = values.length < encoded.length ? base64(Arrays.copyOfRange(encoded, values.length, encoded.length)) : null;
+        return new ExportedMessage.Properties(properties, null, envelope);
     }
 
-    private static void putBody(Map<String, Object> fields, EncodedMessage message) {
-        int kind = message.bodyKind();
-        BodyKind known = known(kind);
-        boolean isKnown = known != BodyKind.NULL_VAL;
-        fields.put("bodyKind", isKnown ? known.name().toLowerCase(Locale.ROOT) : Integer.toString(kind));
-        if (message.has(MessagePart.BODY)) {
-            putIf(message.isCompressed(), fields, "compressed", true);
-            byte[] plain = message.plainBody();
-            Object body = plain == null ? null : decodeBody(known, plain);
-            fields.put(
-                    body == null ? "bodyBase64" : "body",
-                    body == null ? base64(message.bytes(MessagePart.BODY)) : body);
+    private static ExportedMessage.Body body(EncodedMessage message) {
+        BodyKind known = known(message.bodyKind());
+        String kind = known == BodyKind.NULL_VAL ? Integer.toString(message.bodyKind()) : known.name().toLowerCase(Locale.ROOT);
+        if (!message.has(MessagePart.BODY)) {
+            return new ExportedMessage.Body(kind, false, null, null);
         }
+        byte[] plain = message.plainBody();
+        Object content = plain == null ? null : decodeBody(known, plain);
+        String malformed = content == null ? base64(message.bytes(MessagePart.BODY)) : null;
+        return new ExportedMessage.Body(kind, message.isCompressed(), content, malformed);
     }
 
     /** Returns null if the body is malformed. */

@@ -56,14 +56,14 @@ public final class OfflineMessageReader implements Closeable {
     }
 
     /**
-     * Reads the fields of a message.
+     * Reads a message.
      *
      * @param number selects the message if the record is a batch, or a run of retained messages
      * @param position the position of its record, which is never reused
-     * @return the fields as {@link MessageExportDecoder} returns them; empty if the message fails its checksum; null if the
-     *     record no longer exists because the running broker has compacted its segment
+     * @return {@link ExportedMessage#DAMAGED} if the message fails its checksum; null if the record no longer exists
+     *     because the running broker has compacted its segment
      */
-    public Map<String, Object> message(long number, long position) throws IOException {
+    public ExportedMessage message(long number, long position) throws IOException {
         if (runs.containsKey(position)) {
             return decode(runs.get(position).get(number));
         }
@@ -86,7 +86,7 @@ public final class OfflineMessageReader implements Closeable {
     }
 
     /** Returns an unharmed message of a damaged batch record, otherwise null. */
-    private Map<String, Object> salvage(ByteBuffer record, long number) throws IOException {
+    private ExportedMessage salvage(ByteBuffer record, long number) throws IOException {
         if (record == null) {
             return null;
         }
@@ -117,9 +117,9 @@ public final class OfflineMessageReader implements Closeable {
     }
 
     /** Decodes a message that is in memory, with the same result as {@link #message}. */
-    public Map<String, Object> decode(StoredMessage message) throws IOException {
+    public ExportedMessage decode(StoredMessage message) throws IOException {
         if (!message.isIntact()) {
-            return Map.of();
+            return ExportedMessage.DAMAGED;
         }
         ExternalBody body = message.externalBody();
         try {
@@ -129,7 +129,7 @@ public final class OfflineMessageReader implements Closeable {
         }
     }
 
-    private Map<String, Object> decodeWithBody(StoredMessage head, ExternalBody reference) throws IOException {
+    private ExportedMessage decodeWithBody(StoredMessage head, ExternalBody reference) throws IOException {
         byte[] prefix = reference.prefix(head.buffer(), head.offset(), head.length());
         byte[] whole = Arrays.copyOf(prefix, prefix.length + reference.length());
         StoredBody body = bodies.find(reference.id());
@@ -149,7 +149,7 @@ public final class OfflineMessageReader implements Closeable {
         StoredMessage message = StoredMessage.of(whole);
         return MessageChecksum.matches(reference.checksumWith(prefix), message.buffer(), 0, whole.length)
                 ? MessageExportDecoder.read(message.decode())
-                : Map.of();
+                : ExportedMessage.DAMAGED;
     }
 
     private ByteBuffer readChunk(JournalSegment segment, long position) throws IOException {

@@ -1,6 +1,6 @@
 package io.epona.tools.transfer;
 
-import java.util.Map;
+import io.epona.protocol.row.Row;
 
 /** A destination, durable subscription or schedule, without messages. */
 public sealed interface BrokerDefinition
@@ -11,6 +11,6 @@ public sealed interface BrokerDefinition
     /** Its identity, as {@code key=value} pairs for messages. */
     String describe();
 
-    /** Its JSON fields. */
-    Map<String, Object> fields();
+    /** Its form in a definitions file and in an export. */
+    Row row();
 }

@@ -80,9 +80,11 @@ public final class DefinitionsPlan {
             steps.add(new Step(Action.CREATE, wanted, List.of()));
             return;
         }
-        Set<String> names = new LinkedHashSet<>(wanted.fields().keySet());
-        names.addAll(current.fields().keySet());
-        add(wanted, differences(names, current.fields(), wanted.fields()), mayUpdate);
+        Map<String, Object> currentFields = current.row().toMap();
+Map<String, Object> wantedFields = wanted.row().toMap();
+Set<String> names = new LinkedHashSet<>(wantedFields.keySet());
+        names.addAll(currentFields.keySet());
+        add(wanted, differences(names, currentFields, wantedFields), mayUpdate);
     }
 
     private static List<Difference> differences(Set<String> names, Map<String, ?> current, Map<String, ?> wanted) {

@@ -1,11 +1,14 @@
 package io.epona.tools.transfer;
 
+import static io.epona.protocol.row.Column.Omit.IF_EMPTY;
+
 import io.epona.broker.destination.policy.DeadLetterRoutes;
 import io.epona.broker.destination.policy.RouteTable;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.settings.DeliveryPolicy;
 import io.epona.broker.settings.DestinationProperties;
-import java.util.LinkedHashMap;
+import io.epona.protocol.row.Column;
+import io.epona.protocol.row.Row;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -46,12 +49,9 @@ public record DestinationDefinition(DestinationUri uri, SortedMap<String, String
     }
 
     @Override
-    public Map<String, Object> fields() {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("destination", uri.toString());
-        if (!properties.isEmpty()) {
-            fields.put("properties", properties);
-        }
-        return fields;
+    public Row row() {
+        return new Columns(uri.toString(), properties);
     }
+
+    private record Columns(String destination, @Column(omit = IF_EMPTY) Map<String, String> properties) implements Row {}
 }

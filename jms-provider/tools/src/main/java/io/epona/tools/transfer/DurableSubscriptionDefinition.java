@@ -1,12 +1,15 @@
 package io.epona.tools.transfer;
 
+import static io.epona.protocol.row.Column.Omit.IF_EMPTY;
+import static io.epona.protocol.row.Column.Omit.IF_NULL;
+
 import io.epona.broker.destination.DurableSubscription;
 import io.epona.broker.destination.SelectorTextParser;
 import io.epona.broker.destination.SubscriptionDefinition;
 import io.epona.broker.destination.SubscriptionKey;
 import io.epona.broker.runtime.RequestRejectedException;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import io.epona.protocol.row.Column;
+import io.epona.protocol.row.Row;
 
 /**
  * A durable subscription.
@@ -66,20 +69,14 @@ public record DurableSubscriptionDefinition(
     }
 
     @Override
-    public Map<String, Object> fields() {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("topic", topic.toString());
-        fields.put("clientId", key.clientId());
-        fields.put("name", key.name());
-        if (!selector.isEmpty()) {
-            fields.put("selector", selector);
-        }
-        if (isShared) {
-            fields.put("shared", true);
-        }
-        if (isNoLocal) {
-            fields.put("noLocal", true);
-        }
-        return fields;
+    public Row row() {
+        return rowWithin(null);
     }
+
+    /** Omits the topic if it is the destination of the enclosing message. */
+    Columns rowWithin(DestinationUri destination) {
+        return new Columns(topic.equals(destination) ? null : topic.toString(), key.clientId(), key.name(), selector, isShared, isNoLocal);
+    }
+
+    record Columns(@Column(omit = IF_NULL) String topic, String clientId, String name, @Column(omit = IF_EMPTY) String selector, @Column(value = "shared", omit = IF_EMPTY) boolean isShared, @Column(value = "noLocal", omit = IF_EMPTY) boolean isNoLocal) implements Row {}
 }

@@ -10,6 +10,9 @@ import io.epona.broker.storage.archive.HistoryGaps;
 import io.epona.broker.storage.effect.ConnectionId;
 import io.epona.broker.transaction.xa.XaOutcomeTable;
 import io.epona.protocol.BranchXid;
+import io.epona.protocol.row.Column;
+import io.epona.protocol.row.Inline;
+import io.epona.protocol.row.Row;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -35,10 +38,27 @@ public final class ExportedBrokerState {
     private ExportedShard shard;
 
     /** How far a subscription has read its topic's history, as a message number. */
-    public record CatchUp(QueueReference subscription, SubscriptionCatchUpProgress progress, long number) {}
+    public record CatchUp(QueueReference subscription, SubscriptionCatchUpProgress progress, long number) {
+        private record Columns(@Inline QueueReference.Columns subscription, String progress, long number) implements Row {}
+
+        Row row() {
+            return new Columns(subscription.row(), progress.name(), number);
+        }
+    }
 
     /** A connection that may have unacknowledged messages of a queue, and may resume. */
-    public record AttachedConsumer(ConnectionId connection, QueueReference queue) {}
+    public record AttachedConsumer(ConnectionId connection, QueueReference queue) {
+        private record Columns(@Inline QueueReference.Columns queue, String connection) implements Row {}
+
+        Row row() {
+            return new Columns(queue.row(), connection.toString());
+        }
+    }
+
+    private record ScheduleProgress(String name, long firedUntil) implements Row {}
+
+    /** A line of an export that is not a message. */
+    public record Entry(@Column(RECORD) String kind, @Inline Row fields) implements Row {}
 
     /** Creates an empty state. */
     public ExportedBrokerState() {
@@ -132,47 +152,27 @@ public final class ExportedBrokerState {
     }
 
     /** The entries of the definitions, which precede the messages. */
-    public List<Map<String, Object>> definitionEntries() {
-        List<Map<String, Object>> entries = new ArrayList<>();
+    public List<Entry> definitionEntries() {
+        List<Entry> entries = new ArrayList<>();
         for (String kind : BrokerDefinitions.KINDS) {
-            definitions.ofKind(kind).forEach(definition -> entries.add(entry(kind, definition.fields())));
+            definitions.ofKind(kind).forEach(definition -> entries.add(new Entry(kind, definition.row())));
         }
         return entries;
     }
 
     /** All other entries, which follow the messages. */
-    public List<Map<String, Object>> progressEntries() {
-        List<Map<String, Object>> entries = new ArrayList<>();
+    public List<Entry> progressEntries() {
+        List<Entry> entries = new ArrayList<>();
         if (shard != null) {
-            entries.add(entry("shard", shard.fields()));
+            entries.add(new Entry("shard", shard.row()));
         }
-        branches.values().forEach(branch -> entries.add(entry("branch", branch.fields())));
-        outcomes.forEach(outcome -> entries.add(entry("outcome", outcome.fields())));
-        firedUntilMs.forEach((name, untilMs) -> {
-            Map<String, Object> entry = entry("scheduleProgress", Map.of("name", name));
-            entry.put("firedUntil", untilMs);
-            entries.add(entry);
-        });
-        for (CatchUp catchUp : catchUps) {
-            Map<String, Object> entry = entry("catchUp", catchUp.subscription().fields());
-            entry.put("progress", catchUp.progress().name());
-            entry.put("number", catchUp.number());
-            entries.add(entry);
-        }
-        producers.forEach(producer -> entries.add(entry("producer", producer.fields())));
-        for (AttachedConsumer consumer : consumers) {
-            Map<String, Object> entry = entry("consumer", consumer.queue().fields());
-            entry.put("connection", consumer.connection().toString());
-            entries.add(entry);
-        }
+        branches.values().forEach(branch -> entries.add(new Entry("branch", branch.row())));
+        outcomes.forEach(outcome -> entries.add(new Entry("outcome", outcome.row())));
+        firedUntilMs.forEach((name, untilMs) -> entries.add(new Entry("scheduleProgress", new ScheduleProgress(name, untilMs))));
+        catchUps.forEach(catchUp -> entries.add(new Entry("catchUp", catchUp.row())));
+        producers.forEach(producer -> entries.add(new Entry("producer", producer.row())));
+        consumers.forEach(consumer -> entries.add(new Entry("consumer", consumer.row())));
         return entries;
-    }
-
-    private static Map<String, Object> entry(String record, Map<String, Object> fields) {
-        Map<String, Object> entry = new LinkedHashMap<>();
-        entry.put(RECORD, record);
-        entry.putAll(fields);
-        return entry;
     }
 
     /** Null unless this is the complete export of a shard. */

@@ -4,6 +4,7 @@ import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.transaction.large.LargeTransaction;
 import io.epona.broker.transaction.large.LargeTransactionIterator;
+import io.epona.tools.inspect.ExportedMessage;
 import io.epona.tools.inspect.OfflineMessageReader;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -98,38 +99,34 @@ public final class ExportedMessageIterator {
      * Reads the current message. It has several entries if a seek has given a subscription a copy, which is marked as
      * replayed. The original comes first.
      *
-     * @return an entry is empty if the message fails its checksum; null if the running broker has relocated it
+     * @return an entry is damaged if the message fails its checksum; null if the running broker has relocated it
      */
-    public List<Map<String, Object>> read(OfflineMessageReader reader) throws IOException {
-        Map<Long, Map<String, Object>> byPosition = new HashMap<>();
-        Map<Map<String, Object>, List<QueueEntry>> byContent = new LinkedHashMap<>();
+    public List<ExportedMessage> read(OfflineMessageReader reader) throws IOException {
+        Map<Long, ExportedMessage> byPosition = new HashMap<>();
+        Map<ExportedMessage, List<QueueEntry>> byContent = new LinkedHashMap<>();
         for (QueueEntry entry : entries) {
             if (!byPosition.containsKey(entry.position())) {
                 byPosition.put(entry.position(), reader.message(number, entry.position()));
             }
-            Map<String, Object> message = byPosition.get(entry.position());
+            ExportedMessage message = byPosition.get(entry.position());
             if (message == null) {
                 return null;
             }
             byContent.computeIfAbsent(message, key -> new ArrayList<>()).add(entry);
         }
-        List<Map<String, Object>> exported = new ArrayList<>();
+        List<ExportedMessage> exported = new ArrayList<>();
         byContent.entrySet().stream()
-                .sorted(Comparator.comparingInt(each -> propertyCount(each.getKey())))
+                .sorted(Comparator.comparingInt(each -> each.getKey().isDamaged() ? 0 : each.getKey().properties().count()))
                 .forEach(each -> add(each.getKey(), each.getValue(), exported));
         return exported;
     }
 
-    private static int propertyCount(Map<String, Object> message) {
-        return message.get("properties") instanceof Map<?, ?> properties ? properties.size() : 0;
-    }
-
-    private void add(Map<String, Object> message, List<QueueEntry> holders, List<Map<String, Object>> exported) {
-        if (message.isEmpty()) {
+    private void add(ExportedMessage message, List<QueueEntry> holders, List<ExportedMessage> exported) {
+        if (message.isDamaged()) {
             exported.add(message);
             return;
         }
-        DestinationUri sentTo = DestinationUri.parse((String) message.get("destination"));
+        DestinationUri sentTo = DestinationUri.parse(message.destination());
         Map<DestinationUri, List<QueueEntry>> byDestination = new TreeMap<>();
         for (QueueEntry holder : holders) {
             DestinationUri destination = source.destinationOf(holder.queue(), sentTo);
@@ -150,54 +147,29 @@ public final class ExportedMessageIterator {
         }
     }
 
-    private Map<String, Object> entry(
-            DestinationUri destination, List<QueueEntry> holders, Map<String, Object> message) {
-        Map<String, Object> entry = new LinkedHashMap<>();
-        DestinationUri sentTo = DestinationUri.parse((String) message.get("destination"));
-        long sentDueMs = message.containsKey("delayed") ? (Long) message.getOrDefault("deliveryTime", 0L) : 0;
-        entry.put("destination", destination.toString());
-        entry.put("number", number);
-        if (holders.isEmpty()) {
-            entry.put("consumed", true);
-        } else if (destination.isQueue()) {
-            putDeliveryState(entry, holders.get(0), sentDueMs);
-        } else {
-            entry.put("subscriptions", subscriptions(destination, sentTo, holders, sentDueMs));
-        }
+    private ExportedMessage entry(DestinationUri destination, List<QueueEntry> holders, ExportedMessage message) {
+        DestinationUri sentTo = DestinationUri.parse(message.destination());
+        long sentDueMs = message.headers().isDelayed() ? message.headers().deliveryTime() : 0;
+        boolean isQueued = !holders.isEmpty();
         long rescheduledMs = retained.rescheduledMs(number);
-        if (rescheduledMs >= 0) {
-            entry.put("rescheduled", rescheduledMs);
-        }
-        if (!destination.equals(sentTo)) {
-            entry.put("jmsDestination", sentTo.toString());
-        }
-        message.forEach(entry::putIfAbsent);
-        return entry;
+        QueuedMessageState state = new QueuedMessageState(number, !isQueued, isQueued && destination.isQueue() ? delivery(holders.get(0), sentDueMs) : null, isQueued && !destination.isQueue() ? subscriptions(destination, sentTo, holders, sentDueMs) : null, rescheduledMs < 0 ? null : rescheduledMs, destination.equals(sentTo) ? null : sentTo.toString());
+        return message.with(destination.toString(), state);
     }
 
-    private List<Map<String, Object>> subscriptions(
-            DestinationUri destination, DestinationUri sentTo, List<QueueEntry> holders, long sentDueMs) {
-        List<Map<String, Object>> subscriptions = new ArrayList<>();
+    private List<QueuedMessageState.Subscription> subscriptions(DestinationUri destination, DestinationUri sentTo, List<QueueEntry> holders, long sentDueMs) {
+        List<QueuedMessageState.Subscription> subscriptions = new ArrayList<>();
         for (QueueEntry holder : holders) {
             DurableSubscriptionDefinition subscription = source.subscriptionOf(holder.queue(), sentTo);
             if (subscription != null) {
-                Map<String, Object> fields = subscription.fields();
-                fields.remove("topic", destination.toString());
-                putDeliveryState(fields, holder, sentDueMs);
-                subscriptions.add(fields);
+                subscriptions.add(new QueuedMessageState.Subscription(subscription.rowWithin(destination), delivery(holder, sentDueMs)));
             }
         }
-        subscriptions.sort(Comparator.comparing((Map<String, Object> each) -> (String) each.get("clientId"))
-                .thenComparing(each -> (String) each.get("name")));
+        subscriptions.sort(QueuedMessageState.Subscription.ORDER);
         return subscriptions;
     }
 
-    private void putDeliveryState(Map<String, Object> fields, QueueEntry holder, long sentDueMs) {
-        if (holder.deliveryCount() > 0) {
-            fields.put("deliveryCount", (long) holder.deliveryCount());
-        }
-        if (holder.dueMs() != (sentDueMs > nowMs ? sentDueMs : 0)) {
-            fields.put("dueTime", holder.dueMs());
-        }
+    private QueuedMessageState.Delivery delivery(QueueEntry holder, long sentDueMs) {
+        boolean isAsSent = holder.dueMs() == (sentDueMs > nowMs ? sentDueMs : 0);
+        return new QueuedMessageState.Delivery(holder.deliveryCount(), isAsSent ? null : holder.dueMs());
     }
 }

@@ -1,9 +1,12 @@
 package io.epona.tools.transfer;
 
+import static io.epona.protocol.row.Column.Omit.IF_EMPTY;
+
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.row.Column;
+import io.epona.protocol.row.Row;
 import java.util.ArrayList;
 import java.util.HexFormat;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -25,16 +28,13 @@ public record ExportedProducer(long id, long sequence, Map<Long, ErrorCode> reje
                 ImportedFields.parseId("id", fields.requiredText("id")), fields.number("sequence", 0), rejections);
     }
 
-    Map<String, Object> fields() {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("id", HexFormat.of().toHexDigits(id));
-        fields.put("sequence", sequence);
-        List<Object> rejected = new ArrayList<>();
-        rejections.forEach(
-                (number, code) -> rejected.add(new TreeMap<>(Map.of("sequence", number, "code", code.number()))));
-        if (!rejected.isEmpty()) {
-            fields.put("rejected", rejected);
-        }
-        return fields;
+    Row row() {
+        List<Rejection> rejected = new ArrayList<>();
+        rejections.forEach((number, code) -> rejected.add(new Rejection(code.number(), number)));
+        return new Columns(HexFormat.of().toHexDigits(id), sequence, rejected);
     }
+
+    private record Columns(String id, long sequence, @Column(omit = IF_EMPTY) List<Rejection> rejected) implements Row {}
+
+    private record Rejection(int code, long sequence) implements Row {}
 }

@@ -1,9 +1,8 @@
 package io.epona.tools.transfer;
 
+import io.epona.protocol.row.Row;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.ShardSets;
-import java.util.LinkedHashMap;
-import java.util.Map;
 
 /** Which shard of which deployment the exported broker is. */
 public record ExportedShard(int shard, ShardMap map) {
@@ -18,12 +17,11 @@ public record ExportedShard(int shard, ShardMap map) {
         }
     }
 
-    Map<String, Object> fields() {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("shard", shard);
-        fields.put("map", map.toString());
-        return fields;
+    Row row() {
+        return new Columns(shard, map.toString());
     }
+
+    private record Columns(int shard, String map) implements Row {}
 
     /** Reads the set of shards of a cross-shard transaction; 0 for any other. */
     static int readShards(ImportedFields fields) throws InvalidImportException {
@@ -35,11 +33,5 @@ public record ExportedShard(int shard, ShardMap map) {
             shards |= ShardSets.of((int) shard);
         }
         return shards;
-    }
-
-    static void putShards(Map<String, Object> fields, int shards) {
-        if (shards != 0) {
-            fields.put(SHARDS, ShardSets.list(shards));
-        }
     }
 }

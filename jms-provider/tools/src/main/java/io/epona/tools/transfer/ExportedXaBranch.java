@@ -1,9 +1,15 @@
 package io.epona.tools.transfer;
 
+import static io.epona.protocol.row.Column.Omit.IF_EMPTY;
+
 import io.epona.broker.storage.effect.XaBranchRecordEncoder.BranchOrigin;
 import io.epona.broker.transaction.xa.XaBranch;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.row.Column;
+import io.epona.protocol.row.Inline;
+import io.epona.protocol.row.Row;
+import io.epona.protocol.shard.ShardSets;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -61,23 +67,13 @@ public record ExportedXaBranch(
                 ExportedShard.readShards(fields));
     }
 
-    Map<String, Object> fields() {
-        List<Object> queues = new ArrayList<>();
-        consumed.forEach((queue, numbers) -> {
-            Map<String, Object> locked = queue.fields();
-            locked.put("numbers", numbers);
-            queues.add(locked);
-        });
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("xid", xid.toString());
-        fields.put("clientId", origin.clientId());
-        fields.put("connection", origin.connection().toString());
-        fields.put("started", origin.startedMs());
-        fields.put("prepared", preparedMs);
-        fields.put(
-                "producers", producers.stream().map(HexFormat.of()::toHexDigits).toList());
-        fields.put("consumed", queues);
-        ExportedShard.putShards(fields, shards);
-        return fields;
+    Row row() {
+        List<Locked> queues = new ArrayList<>();
+        consumed.forEach((queue, numbers) -> queues.add(new Locked(queue.row(), numbers)));
+        return new Columns(xid.toString(), origin.clientId(), origin.connection().toString(), origin.startedMs(), preparedMs, producers.stream().map(HexFormat.of()::toHexDigits).toList(), queues, ShardSets.list(shards));
     }
+
+    private record Columns(String xid, String clientId, String connection, long started, long prepared, List<String> producers, List<Locked> consumed, @Column(omit = IF_EMPTY) List<Integer> shards) implements Row {}
+
+    private record Locked(@Inline QueueReference.Columns queue, List<Long> numbers) implements Row {}
 }

@@ -1,9 +1,13 @@
 package io.epona.tools.transfer;
 
+import static io.epona.protocol.row.Column.Omit.IF_EMPTY;
+
 import io.epona.broker.effects.BranchOutcome;
 import io.epona.protocol.BranchXid;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import io.epona.protocol.row.Column;
+import io.epona.protocol.row.Row;
+import io.epona.protocol.shard.ShardSets;
+import java.util.List;
 import java.util.stream.Stream;
 
 /**
@@ -27,12 +31,9 @@ public record ExportedXaOutcome(BranchXid xid, BranchOutcome outcome, long compl
         return outcome == BranchOutcome.HEURISTICALLY_COMMITTED || outcome == BranchOutcome.HEURISTICALLY_ROLLED_BACK;
     }
 
-    Map<String, Object> fields() {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("xid", xid.toString());
-        fields.put("outcome", outcome.name());
-        fields.put("completed", completedMs);
-        ExportedShard.putShards(fields, shards);
-        return fields;
+    Row row() {
+        return new Columns(xid.toString(), outcome.name(), completedMs, ShardSets.list(shards));
     }
+
+    private record Columns(String xid, String outcome, long completed, @Column(omit = IF_EMPTY) List<Integer> shards) implements Row {}
 }

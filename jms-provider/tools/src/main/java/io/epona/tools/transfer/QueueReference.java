@@ -1,12 +1,14 @@
 package io.epona.tools.transfer;
 
+import static io.epona.protocol.row.Column.Omit.IF_NULL;
+
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.DurableSubscription;
 import io.epona.broker.destination.SubscriptionKey;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueName;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import io.epona.protocol.row.Column;
+import io.epona.protocol.row.Row;
 
 /**
  * Names a queue or a durable subscription in an export.
@@ -27,15 +29,11 @@ public record QueueReference(DestinationUri destination, SubscriptionKey subscri
         return new QueueReference(destination, destination.isQueue() ? null : fields.subscriptionKey());
     }
 
-    Map<String, Object> fields() {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("destination", destination.toString());
-        if (subscription != null) {
-            fields.put("clientId", subscription.clientId());
-            fields.put("name", subscription.name());
-        }
-        return fields;
+    Columns row() {
+        return subscription == null ? new Columns(destination.toString(), null, null) : new Columns(destination.toString(), subscription.clientId(), subscription.name());
     }
+
+    record Columns(String destination, @Column(omit = IF_NULL) String clientId, @Column(omit = IF_NULL) String name) implements Row {}
 
     /** @return null if the broker has no such queue or subscription */
     public MessageQueue find(DestinationRegistry destinations) {

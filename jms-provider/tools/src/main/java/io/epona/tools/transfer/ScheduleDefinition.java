@@ -1,12 +1,15 @@
 package io.epona.tools.transfer;
 
+import static io.epona.protocol.row.Column.Omit.IF_EMPTY;
+
 import io.epona.broker.destination.schedule.CronExpression;
 import io.epona.broker.destination.schedule.CronSchedule;
 import io.epona.broker.destination.schedule.ScheduleSizeValidator;
 import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.protocol.row.Column;
+import io.epona.protocol.row.Row;
 import java.time.DateTimeException;
 import java.time.ZoneId;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -67,16 +70,9 @@ public record ScheduleDefinition(
     }
 
     @Override
-    public Map<String, Object> fields() {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("name", name);
-        fields.put("cron", cron);
-        fields.put("zone", zone.getId());
-        fields.put("destination", destination.toString());
-        fields.put("body", body);
-        if (!properties.isEmpty()) {
-            fields.put("properties", properties);
-        }
-        return fields;
+    public Row row() {
+        return new Columns(name, cron, zone.getId(), destination.toString(), body, properties);
     }
+
+    private record Columns(String name, String cron, String zone, String destination, String body, @Column(omit = IF_EMPTY) Map<String, String> properties) implements Row {}
 }

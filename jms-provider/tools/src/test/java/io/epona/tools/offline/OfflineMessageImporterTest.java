@@ -167,10 +167,10 @@ class OfflineMessageImporterTest {
         try (OfflineMessageReader fetch = new OfflineMessageReader(
                 directory, segments, new OfflineBrokerState().state().bodies())) {
             assertEquals(
-                    "text", fetch.message(0, content.positionOf(NOW_US + 1)).get("body"));
+                    "text", fetch.message(0, content.positionOf(NOW_US + 1)).body().content());
             assertEquals(
                     "queue://orders",
-                    fetch.message(0, content.positionOf(NOW_US + 2)).get("destination"));
+                    fetch.message(0, content.positionOf(NOW_US + 2)).destination());
         }
         Files.delete(directory.resolve(segments.get(0).file()));
         try (OfflineMessageReader fetch = new OfflineMessageReader(
