@@ -100,7 +100,7 @@ public final class BackupCommand implements Callable<Integer> {
             }
             BackupWriter writer = new BackupWriter(FileSystemDirectory.withPrivateFiles(directory), source, printer);
             BackupSummary summary = writer.run();
-            return printer.finish("backup is complete", summary, new BackupResult.Copied( writer.transferredLength()));
+            return printer.finish("backup is complete", summary, new BackupResult.Copied(writer.transferredLength()));
         }
     }
 
@@ -112,7 +112,7 @@ public final class BackupCommand implements Callable<Integer> {
             return printer.finish(
                     "backup is complete",
                     writer.run(printer),
-                    shard -> new BackupResult.Copied( writer.transferredLength(shard)));
+                    shard -> new BackupResult.Copied(writer.transferredLength(shard)));
         }
     }
 

@@ -99,6 +99,8 @@ final class BackupProgressPrinter implements BackupProgress {
             }
         }
         out.flush();
-        return results.stream().allMatch(result -> result.findings().isEmpty()) ? CliExitCode.OK : CliExitCode.INCOMPLETE;
+        return results.stream().allMatch(result -> result.findings().isEmpty())
+                ? CliExitCode.OK
+                : CliExitCode.INCOMPLETE;
     }
 }

@@ -21,12 +21,20 @@ record BackupResult(@Inline Figures figures, List<String> findings) implements R
      * @param shard null unless the output lists several shards
      * @param work {@link Copied} or {@link Restored}; null if the backup was only verified
      */
-    record Figures(@Column(omit = IF_NULL) Integer shard, String origin, String time, long messages, long bytes, @Inline Row work) implements Row {}
+    record Figures(
+            @Column(omit = IF_NULL) Integer shard,
+            String origin,
+            String time,
+            long messages,
+            long bytes,
+            @Inline Row work)
+            implements Row {}
 
     record Copied(long copiedBytes) implements Row {}
 
     /** @param shard null unless the backup has shards */
-    record Restored(String directory, @Column(omit = IF_NULL) Integer shard) implements Row {}
+    record Restored(
+            String directory, @Column(omit = IF_NULL) Integer shard) implements Row {}
 
     /** The output for all shards. */
     record Shards(List<BackupResult> shards) implements Row {}
@@ -35,11 +43,21 @@ record BackupResult(@Inline Figures figures, List<String> findings) implements R
     record Failure(String error) implements Row {}
 
     static BackupResult of(Integer shard, BackupSummary summary, Row work) {
-        return new BackupResult(new Figures(shard, summary.origin(), summary.time().toString(), summary.messageCount(), summary.length(), work), summary.findings());
+        return new BackupResult(
+                new Figures(
+                        shard,
+                        summary.origin(),
+                        summary.time().toString(),
+                        summary.messageCount(),
+                        summary.length(),
+                        work),
+                summary.findings());
     }
 
     /** Unlike in other commands' output, values are not quoted. */
     String line(String outcome) {
-        return figures.toMap().entrySet().stream().map(column -> column.getKey() + "=" + column.getValue()).collect(Collectors.joining(" ", outcome + ": ", ""));
+        return figures.toMap().entrySet().stream()
+                .map(column -> column.getKey() + "=" + column.getValue())
+                .collect(Collectors.joining(" ", outcome + ": ", ""));
     }
 }

@@ -83,7 +83,9 @@ public final class RestoreCommand implements Callable<Integer> {
                 return restoreShard(ShardedBackup.open(backup), printer);
             }
             return printer.finish(
-                    "restored", DataDirectoryRestore.run(backup, data, printer), new BackupResult.Restored(data.toString(), null));
+                    "restored",
+                    DataDirectoryRestore.run(backup, data, printer),
+                    new BackupResult.Restored(data.toString(), null));
         } catch (IOException e) {
             printer.onFailure(e);
             throw e;

@@ -54,7 +54,7 @@ final class ClusterCanStopCommand implements Callable<Integer> {
         try (PrintWriter out = options.output()) {
             if (options.isJson()) {
                 String reloadError = view.members().get(node).reloadError();
-out.println(JsonWriter.of(new Result(node, canStop, remaining, view.quorum(), reloadError)));
+                out.println(JsonWriter.of(new Result(node, canStop, remaining, view.quorum(), reloadError)));
             } else {
                 out.println("node " + node + verdict(view) + ": remaining=" + remaining + " quorum=" + view.quorum());
                 ClusterHealthFindings.in(view).forEach(finding -> out.println(finding.line()));

@@ -79,9 +79,22 @@ final class ClusterInspectCommand implements Callable<Integer> {
         return files.clusterId() == 0 ? "" : HexFormat.of().toHexDigits(files.clusterId());
     }
 
-    private record NodeRow(BatchRow committed, List<RangeRow> raftLog, BatchRow last, String clusterId, String directory, List<String> problems) implements Row {
+    private record NodeRow(
+            BatchRow committed,
+            List<RangeRow> raftLog,
+            BatchRow last,
+            String clusterId,
+            String directory,
+            List<String> problems)
+            implements Row {
         static NodeRow of(NodeInspection files) {
-            return new NodeRow(BatchRow.of(files.committed()), files.raftLog().stream().map(RangeRow::of).toList(), BatchRow.of(files.last()), clusterIdOf(files), files.directory().toString(), files.problems());
+            return new NodeRow(
+                    BatchRow.of(files.committed()),
+                    files.raftLog().stream().map(RangeRow::of).toList(),
+                    BatchRow.of(files.last()),
+                    clusterIdOf(files),
+                    files.directory().toString(),
+                    files.problems());
         }
     }
 

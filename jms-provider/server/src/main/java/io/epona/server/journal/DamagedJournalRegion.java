@@ -61,6 +61,12 @@ final class DamagedJournalRegion {
      * @param missing the file names of missing segments
      */
     DamagedRegionRow row(JournalContentSummary content, Set<String> missing) {
-        return new DamagedRegionRow(DamageRow.of(damage, missing), lastNumberBefore, firstNumberAfter == 0 ? null : firstNumberAfter, lostCount, !isUnknown, lost.stream().map(record -> record.row(content)).toList());
+        return new DamagedRegionRow(
+                DamageRow.of(damage, missing),
+                lastNumberBefore,
+                firstNumberAfter == 0 ? null : firstNumberAfter,
+                lostCount,
+                !isUnknown,
+                lost.stream().map(record -> record.row(content)).toList());
     }
 }

@@ -11,11 +11,19 @@ import java.util.List;
  * @param firstMessageBehind null if no message follows
  * @param lost the first of the lost records
  */
-record DamagedRegionRow(@Inline DamageRow damage, long lastMessageBefore, Long firstMessageBehind, int lostRecords, boolean isContentKnown, List<LostRecordRow> lost) implements Row {
+record DamagedRegionRow(
+        @Inline DamageRow damage,
+        long lastMessageBefore,
+        Long firstMessageBehind,
+        int lostRecords,
+        boolean isContentKnown,
+        List<LostRecordRow> lost)
+        implements Row {
     List<String> lines() {
         List<String> lines = new ArrayList<>();
         lines.add(damage.line());
-        lines.add("  neighbouring messages: lastBefore=" + lastMessageBefore + " firstBehind=" + (firstMessageBehind == null ? "none" : firstMessageBehind));
+        lines.add("  neighbouring messages: lastBefore=" + lastMessageBefore + " firstBehind="
+                + (firstMessageBehind == null ? "none" : firstMessageBehind));
         lost.forEach(record -> lines.add(record.line()));
         if (lostRecords > lost.size()) {
             lines.add("  and " + (lostRecords - lost.size()) + " more records");

@@ -172,7 +172,13 @@ final class ExportFileImporter {
     }
 
     Summary summary() {
-        return new Summary(failure == null, target == null ? 0 : target.confirmedCount(), target == null ? 0 : target.skippedCount(), List.copyOf(survey.unknownFields()), failedLine(), failure == null ? null : CommandErrorReporter.cause(failure));
+        return new Summary(
+                failure == null,
+                target == null ? 0 : target.confirmedCount(),
+                target == null ? 0 : target.skippedCount(),
+                List.copyOf(survey.unknownFields()),
+                failedLine(),
+                failure == null ? null : CommandErrorReporter.cause(failure));
     }
 
     /**
@@ -181,7 +187,14 @@ final class ExportFileImporter {
      * @param line null if no line is at fault
      * @param problem null if the import succeeded
      */
-    record Summary(@Column("ok") boolean isOk, long imported, long leftOut, List<String> unknownFields, Long line, String problem) implements Row {}
+    record Summary(
+            @Column("ok") boolean isOk,
+            long imported,
+            long leftOut,
+            List<String> unknownFields,
+            Long line,
+            String problem)
+            implements Row {}
 
     /** The import ran to its end, but the target has not kept everything. */
     private static final class LossException extends Exception {

@@ -77,7 +77,7 @@ final class JournalExport {
         }
         if (!filter.isMessagesOnly()) {
             ExportFile.End end = new ExportFile.End(progress.count(), isIntact && !hasOmissions);
-printLine(new ExportedBrokerState.Entry(ExportFile.END, end));
+            printLine(new ExportedBrokerState.Entry(ExportFile.END, end));
         }
         progress.finish();
         if (omittedEnvelopeCount > 0) {

@@ -80,7 +80,8 @@ final class JournalExportScan implements JournalVisitor, Closeable {
         all.addAll(damages);
         all.stream()
                 .limit(SHOWN_LIMIT)
-                .forEach(damage -> err.println(DamageRow.of(damage, journal.missing()).line()));
+                .forEach(damage ->
+                        err.println(DamageRow.of(damage, journal.missing()).line()));
         if (!all.isEmpty()) {
             err.println("damaged: places=" + all.size()
                     + "; the export may lack messages, or include removed ones;"

@@ -15,16 +15,49 @@ import java.util.List;
  * @param segments the damage to whole segments
  * @param tornTail null if there is none
  */
-record JournalRepairReport(@Column("ok") boolean isOk, String copy, @Inline Counts counts, boolean isLossKnown, List<DamageRow> segments, List<DamagedRegionRow> damage, List<String> notes, String tornTail) implements Row {
-    record Counts(long records, long liveMessages, @Column("damagedPlaces") int damageCount, long lostMessages, long returningMessages) implements Row {}
+record JournalRepairReport(
+        @Column("ok") boolean isOk,
+        String copy,
+        @Inline Counts counts,
+        boolean isLossKnown,
+        List<DamageRow> segments,
+        List<DamagedRegionRow> damage,
+        List<String> notes,
+        String tornTail)
+        implements Row {
+    record Counts(
+            long records,
+            long liveMessages,
+            @Column("damagedPlaces") int damageCount,
+            long lostMessages,
+            long returningMessages)
+            implements Row {}
 
     static JournalRepairReport of(JournalRepair repair, Path target) {
         JournalContentSummary content = repair.verification().content();
         List<DamagedJournalRegion> findings = repair.verification().findings();
-        List<LostJournalRecord> lost = findings.stream().flatMap(region -> region.lost().stream()).toList();
-        List<DamagedRegionRow> damage = findings.stream().map(region -> region.row(content, repair.missing())).toList();
-        Counts counts = new Counts(repair.copiedCount(), repair.liveCount(), findings.size(), lost.stream().filter(record -> record.losesMessage(content)).count(), lost.stream().mapToLong(record -> record.reappearingMessages(content).size()).sum());
-        return new JournalRepairReport(!repair.isDamaged(), target.toString(), counts, damage.stream().allMatch(DamagedRegionRow::isContentKnown), repair.segmentDamages().stream().map(DamageRow::of).toList(), damage, repair.notes(), repair.tornTail());
+        List<LostJournalRecord> lost =
+                findings.stream().flatMap(region -> region.lost().stream()).toList();
+        List<DamagedRegionRow> damage = findings.stream()
+                .map(region -> region.row(content, repair.missing()))
+                .toList();
+        Counts counts = new Counts(
+                repair.copiedCount(),
+                repair.liveCount(),
+                findings.size(),
+                lost.stream().filter(record -> record.losesMessage(content)).count(),
+                lost.stream()
+                        .mapToLong(record -> record.reappearingMessages(content).size())
+                        .sum());
+        return new JournalRepairReport(
+                !repair.isDamaged(),
+                target.toString(),
+                counts,
+                damage.stream().allMatch(DamagedRegionRow::isContentKnown),
+                repair.segmentDamages().stream().map(DamageRow::of).toList(),
+                damage,
+                repair.notes(),
+                repair.tornTail());
     }
 
     List<String> lines() {

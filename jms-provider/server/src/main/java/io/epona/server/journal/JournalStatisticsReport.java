@@ -20,11 +20,32 @@ import java.util.Map;
  *
  * @param checkpoint null if there is none
  */
-record JournalStatisticsReport(@Inline Log log, @Inline Content content, Map<String, TypeTotals> types, List<QueueTotals> queues, @Column("damagedPlaces") int damageCount, CheckpointRow checkpoint, JournalEndRow end) implements Row {
+record JournalStatisticsReport(
+        @Inline Log log,
+        @Inline Content content,
+        Map<String, TypeTotals> types,
+        List<QueueTotals> queues,
+        @Column("damagedPlaces") int damageCount,
+        CheckpointRow checkpoint,
+        JournalEndRow end)
+        implements Row {
     /** The timestamps are null if the log has no records. */
-    record Log(int segments, long segmentsLength, long records, long recordsLength, Long firstTimestampMs, Long lastTimestampMs) implements Row {
+    record Log(
+            int segments,
+            long segmentsLength,
+            long records,
+            long recordsLength,
+            Long firstTimestampMs,
+            Long lastTimestampMs)
+            implements Row {
         static Log of(List<JournalSegment> segments, JournalStatistics statistics) {
-            return new Log(segments.size(), segments.stream().mapToLong(JournalSegment::length).sum(), statistics.total().count(), statistics.total().length(), statistics.isEmpty() ? null : statistics.firstMs(), statistics.isEmpty() ? null : statistics.lastMs());
+            return new Log(
+                    segments.size(),
+                    segments.stream().mapToLong(JournalSegment::length).sum(),
+                    statistics.total().count(),
+                    statistics.total().length(),
+                    statistics.isEmpty() ? null : statistics.firstMs(),
+                    statistics.isEmpty() ? null : statistics.lastMs());
         }
 
         double shareOf(long length) {
@@ -33,9 +54,24 @@ record JournalStatisticsReport(@Inline Log log, @Inline Content content, Map<Str
     }
 
     /** @param liveShare rounded to four decimals */
-    record Content(long producers, long liveMessages, long liveLength, double liveShare, long spilledMessages, long transactionsInDoubt, long unknownRecords) implements Row {
+    record Content(
+            long producers,
+            long liveMessages,
+            long liveLength,
+            double liveShare,
+            long spilledMessages,
+            long transactionsInDoubt,
+            long unknownRecords)
+            implements Row {
         static Content of(JournalContentSummary content, Log log) {
-            return new Content(content.producerCount(), content.liveCount(), content.liveLength(), Math.round(log.shareOf(content.liveLength()) * 10_000) / 10_000.0, content.spilledCount(), content.inDoubtCount(), content.unknownCount());
+            return new Content(
+                    content.producerCount(),
+                    content.liveCount(),
+                    content.liveLength(),
+                    Math.round(log.shareOf(content.liveLength()) * 10_000) / 10_000.0,
+                    content.spilledCount(),
+                    content.inDoubtCount(),
+                    content.unknownCount());
         }
     }
 
@@ -43,19 +79,42 @@ record JournalStatisticsReport(@Inline Log log, @Inline Content content, Map<Str
 
     record QueueTotals(long queue, String name, long added, long removed, long live) implements Row {}
 
-    static JournalStatisticsReport of(ReadOnlyJournalInspector inspection, JournalStatistics statistics, JournalEndState end) throws IOException {
+    static JournalStatisticsReport of(
+            ReadOnlyJournalInspector inspection, JournalStatistics statistics, JournalEndState end) throws IOException {
         JournalContentSummary content = statistics.content();
         Log log = Log.of(inspection.segments(), statistics);
         Map<String, TypeTotals> types = new LinkedHashMap<>();
-        statistics.totalsByType().forEach((type, totals) -> types.put(type, new TypeTotals(totals.count(), totals.length())));
-        List<QueueTotals> queues = content.queues().stream().map(queue -> new QueueTotals(queue.queue(), content.nameOf(queue.queue()), queue.addedCount(), queue.removedCount(), queue.liveCount())).toList();
-        return new JournalStatisticsReport(log, Content.of(content, log), types, queues, statistics.damageCount(), inspection.checkpoint().map(CheckpointRow::of).orElse(null), JournalEndRow.of(end, inspection));
+        statistics
+                .totalsByType()
+                .forEach((type, totals) -> types.put(type, new TypeTotals(totals.count(), totals.length())));
+        List<QueueTotals> queues = content.queues().stream()
+                .map(queue -> new QueueTotals(
+                        queue.queue(),
+                        content.nameOf(queue.queue()),
+                        queue.addedCount(),
+                        queue.removedCount(),
+                        queue.liveCount()))
+                .toList();
+        return new JournalStatisticsReport(
+                log,
+                Content.of(content, log),
+                types,
+                queues,
+                statistics.damageCount(),
+                inspection.checkpoint().map(CheckpointRow::of).orElse(null),
+                JournalEndRow.of(end, inspection));
     }
 
     List<String> lines() {
         List<String> lines = new ArrayList<>();
         add(lines, "segments   %,d totalling %,d bytes", log.segments(), log.segmentsLength());
-        add(lines, "log        %,d records totalling %,d bytes, ends at position %d in %s", log.records(), log.recordsLength(), end.position(), end.file());
+        add(
+                lines,
+                "log        %,d records totalling %,d bytes, ends at position %d in %s",
+                log.records(),
+                log.recordsLength(),
+                end.position(),
+                end.file());
         if (checkpoint != null) {
             lines.add(checkpoint.line());
         }

@@ -73,8 +73,9 @@ final class JournalVerifyCommand implements Callable<Integer> {
     /** A segment with a damaged header cannot be read, and the other segments cannot be ordered without it. */
     private void printUnreadable(JournalCorruptException e, PrintWriter out) {
         if (options.isJson()) {
-            DamageRow damage = new DamageRow(e.file(), e.offset(), e.position(), e.position(), CommandErrorReporter.cause(e));
- out.println(JsonWriter.of(new JournalVerifyReport.Unreadable(damage)));
+            DamageRow damage =
+                    new DamageRow(e.file(), e.offset(), e.position(), e.position(), CommandErrorReporter.cause(e));
+            out.println(JsonWriter.of(new JournalVerifyReport.Unreadable(damage)));
         } else {
             out.println(CommandErrorReporter.cause(e));
             out.println(

@@ -19,7 +19,19 @@ import java.util.Set;
  * @param checkpoint null if there is none
  * @param audit the problems that recovery and its audit found
  */
-record JournalVerifyReport(@Column("ok") boolean isOk, boolean isReadable, int segments, long records, long batches, List<DamagedRegionRow> damage, List<Long> damagedMessages, JournalEndRow end, CheckpointRow checkpoint, boolean isAudited, List<String> audit) implements Row {
+record JournalVerifyReport(
+        @Column("ok") boolean isOk,
+        boolean isReadable,
+        int segments,
+        long records,
+        long batches,
+        List<DamagedRegionRow> damage,
+        List<Long> damagedMessages,
+        JournalEndRow end,
+        CheckpointRow checkpoint,
+        boolean isAudited,
+        List<String> audit)
+        implements Row {
     /** The output if the segments do not form a log. */
     record Unreadable(@Column("ok") boolean isOk, boolean isReadable, List<DamageRow> damage) implements Row {
         Unreadable(DamageRow damage) {
@@ -28,13 +40,32 @@ record JournalVerifyReport(@Column("ok") boolean isOk, boolean isReadable, int s
     }
 
     /** @param directory the journal's directory, for the audit */
-    static JournalVerifyReport of(JournalVerification verification, JournalEndState end, ReadOnlyJournalInspector inspection, Path directory) throws IOException {
+    static JournalVerifyReport of(
+            JournalVerification verification, JournalEndState end, ReadOnlyJournalInspector inspection, Path directory)
+            throws IOException {
         Optional<CheckpointRow> checkpoint = inspection.checkpoint().map(CheckpointRow::of);
-        List<DamagedRegionRow> damage = verification.findings().stream().map(region -> region.row(verification.content(), Set.of())).toList();
+        List<DamagedRegionRow> damage = verification.findings().stream()
+                .map(region -> region.row(verification.content(), Set.of()))
+                .toList();
         // Skip the audit if there is damage: the findings are more detailed than a recovery error.
-        OfflineConsistencyCheck audit = damage.isEmpty() ? verification.audit(directory) : new OfflineConsistencyCheck(false, List.of());
-        boolean isOk = damage.isEmpty() && verification.damagedMessages().isEmpty() && audit.problems().isEmpty() && !checkpoint.map(CheckpointRow::isDamaged).orElse(false);
-        return new JournalVerifyReport(isOk, true, inspection.segments().size(), verification.recordCount(), verification.batchCount(), damage, verification.damagedMessages(), JournalEndRow.of(end, inspection), checkpoint.orElse(null), audit.isConclusive(), audit.problems());
+        OfflineConsistencyCheck audit =
+                damage.isEmpty() ? verification.audit(directory) : new OfflineConsistencyCheck(false, List.of());
+        boolean isOk = damage.isEmpty()
+                && verification.damagedMessages().isEmpty()
+                && audit.problems().isEmpty()
+                && !checkpoint.map(CheckpointRow::isDamaged).orElse(false);
+        return new JournalVerifyReport(
+                isOk,
+                true,
+                inspection.segments().size(),
+                verification.recordCount(),
+                verification.batchCount(),
+                damage,
+                verification.damagedMessages(),
+                JournalEndRow.of(end, inspection),
+                checkpoint.orElse(null),
+                audit.isConclusive(),
+                audit.problems());
     }
 
     List<String> lines() {
@@ -47,7 +78,8 @@ record JournalVerifyReport(@Column("ok") boolean isOk, boolean isReadable, int s
             lines.add("audit: skipped, because a running broker kept changing the journal");
         }
         int damageCount = damage.size() + damagedMessages.size() + audit.size();
-        lines.add((damageCount == 0 ? "OK: " : "DAMAGED: places=" + damageCount + " ") + "segments=" + segments + " records=" + records + " batches=" + batches + " endPosition=" + end.position());
+        lines.add((damageCount == 0 ? "OK: " : "DAMAGED: places=" + damageCount + " ") + "segments=" + segments
+                + " records=" + records + " batches=" + batches + " endPosition=" + end.position());
         if (checkpoint != null) {
             lines.add(checkpoint.line());
         }

@@ -68,6 +68,14 @@ final class LostJournalRecord {
     }
 
     LostRecordRow row(JournalContentSummary content) {
-        return new LostRecordRow(position, isIntact, effect.type(), effect.messageNumbers(), effect.queueNumbers().stream().map(content::nameOf).toList(), effect.holdsMessage() ? new LostRecordRow.ContainedMessage(effect.messageHeader("messageId")) : null, consequence(content), reappearingMessages(content));
+        return new LostRecordRow(
+                position,
+                isIntact,
+                effect.type(),
+                effect.messageNumbers(),
+                effect.queueNumbers().stream().map(content::nameOf).toList(),
+                effect.holdsMessage() ? new LostRecordRow.ContainedMessage(effect.messageHeader("messageId")) : null,
+                consequence(content),
+                reappearingMessages(content));
     }
 }

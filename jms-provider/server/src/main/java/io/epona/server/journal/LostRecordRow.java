@@ -14,11 +14,21 @@ import java.util.List;
  * @param message null unless the record contains a message
  * @param returning the removed messages that reappear
  */
-record LostRecordRow(long position, boolean isIntact, String type, List<Long> messages, List<String> queues, @Inline ContainedMessage message, String consequence, @Column(omit = IF_EMPTY) List<Long> returning) implements Row {
+record LostRecordRow(
+        long position,
+        boolean isIntact,
+        String type,
+        List<Long> messages,
+        List<String> queues,
+        @Inline ContainedMessage message,
+        String consequence,
+        @Column(omit = IF_EMPTY) List<Long> returning)
+        implements Row {
     /** @param messageId null if the message has none, or cannot be decoded */
     record ContainedMessage(String messageId) implements Row {}
 
     String line() {
-        return (isIntact ? "  intact, but lost with its group: " : "  damaged record, apparent content: ") + KeyValueFormat.of(this);
+        return (isIntact ? "  intact, but lost with its group: " : "  damaged record, apparent content: ")
+                + KeyValueFormat.of(this);
     }
 }

@@ -25,10 +25,23 @@ final class MessageExportDecoder {
     }
 
     private static ExportedMessage.Headers headers(EncodedMessage message) {
-        byte[] correlationId = message.has(MessagePart.CORRELATION_ID) ? message.bytes(MessagePart.CORRELATION_ID) : null;
-        String correlationText = correlationId == null || message.isCorrelationIdBytes() ? null : Utf8.decodeExactly(correlationId);
+        byte[] correlationId =
+                message.has(MessagePart.CORRELATION_ID) ? message.bytes(MessagePart.CORRELATION_ID) : null;
+        String correlationText =
+                correlationId == null || message.isCorrelationIdBytes() ? null : Utf8.decodeExactly(correlationId);
         String replyTo = header(message, MessagePart.REPLY_TO);
-        return new ExportedMessage.Headers(header(message, MessagePart.MESSAGE_ID), correlationText, correlationId == null || correlationText != null ? null : base64(correlationId), header(message, MessagePart.TYPE), replyTo == null ? null : destination(message.replyToKind(), replyTo), message.hasTimestamp() || message.timestampMs() != 0 ? message.timestampMs() : null, message.expirationMs(), message.deliveryTimeMs(), message.isDelayed(), message.priority(), message.isPersistent());
+        return new ExportedMessage.Headers(
+                header(message, MessagePart.MESSAGE_ID),
+                correlationText,
+                correlationId == null || correlationText != null ? null : base64(correlationId),
+                header(message, MessagePart.TYPE),
+                replyTo == null ? null : destination(message.replyToKind(), replyTo),
+                message.hasTimestamp() || message.timestampMs() != 0 ? message.timestampMs() : null,
+                message.expirationMs(),
+                message.deliveryTimeMs(),
+                message.isDelayed(),
+                message.priority(),
+                message.isPersistent());
     }
 
     /**
@@ -54,13 +67,17 @@ final class MessageExportDecoder {
         if (properties == null) {
             return new ExportedMessage.Properties(null, base64(encoded), null);
         }
-        String envelope = values.length < encoded.length ? base64(Arrays.copyOfRange(encoded, values.length, encoded.length)) : null;
+        String envelope = values.length < encoded.length
+                ? base64(Arrays.copyOfRange(encoded, values.length, encoded.length))
+                : null;
         return new ExportedMessage.Properties(properties, null, envelope);
     }
 
     private static ExportedMessage.Body body(EncodedMessage message) {
         BodyKind known = known(message.bodyKind());
-        String kind = known == BodyKind.NULL_VAL ? Integer.toString(message.bodyKind()) : known.name().toLowerCase(Locale.ROOT);
+        String kind = known == BodyKind.NULL_VAL
+                ? Integer.toString(message.bodyKind())
+                : known.name().toLowerCase(Locale.ROOT);
         if (!message.has(MessagePart.BODY)) {
             return new ExportedMessage.Body(kind, false, null, null);
         }

@@ -81,8 +81,8 @@ public final class DefinitionsPlan {
             return;
         }
         Map<String, Object> currentFields = current.row().toMap();
-Map<String, Object> wantedFields = wanted.row().toMap();
-Set<String> names = new LinkedHashSet<>(wantedFields.keySet());
+        Map<String, Object> wantedFields = wanted.row().toMap();
+        Set<String> names = new LinkedHashSet<>(wantedFields.keySet());
         names.addAll(currentFields.keySet());
         add(wanted, differences(names, currentFields, wantedFields), mayUpdate);
     }

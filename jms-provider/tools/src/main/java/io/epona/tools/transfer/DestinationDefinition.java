@@ -53,5 +53,6 @@ public record DestinationDefinition(DestinationUri uri, SortedMap<String, String
         return new Columns(uri.toString(), properties);
     }
 
-    private record Columns(String destination, @Column(omit = IF_EMPTY) Map<String, String> properties) implements Row {}
+    private record Columns(
+            String destination, @Column(omit = IF_EMPTY) Map<String, String> properties) implements Row {}
 }

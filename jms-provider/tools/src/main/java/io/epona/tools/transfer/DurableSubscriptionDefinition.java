@@ -75,8 +75,21 @@ public record DurableSubscriptionDefinition(
 
     /** Omits the topic if it is the destination of the enclosing message. */
     Columns rowWithin(DestinationUri destination) {
-        return new Columns(topic.equals(destination) ? null : topic.toString(), key.clientId(), key.name(), selector, isShared, isNoLocal);
+        return new Columns(
+                topic.equals(destination) ? null : topic.toString(),
+                key.clientId(),
+                key.name(),
+                selector,
+                isShared,
+                isNoLocal);
     }
 
-    record Columns(@Column(omit = IF_NULL) String topic, String clientId, String name, @Column(omit = IF_EMPTY) String selector, @Column(value = "shared", omit = IF_EMPTY) boolean isShared, @Column(value = "noLocal", omit = IF_EMPTY) boolean isNoLocal) implements Row {}
+    record Columns(
+            @Column(omit = IF_NULL) String topic,
+            String clientId,
+            String name,
+            @Column(omit = IF_EMPTY) String selector,
+            @Column(value = "shared", omit = IF_EMPTY) boolean isShared,
+            @Column(value = "noLocal", omit = IF_EMPTY) boolean isNoLocal)
+            implements Row {}
 }

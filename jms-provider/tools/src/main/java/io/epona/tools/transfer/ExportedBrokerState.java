@@ -39,7 +39,8 @@ public final class ExportedBrokerState {
 
     /** How far a subscription has read its topic's history, as a message number. */
     public record CatchUp(QueueReference subscription, SubscriptionCatchUpProgress progress, long number) {
-        private record Columns(@Inline QueueReference.Columns subscription, String progress, long number) implements Row {}
+        private record Columns(@Inline QueueReference.Columns subscription, String progress, long number)
+                implements Row {}
 
         Row row() {
             return new Columns(subscription.row(), progress.name(), number);
@@ -168,7 +169,8 @@ public final class ExportedBrokerState {
         }
         branches.values().forEach(branch -> entries.add(new Entry("branch", branch.row())));
         outcomes.forEach(outcome -> entries.add(new Entry("outcome", outcome.row())));
-        firedUntilMs.forEach((name, untilMs) -> entries.add(new Entry("scheduleProgress", new ScheduleProgress(name, untilMs))));
+        firedUntilMs.forEach(
+                (name, untilMs) -> entries.add(new Entry("scheduleProgress", new ScheduleProgress(name, untilMs))));
         catchUps.forEach(catchUp -> entries.add(new Entry("catchUp", catchUp.row())));
         producers.forEach(producer -> entries.add(new Entry("producer", producer.row())));
         consumers.forEach(consumer -> entries.add(new Entry("consumer", consumer.row())));

@@ -116,7 +116,9 @@ public final class ExportedMessageIterator {
         }
         List<ExportedMessage> exported = new ArrayList<>();
         byContent.entrySet().stream()
-                .sorted(Comparator.comparingInt(each -> each.getKey().isDamaged() ? 0 : each.getKey().properties().count()))
+                .sorted(Comparator.comparingInt(each -> each.getKey().isDamaged()
+                        ? 0
+                        : each.getKey().properties().count()))
                 .forEach(each -> add(each.getKey(), each.getValue(), exported));
         return exported;
     }
@@ -152,16 +154,24 @@ public final class ExportedMessageIterator {
         long sentDueMs = message.headers().isDelayed() ? message.headers().deliveryTime() : 0;
         boolean isQueued = !holders.isEmpty();
         long rescheduledMs = retained.rescheduledMs(number);
-        QueuedMessageState state = new QueuedMessageState(number, !isQueued, isQueued && destination.isQueue() ? delivery(holders.get(0), sentDueMs) : null, isQueued && !destination.isQueue() ? subscriptions(destination, sentTo, holders, sentDueMs) : null, rescheduledMs < 0 ? null : rescheduledMs, destination.equals(sentTo) ? null : sentTo.toString());
+        QueuedMessageState state = new QueuedMessageState(
+                number,
+                !isQueued,
+                isQueued && destination.isQueue() ? delivery(holders.get(0), sentDueMs) : null,
+                isQueued && !destination.isQueue() ? subscriptions(destination, sentTo, holders, sentDueMs) : null,
+                rescheduledMs < 0 ? null : rescheduledMs,
+                destination.equals(sentTo) ? null : sentTo.toString());
         return message.with(destination.toString(), state);
     }
 
-    private List<QueuedMessageState.Subscription> subscriptions(DestinationUri destination, DestinationUri sentTo, List<QueueEntry> holders, long sentDueMs) {
+    private List<QueuedMessageState.Subscription> subscriptions(
+            DestinationUri destination, DestinationUri sentTo, List<QueueEntry> holders, long sentDueMs) {
         List<QueuedMessageState.Subscription> subscriptions = new ArrayList<>();
         for (QueueEntry holder : holders) {
             DurableSubscriptionDefinition subscription = source.subscriptionOf(holder.queue(), sentTo);
             if (subscription != null) {
-                subscriptions.add(new QueuedMessageState.Subscription(subscription.rowWithin(destination), delivery(holder, sentDueMs)));
+                subscriptions.add(new QueuedMessageState.Subscription(
+                        subscription.rowWithin(destination), delivery(holder, sentDueMs)));
             }
         }
         subscriptions.sort(QueuedMessageState.Subscription.ORDER);

@@ -34,7 +34,10 @@ public record ExportedProducer(long id, long sequence, Map<Long, ErrorCode> reje
         return new Columns(HexFormat.of().toHexDigits(id), sequence, rejected);
     }
 
-    private record Columns(String id, long sequence, @Column(omit = IF_EMPTY) List<Rejection> rejected) implements Row {}
+    private record Columns(
+            String id,
+            long sequence,
+            @Column(omit = IF_EMPTY) List<Rejection> rejected) implements Row {}
 
     private record Rejection(int code, long sequence) implements Row {}
 }

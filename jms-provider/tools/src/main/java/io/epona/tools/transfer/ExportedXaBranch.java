@@ -70,10 +70,27 @@ public record ExportedXaBranch(
     Row row() {
         List<Locked> queues = new ArrayList<>();
         consumed.forEach((queue, numbers) -> queues.add(new Locked(queue.row(), numbers)));
-        return new Columns(xid.toString(), origin.clientId(), origin.connection().toString(), origin.startedMs(), preparedMs, producers.stream().map(HexFormat.of()::toHexDigits).toList(), queues, ShardSets.list(shards));
+        return new Columns(
+                xid.toString(),
+                origin.clientId(),
+                origin.connection().toString(),
+                origin.startedMs(),
+                preparedMs,
+                producers.stream().map(HexFormat.of()::toHexDigits).toList(),
+                queues,
+                ShardSets.list(shards));
     }
 
-    private record Columns(String xid, String clientId, String connection, long started, long prepared, List<String> producers, List<Locked> consumed, @Column(omit = IF_EMPTY) List<Integer> shards) implements Row {}
+    private record Columns(
+            String xid,
+            String clientId,
+            String connection,
+            long started,
+            long prepared,
+            List<String> producers,
+            List<Locked> consumed,
+            @Column(omit = IF_EMPTY) List<Integer> shards)
+            implements Row {}
 
     private record Locked(@Inline QueueReference.Columns queue, List<Long> numbers) implements Row {}
 }

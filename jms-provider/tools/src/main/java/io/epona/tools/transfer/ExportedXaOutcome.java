@@ -35,5 +35,9 @@ public record ExportedXaOutcome(BranchXid xid, BranchOutcome outcome, long compl
         return new Columns(xid.toString(), outcome.name(), completedMs, ShardSets.list(shards));
     }
 
-    private record Columns(String xid, String outcome, long completed, @Column(omit = IF_EMPTY) List<Integer> shards) implements Row {}
+    private record Columns(
+            String xid,
+            String outcome,
+            long completed,
+            @Column(omit = IF_EMPTY) List<Integer> shards) implements Row {}
 }

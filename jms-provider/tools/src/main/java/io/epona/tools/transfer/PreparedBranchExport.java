@@ -19,7 +19,9 @@ import java.util.function.Consumer;
 public final class PreparedBranchExport {
     private final XaBranch branch;
 
- private record BranchState(String branch, @Column(value = "large", omit = IF_EMPTY) boolean isLarge) implements Row {}
+    private record BranchState(
+            String branch,
+            @Column(value = "large", omit = IF_EMPTY) boolean isLarge) implements Row {}
 
     PreparedBranchExport(XaBranch branch) {
         this.branch = branch;
@@ -63,6 +65,9 @@ public final class PreparedBranchExport {
     }
 
     private ExportedMessage entry(ExportedMessage message, boolean isLarge) {
-        return message.isDamaged() ? message : message.with(message.destination(), new BranchState(branch.xid().toString(), isLarge));
+        return message.isDamaged()
+                ? message
+                : message.with(
+                        message.destination(), new BranchState(branch.xid().toString(), isLarge));
     }
 }

@@ -30,10 +30,15 @@ public record QueueReference(DestinationUri destination, SubscriptionKey subscri
     }
 
     Columns row() {
-        return subscription == null ? new Columns(destination.toString(), null, null) : new Columns(destination.toString(), subscription.clientId(), subscription.name());
+        return subscription == null
+                ? new Columns(destination.toString(), null, null)
+                : new Columns(destination.toString(), subscription.clientId(), subscription.name());
     }
 
-    record Columns(String destination, @Column(omit = IF_NULL) String clientId, @Column(omit = IF_NULL) String name) implements Row {}
+    record Columns(
+            String destination,
+            @Column(omit = IF_NULL) String clientId,
+            @Column(omit = IF_NULL) String name) implements Row {}
 
     /** @return null if the broker has no such queue or subscription */
     public MessageQueue find(DestinationRegistry destinations) {

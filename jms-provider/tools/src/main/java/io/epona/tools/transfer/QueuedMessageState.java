@@ -18,11 +18,24 @@ import java.util.List;
  * @param rescheduled its due time in a replay; null if it was not rescheduled
  * @param jmsDestination the destination that it was sent to; null if it is still there
  */
-record QueuedMessageState(long number, @Column(value = "consumed", omit = IF_EMPTY) boolean isConsumed, @Inline Delivery delivery, @Column(omit = IF_NULL) List<Subscription> subscriptions, @Column(omit = IF_NULL) Long rescheduled, @Column(omit = IF_NULL) String jmsDestination) implements Row {
+record QueuedMessageState(
+        long number,
+        @Column(value = "consumed", omit = IF_EMPTY) boolean isConsumed,
+        @Inline Delivery delivery,
+        @Column(omit = IF_NULL) List<Subscription> subscriptions,
+        @Column(omit = IF_NULL) Long rescheduled,
+        @Column(omit = IF_NULL) String jmsDestination)
+        implements Row {
     /** @param dueTime null if it is the one that the sender set */
-    record Delivery(@Column(omit = IF_EMPTY) int deliveryCount, @Column(omit = IF_NULL) Long dueTime) implements Row {}
+    record Delivery(
+            @Column(omit = IF_EMPTY) int deliveryCount,
+            @Column(omit = IF_NULL) Long dueTime) implements Row {}
 
-    record Subscription(@Inline DurableSubscriptionDefinition.Columns definition, @Inline Delivery delivery) implements Row {
-        static final Comparator<Subscription> ORDER = Comparator.comparing((Subscription each) -> each.definition().clientId()).thenComparing(each -> each.definition().name());
+    record Subscription(
+            @Inline DurableSubscriptionDefinition.Columns definition,
+            @Inline Delivery delivery) implements Row {
+        static final Comparator<Subscription> ORDER = Comparator.comparing(
+                        (Subscription each) -> each.definition().clientId())
+                .thenComparing(each -> each.definition().name());
     }
 }

@@ -74,5 +74,12 @@ public record ScheduleDefinition(
         return new Columns(name, cron, zone.getId(), destination.toString(), body, properties);
     }
 
-    private record Columns(String name, String cron, String zone, String destination, String body, @Column(omit = IF_EMPTY) Map<String, String> properties) implements Row {}
+    private record Columns(
+            String name,
+            String cron,
+            String zone,
+            String destination,
+            String body,
+            @Column(omit = IF_EMPTY) Map<String, String> properties)
+            implements Row {}
 }

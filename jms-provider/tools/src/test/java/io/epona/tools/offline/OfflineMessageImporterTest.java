@@ -167,7 +167,8 @@ class OfflineMessageImporterTest {
         try (OfflineMessageReader fetch = new OfflineMessageReader(
                 directory, segments, new OfflineBrokerState().state().bodies())) {
             assertEquals(
-                    "text", fetch.message(0, content.positionOf(NOW_US + 1)).body().content());
+                    "text",
+                    fetch.message(0, content.positionOf(NOW_US + 1)).body().content());
             assertEquals(
                     "queue://orders",
                     fetch.message(0, content.positionOf(NOW_US + 2)).destination());
