@@ -1,8 +1,6 @@
 package io.epona.broker.recovery;
 
 import io.epona.broker.destination.delivery.SentMessageRouter;
-import io.epona.broker.effects.MessageHeaderDecoder;
-import io.epona.broker.effects.PendingAddedDecoder;
 import io.epona.broker.effects.PendingCommittedDecoder;
 import io.epona.broker.effects.PendingIndexedDecoder;
 import io.epona.broker.message.EncodedMessage;
@@ -13,6 +11,7 @@ import io.epona.broker.message.queue.QueueEntryAttributes;
 import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.message.selector.MessageGroupReader;
 import io.epona.broker.storage.body.ExternalBodyStore;
+import io.epona.broker.storage.effect.EffectHandler;
 import io.epona.broker.storage.effect.JournalMessageRecord;
 import io.epona.broker.transaction.large.LargeTransaction;
 import io.epona.broker.transaction.large.LargeTransaction.DestinationSends;
@@ -27,42 +26,28 @@ import java.util.function.IntFunction;
 import org.agrona.DirectBuffer;
 
 /** Restores large transactions from the effects in the journal: open ones, and the messages of committed ones. */
-public final class LargeTransactionRecovery {
+public final class LargeTransactionRecovery implements EffectHandler.LargeTransactions {
     private final LargeTransactionStore large;
     private final ExternalBodyStore bodies;
     private final SentMessageRouter router;
-    private final MessageHeaderDecoder header = new MessageHeaderDecoder();
+    private final IntFunction<MessageQueue> queues;
     private final JournalMessageRecord added = new JournalMessageRecord();
-    private final PendingIndexedDecoder indexed = new PendingIndexedDecoder();
-    private final PendingCommittedDecoder committed = new PendingCommittedDecoder();
     private final PackedEntries packed = new PackedEntries();
     private final EncodedMessage message = new EncodedMessage();
     private final MessageGroupReader groups = new MessageGroupReader();
     /** The transactions that belong to prepared XA branches. */
     private final LongHashSet claimed = new LongHashSet();
 
-    public LargeTransactionRecovery(LargeTransactionStore large, ExternalBodyStore bodies, SentMessageRouter router) {
+    /** @param queues looks up queues by number, including those whose creation record has not been read yet */
+    public LargeTransactionRecovery(
+            LargeTransactionStore large,
+            ExternalBodyStore bodies,
+            SentMessageRouter router,
+            IntFunction<MessageQueue> queues) {
+        this.queues = queues;
         this.bodies = bodies;
         this.large = large;
         this.router = router;
-    }
-
-    /**
-     * Applies an effect if it concerns a large transaction.
-     *
-     * @param queues looks up queues by number, including those whose creation record has not been read yet
-     * @return false for any other effect
-     */
-    boolean apply(int type, DirectBuffer buffer, int offset, long position, IntFunction<MessageQueue> queues) {
-        switch (type) {
-            case PendingAddedDecoder.TEMPLATE_ID -> add(buffer, offset, position);
-            case PendingIndexedDecoder.TEMPLATE_ID -> restoreRun(buffer, offset);
-            case PendingCommittedDecoder.TEMPLATE_ID -> commit(buffer, offset, position, queues);
-            default -> {
-                return false;
-            }
-        }
-        return true;
     }
 
     private LargeTransaction transaction(long number) {
@@ -71,8 +56,9 @@ public final class LargeTransactionRecovery {
         return known == null ? large.begin(number) : known;
     }
 
-    private void add(DirectBuffer buffer, int offset, long position) {
-        added.wrap(PendingAddedDecoder.TEMPLATE_ID, buffer, offset);
+    @Override
+    public void onPendingAdded(int type, DirectBuffer buffer, int offset, long position) {
+        added.wrap(type, buffer, offset);
         LargeTransaction transaction = transaction(added.transaction());
         long ordinal = added.number();
         transaction.resumeAfter(ordinal);
@@ -92,18 +78,18 @@ public final class LargeTransactionRecovery {
         }
     }
 
-    private void restoreRun(DirectBuffer buffer, int offset) {
-        indexed.wrapAndApplyHeader(buffer, offset, header);
+    @Override
+    public void onPendingIndexed(PendingIndexedDecoder indexed, long position) {
         LargeTransaction transaction = transaction(indexed.transaction());
         DestinationSends sends = transaction.part((int) indexed.destination());
         int length = indexed.entriesLength();
         int start = indexed.limit() + PendingIndexedDecoder.entriesHeaderLength();
-        packed.copy(buffer, start, length, indexed.count(), null);
+        packed.copy(indexed.buffer(), start, length, indexed.count(), null);
         transaction.resumeAfter(sends.messages().recovery().restore(indexed.priority(), packed));
     }
 
-    private void commit(DirectBuffer buffer, int offset, long position, IntFunction<MessageQueue> queues) {
-        committed.wrapAndApplyHeader(buffer, offset, header);
+    @Override
+    public void onPendingCommitted(PendingCommittedDecoder committed, long position) {
         long number = committed.transaction();
         long shift = committed.shift();
         Int2ObjectHashMap<IntArrayList> routes = new Int2ObjectHashMap<>();
@@ -121,14 +107,13 @@ public final class LargeTransactionRecovery {
             moved.removeIf(sends -> !routes.containsKey(sends.destination()));
             LargeTransactionIterator iterator = new LargeTransactionIterator(moved);
             while (iterator.next()) {
-                move(iterator, shift, routes.get(iterator.sends().destination()), queues);
+                move(iterator, shift, routes.get(iterator.sends().destination()));
             }
             moved.forEach(sends -> sends.messages().retire());
         }
     }
 
-    private static void move(
-            LargeTransactionIterator iterator, long shift, IntArrayList targets, IntFunction<MessageQueue> queues) {
+    private void move(LargeTransactionIterator iterator, long shift, IntArrayList targets) {
         QueueEntryChunk chunk = iterator.chunk();
         int index = iterator.index();
         int traits = QueueEntryAttributes.of(targets.size(), false, 0);

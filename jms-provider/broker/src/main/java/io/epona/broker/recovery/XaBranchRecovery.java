@@ -8,10 +8,10 @@ import io.epona.broker.effects.BranchForgottenDecoder;
 import io.epona.broker.effects.BranchPendingDecoder;
 import io.epona.broker.effects.BranchPreparedDecoder;
 import io.epona.broker.effects.BranchSentDecoder;
-import io.epona.broker.effects.MessageHeaderDecoder;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.ReclaimedMessageLocks;
 import io.epona.broker.storage.effect.ConnectionId;
+import io.epona.broker.storage.effect.EffectHandler;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.broker.storage.effect.StoredXid;
 import io.epona.broker.storage.effect.XaBranchRecordEncoder;
@@ -27,10 +27,9 @@ import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.IntFunction;
-import org.agrona.DirectBuffer;
 
 /** Restores prepared XA branches, and the outcomes of completed ones, from the effects in the journal. */
-public final class XaBranchRecovery {
+public final class XaBranchRecovery implements EffectHandler.Branches {
     private static final AsyncLogger LOGGER = AsyncLogger.of(XaBranchRecovery.class);
     private static final XaBranchWork.XaBranchSend UNKNOWN_SEND = new XaBranchWork.XaBranchSend(null, null);
 
@@ -38,7 +37,6 @@ public final class XaBranchRecovery {
     private final InMemoryMessageStore memory;
     private final SentMessageRouter router;
     private final LargeTransactionRecovery largeTransactions;
-    private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     /** The work read so far for each branch number. The prepare record of a branch comes last. */
     private final Long2ObjectHashMap<RecoveredWork> works = new Long2ObjectHashMap<>();
 
@@ -70,26 +68,6 @@ public final class XaBranchRecovery {
         this.router = router;
     }
 
-    /**
-     * Applies an effect if it concerns an XA branch.
-     *
-     * @return false for any other effect
-     */
-    boolean apply(int type, DirectBuffer buffer, int offset, long position) {
-        switch (type) {
-            case BranchSentDecoder.TEMPLATE_ID -> addSent(buffer, offset, position);
-            case BranchPendingDecoder.TEMPLATE_ID -> addPending(buffer, offset, position);
-            case BranchAcknowledgedDecoder.TEMPLATE_ID -> addAcknowledged(buffer, offset, position);
-            case BranchPreparedDecoder.TEMPLATE_ID -> prepare(buffer, offset, position);
-            case BranchCompletedDecoder.TEMPLATE_ID -> complete(buffer, offset, position);
-            case BranchForgottenDecoder.TEMPLATE_ID -> forget(buffer, offset);
-            default -> {
-                return false;
-            }
-        }
-        return true;
-    }
-
     private RecoveredWork work(long branch, long position) {
         RecoveredWork work = works.get(branch);
         if (work == null || work.xid != null) {
@@ -109,21 +87,22 @@ public final class XaBranchRecovery {
         }
     }
 
-    private void addSent(DirectBuffer buffer, int offset, long position) {
-        BranchSentDecoder effect = new BranchSentDecoder().wrapAndApplyHeader(buffer, offset, header);
+    @Override
+    public void onBranchSent(BranchSentDecoder effect, long position) {
         RecoveredWork work = work(effect.branch(), position);
         int length = effect.messageLength();
         int start = effect.limit() + BranchSentDecoder.messageHeaderLength();
-        work.sent.addSent(memory.store(new StoredMessage(buffer, start, length, effect.checksum())), UNKNOWN_SEND);
+        work.sent.addSent(
+                memory.store(new StoredMessage(effect.buffer(), start, length, effect.checksum())), UNKNOWN_SEND);
     }
 
-    private void addPending(DirectBuffer buffer, int offset, long position) {
-        BranchPendingDecoder effect = new BranchPendingDecoder().wrapAndApplyHeader(buffer, offset, header);
+    @Override
+    public void onBranchPending(BranchPendingDecoder effect, long position) {
         work(effect.branch(), position).larges.addLong(effect.transaction());
     }
 
-    private void addAcknowledged(DirectBuffer buffer, int offset, long position) {
-        BranchAcknowledgedDecoder effect = new BranchAcknowledgedDecoder().wrapAndApplyHeader(buffer, offset, header);
+    @Override
+    public void onBranchAcknowledged(BranchAcknowledgedDecoder effect, long position) {
         LongArrayList locked = work(effect.branch(), position)
                 .locked
                 .computeIfAbsent((int) effect.queue(), queue -> new LongArrayList());
@@ -132,8 +111,8 @@ public final class XaBranchRecovery {
         }
     }
 
-    private void prepare(DirectBuffer buffer, int offset, long position) {
-        BranchPreparedDecoder effect = new BranchPreparedDecoder().wrapAndApplyHeader(buffer, offset, header);
+    @Override
+    public void onBranchPrepared(BranchPreparedDecoder effect, long position) {
         long number = effect.branch();
         ConnectionId connection = new ConnectionId(effect.connectionIdHigh(), effect.connectionIdLow());
         long startedMs = effect.startedMs();
@@ -158,8 +137,8 @@ public final class XaBranchRecovery {
                 branch.origin().connection(), branch.origin().clientId());
     }
 
-    private void complete(DirectBuffer buffer, int offset, long position) {
-        BranchCompletedDecoder effect = new BranchCompletedDecoder().wrapAndApplyHeader(buffer, offset, header);
+    @Override
+    public void onBranchCompleted(BranchCompletedDecoder effect, long position) {
         BranchXid xid = StoredXid.read(effect).toXid();
         XaBranch branch = store.find(xid);
         if (branch != null) {
@@ -169,8 +148,8 @@ public final class XaBranchRecovery {
         store.outcomes().put(xid, effect.outcome(), effect.completedMs(), effect.shards(), position);
     }
 
-    private void forget(DirectBuffer buffer, int offset) {
-        BranchForgottenDecoder effect = new BranchForgottenDecoder().wrapAndApplyHeader(buffer, offset, header);
+    @Override
+    public void onBranchForgotten(BranchForgottenDecoder effect, long position) {
         store.outcomes().remove(StoredXid.read(effect).toXid());
     }
 

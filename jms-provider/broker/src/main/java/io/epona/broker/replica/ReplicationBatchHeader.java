@@ -4,6 +4,7 @@ import io.epona.broker.effects.BatchLinkedDecoder;
 import io.epona.broker.effects.BatchLinkedEncoder;
 import io.epona.broker.effects.MessageHeaderDecoder;
 import io.epona.broker.effects.MessageHeaderEncoder;
+import io.epona.broker.storage.effect.EffectType;
 import io.epona.buffer.NioBuffer;
 import java.util.zip.CRC32C;
 import org.agrona.DirectBuffer;
@@ -18,7 +19,7 @@ import org.agrona.MutableDirectBuffer;
  */
 record ReplicationBatchHeader(long clusterId, long previousHash, int checksum) {
     static final int TYPE = BatchLinkedEncoder.TEMPLATE_ID;
-    static final int SINCE_VERSION = 8;
+    static final int SINCE_VERSION = EffectType.BATCH_LINKED.sinceVersion();
     static final int LENGTH = MessageHeaderEncoder.ENCODED_LENGTH + BatchLinkedEncoder.BLOCK_LENGTH;
 
     /** Odd, so that the hash keeps every difference between two histories. */

@@ -3,13 +3,18 @@ package io.epona.broker.recovery;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.epona.broker.effects.MessageHeaderDecoder;
+import io.epona.broker.effects.NumbersGivenDecoder;
+import io.epona.broker.effects.SegmentsDroppedDecoder;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueEntryAttributes;
+import io.epona.broker.storage.effect.EffectType;
 import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.broker.storage.effect.ExpectedJournalStart;
 import io.epona.broker.storage.effect.JournalEffectSink;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.journal.JournalCorruptException;
+import io.epona.journal.JournalRecordView;
 import io.epona.journal.JournalSegment;
 import io.epona.journal.SimulatedJournal;
 import io.epona.protocol.Durability;
@@ -25,9 +30,18 @@ class MissingOldSegmentsCheckTest {
 
     private void check(MessageQueue... nameless) throws JournalCorruptException {
         ExpectedJournalStart start = new ExpectedJournalStart();
-        journal.recover(view -> start.onEffect(view.type(), view.buffer(), view.offset()));
+        journal.recover(view -> restore(view, start));
         new MissingOldSegmentsCheck(new JournalSegment("oldest", BASE, BASE, 0))
                 .requireStart(start.position(), List.of(nameless));
+    }
+
+    private static void restore(JournalRecordView view, ExpectedJournalStart start) {
+        MessageHeaderDecoder header = new MessageHeaderDecoder();
+        if (view.type() == EffectType.SEGMENTS_DROPPED.id()) {
+            start.restore(new SegmentsDroppedDecoder().wrapAndApplyHeader(view.buffer(), view.offset(), header));
+        } else if (view.type() == EffectType.NUMBERS_GIVEN.id()) {
+            start.restore(new NumbersGivenDecoder().wrapAndApplyHeader(view.buffer(), view.offset(), header));
+        }
     }
 
     private void dropBefore(int version, long position) {

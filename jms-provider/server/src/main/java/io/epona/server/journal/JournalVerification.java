@@ -1,5 +1,6 @@
 package io.epona.server.journal;
 
+import io.epona.broker.storage.effect.EffectType;
 import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.broker.storage.effect.HistoryRunRecord;
 import io.epona.broker.storage.effect.JournalMessageRecord;
@@ -81,12 +82,12 @@ final class JournalVerification implements JournalVisitor, Closeable {
     }
 
     private void onEffect(JournalEffectDescription effect, long position) {
-        if (effect.type().equals("MessageAdded")) {
+        if (effect.effectType() == EffectType.MESSAGE_ADDED) {
             lastNumber = effect.messageNumbers().get(0);
             if (latest != null) {
                 latest.onMessage(lastNumber, position);
             }
-        } else if (effect.type().equals("MessagesRemoved") && !lostMessages.isEmpty()) {
+        } else if (effect.effectType() == EffectType.MESSAGES_REMOVED && !lostMessages.isEmpty()) {
             onRemoved(effect);
         }
     }
@@ -131,7 +132,7 @@ final class JournalVerification implements JournalVisitor, Closeable {
             return describer.describe(view);
         } catch (RuntimeException e) {
             // A damaged length or enum can make a decoder throw anything. The type may still be correct.
-            return List.of(new JournalEffectDescription(describer.typeName(view), Map.of()));
+            return List.of(new JournalEffectDescription(describer.typeOf(view), Map.of()));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.epona.server.journal;
 
+import io.epona.broker.storage.effect.EffectType;
 import io.epona.tools.inspect.JournalContentSummary;
 import io.epona.tools.inspect.JournalEffectDescription;
 import io.epona.tools.inspect.QueueContentSummary;
@@ -45,7 +46,8 @@ final class LostJournalRecord {
 
     /** Returns the removed messages that reappear because this record is lost. */
     List<Long> reappearingMessages(JournalContentSummary content) {
-        if (!"MessagesRemoved".equals(effect.type()) || effect.queueNumbers().isEmpty()) {
+        if (effect.effectType() != EffectType.MESSAGES_REMOVED
+                || effect.queueNumbers().isEmpty()) {
             return List.of();
         }
         QueueContentSummary queue = content.queueByNumber(effect.queueNumbers().get(0));
@@ -57,7 +59,7 @@ final class LostJournalRecord {
     private String consequence(JournalContentSummary content) {
         if (!reappearingMessages(content).isEmpty()) {
             return "messages that were removed come back";
-        } else if ("HistoryArchived".equals(effect.type())) {
+        } else if (effect.effectType() == EffectType.HISTORY_ARCHIVED) {
             return "retained messages can no longer be replayed";
         } else if (!effect.holdsMessage()) {
             return "what it says is lost";

@@ -1,56 +1,57 @@
 package io.epona.tools.inspect;
 
-import static io.epona.tools.inspect.EffectDescriberTable.addList;
-
 import io.epona.broker.effects.HistoryArchivedDecoder;
 import io.epona.broker.effects.HistoryCommittedDecoder;
 import io.epona.broker.effects.HistoryDeletedDecoder;
+import io.epona.broker.effects.HistoryIndexedDecoder;
 import io.epona.broker.effects.HistoryRescheduledDecoder;
 import io.epona.broker.effects.HistoryRetainedDecoder;
 import io.epona.broker.effects.HistoryTruncatedDecoder;
 import io.epona.broker.effects.Kind;
 import io.epona.broker.effects.MessageHeaderDecoder;
+import io.epona.broker.storage.effect.EffectHandler;
 import io.epona.broker.storage.effect.HistoryRunRecord;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
 /** Describes the effects on message history. */
-final class HistoryRecordDescriber {
-    private HistoryRecordDescriber() {}
+final class HistoryRecordDescriber implements EffectHandler.History, EffectHandler.Archive {
+    private final EffectFields fields;
+    private final StoredMessageDescriber messages;
 
-    static void addTo(EffectDescriberTable table, StoredMessageDescriber messages) {
-        table.add(new HistoryRescheduledDecoder(), HistoryRecordDescriber::describeRescheduled);
-        table.add(new HistoryDeletedDecoder(), HistoryRecordDescriber::describeDeleted);
-        table.add(new HistoryCommittedDecoder(), HistoryRecordDescriber::describeCommitted);
-        table.add(new HistoryRetainedDecoder(), HistoryRecordDescriber::describeRetained);
-        table.add(new HistoryArchivedDecoder(), (effect, fields) -> describeArchived(effect, messages, fields));
-        table.add(new HistoryTruncatedDecoder(), HistoryRecordDescriber::describeTruncated);
+    HistoryRecordDescriber(EffectFields fields, StoredMessageDescriber messages) {
+        this.fields = fields;
+        this.messages = messages;
     }
 
-    private static void describeRescheduled(HistoryRescheduledDecoder effect, Map<String, Object> fields) {
-        List<Long> numbers = addList(fields, "numbers");
-        List<Long> duesMs = addList(fields, "duesMs");
+    @Override
+    public void onHistoryRescheduled(HistoryRescheduledDecoder effect, long position) {
+        List<Long> numbers = fields.addList("numbers");
+        List<Long> duesMs = fields.addList("duesMs");
         for (HistoryRescheduledDecoder.MessagesDecoder message : effect.messages()) {
             numbers.add(message.number());
             duesMs.add(message.dueMs());
         }
     }
 
-    private static void describeDeleted(HistoryDeletedDecoder effect, Map<String, Object> fields) {
+    @Override
+    public void onHistoryDeleted(HistoryDeletedDecoder effect, long position) {
         fields.put("lastMessage", effect.lastMessage());
         fields.put("kind", effect.kindRaw() == Kind.QUEUE.value() ? "queue" : "topic");
         fields.put("name", effect.name());
     }
 
-    private static void describeCommitted(HistoryCommittedDecoder effect, Map<String, Object> fields) {
+    @Override
+    public void onHistoryCommitted(HistoryCommittedDecoder effect, long position) {
         fields.put("transaction", effect.transaction());
         fields.put("lastMessage", effect.lastMessage());
-        List<Long> destinations = addList(fields, "destinations");
+        List<Long> destinations = fields.addList("destinations");
         effect.destinations().forEach(each -> destinations.add(each.destination()));
     }
 
-    private static void describeRetained(HistoryRetainedDecoder effect, Map<String, Object> fields) {
+    @Override
+    public void onHistoryRetained(HistoryRetainedDecoder effect, long position) {
         fields.put("destination", effect.destination());
         fields.put("kind", effect.kindRaw() == Kind.QUEUE.value() ? "queue" : "topic");
         fields.put("start", effect.start());
@@ -63,8 +64,8 @@ final class HistoryRecordDescriber {
         fields.put("name", effect.name());
     }
 
-    private static void describeArchived(
-            HistoryArchivedDecoder effect, StoredMessageDescriber messages, Map<String, Object> fields) {
+    @Override
+    public void onHistoryArchived(HistoryArchivedDecoder effect, long position) {
         fields.put("destination", effect.destination());
         fields.put("after", effect.after());
         fields.put("last", effect.last());
@@ -79,12 +80,18 @@ final class HistoryRecordDescriber {
         fields.put("messages", byNumber);
     }
 
-    private static void describeTruncated(HistoryTruncatedDecoder effect, Map<String, Object> fields) {
-        List<Long> destinations = addList(fields, "destinations");
-        List<Long> starts = addList(fields, "starts");
+    @Override
+    public void onHistoryTruncated(HistoryTruncatedDecoder effect, long position) {
+        List<Long> destinations = fields.addList("destinations");
+        List<Long> starts = fields.addList("starts");
         for (HistoryTruncatedDecoder.DestinationsDecoder each : effect.destinations()) {
             destinations.add(each.destination());
             starts.add(each.start());
         }
+    }
+
+    @Override
+    public void onHistoryIndexed(HistoryIndexedDecoder effect, long position) {
+        throw new IllegalStateException("effect is not part of a log: type=HistoryIndexed");
     }
 }

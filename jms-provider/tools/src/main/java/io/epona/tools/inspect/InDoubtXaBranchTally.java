@@ -12,31 +12,28 @@ final class InDoubtXaBranchTally {
     private final Map<Long, List<Long>> largeByBranch = new HashMap<>();
     private final Map<String, Long> branchByXid = new HashMap<>();
 
-    /** @return whether the effect concerns a branch */
-    boolean add(JournalEffectDescription effect, int recordLength) {
-        switch (effect.type()) {
-            case "BranchSent", "BranchAcknowledged" -> add(effect.number("branch"), recordLength);
-            case "BranchPending" -> {
-                add(effect.number("branch"), recordLength);
-                largeByBranch
-                        .computeIfAbsent(effect.number("branch"), key -> new ArrayList<>())
-                        .add(effect.number("transaction"));
-            }
-            case "BranchPrepared" -> {
-                add(effect.number("branch"), recordLength);
-                branchByXid.put(effect.text("xid"), effect.number("branch"));
-            }
-            case "BranchCompleted" -> {
-                Long branch = branchByXid.remove(effect.text("xid"));
-                if (branch != null) {
-                    forget(branch);
-                }
-            }
-            default -> {
-                return effect.type().equals("BranchForgotten");
-            }
+    /** Counts a record with a branch's sends or acknowledgements. */
+    void addWork(JournalEffectDescription effect, int recordLength) {
+        add(effect.number("branch"), recordLength);
+    }
+
+    void addLarge(JournalEffectDescription effect, int recordLength) {
+        addWork(effect, recordLength);
+        largeByBranch
+                .computeIfAbsent(effect.number("branch"), key -> new ArrayList<>())
+                .add(effect.number("transaction"));
+    }
+
+    void prepare(JournalEffectDescription effect, int recordLength) {
+        addWork(effect, recordLength);
+        branchByXid.put(effect.text("xid"), effect.number("branch"));
+    }
+
+    void complete(JournalEffectDescription effect) {
+        Long branch = branchByXid.remove(effect.text("xid"));
+        if (branch != null) {
+            forget(branch);
         }
-        return true;
     }
 
     private void add(long branch, int recordLength) {

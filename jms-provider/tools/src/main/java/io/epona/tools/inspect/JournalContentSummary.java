@@ -1,6 +1,7 @@
 package io.epona.tools.inspect;
 
 import io.epona.broker.message.queue.QueueMemory;
+import io.epona.broker.storage.effect.EffectType;
 import io.epona.journal.JournalRecordView;
 import io.epona.shaded.org.agrona.collections.Long2ObjectHashMap;
 import java.util.ArrayList;
@@ -19,6 +20,8 @@ import java.util.TreeMap;
 public final class JournalContentSummary implements AutoCloseable {
     /** A position that no record has. */
     public static final long NOWHERE = PagedMessageIndex.NOWHERE;
+
+    private static final Runnable NO_CHANGE = () -> {};
 
     private final ToolPageFile pageFile = new ToolPageFile(ToolPageFile.directories());
     private final QueueMemory memory = new QueueMemory(OfflineBrokerState.pagedTo(pageFile));
@@ -68,32 +71,67 @@ public final class JournalContentSummary implements AutoCloseable {
      */
     public void add(JournalEffectDescription effect, long position, int recordLength) {
         totals = null;
-        switch (effect.type()) {
-            case "DestinationCreated" -> addDestination(effect);
-            case "SubscriptionCreated" -> queue(effect.number("queue")).nameSubscription(effect);
-            case "SubscriptionDeleted" -> deleteQueue(effect.number("queue"));
-            case "DestinationDeleted" -> {
-                if (topics.remove(effect.number("destination")) == null) {
-                    deleteQueue(effect.number("destination"));
-                }
-            }
-            case "MessageAdded", "MessageRelocated" -> addMessage(effect, position, recordLength);
-            case "PendingAdded" -> {
-                if (!effect.isSpilled()) {
-                    largeTransactions.add(effect, position, recordLength);
-                }
-            }
-            case "PendingCommitted" -> commit(effect);
-            case "MessagesRemoved" -> removeMessages(effect);
-            case "MessagesReturned" -> countDeliveries(effect);
-            case "TransactionCommitted", "SequenceRejected", "ProducerAdvanced" ->
-                producers.add(effect.text("producer"));
-            case "ProducerForgotten" -> producers.remove(effect.text("producer"));
-            case JournalEffectDescriber.UNKNOWN -> unknownCount++;
-            default -> {
-                // Effects on consumers and assigned numbers do not affect these counts.
-                branches.add(effect, recordLength);
-            }
+        if (effect.effectType() == null) {
+            unknownCount++;
+        } else {
+            changeFor(effect, position, recordLength).run();
+        }
+    }
+
+    private Runnable changeFor(JournalEffectDescription effect, long position, int recordLength) {
+        return switch (effect.effectType()) {
+            case DESTINATION_CREATED -> () -> addDestination(effect);
+            case SUBSCRIPTION_CREATED -> () -> queue(effect.number("queue")).nameSubscription(effect);
+            case SUBSCRIPTION_DELETED -> () -> deleteQueue(effect.number("queue"));
+            case DESTINATION_DELETED -> () -> deleteDestination(effect.number("destination"));
+            case MESSAGE_ADDED, MESSAGE_RELOCATED -> () -> addMessage(effect, position, recordLength);
+            case PENDING_ADDED -> () -> addPending(effect, position, recordLength);
+            case PENDING_COMMITTED -> () -> commit(effect);
+            case MESSAGES_REMOVED -> () -> removeMessages(effect);
+            case MESSAGES_RETURNED -> () -> countDeliveries(effect);
+            case TRANSACTION_COMMITTED, SEQUENCE_REJECTED, PRODUCER_ADVANCED ->
+                () -> producers.add(effect.text("producer"));
+            case PRODUCER_FORGOTTEN -> () -> producers.remove(effect.text("producer"));
+            case BRANCH_SENT, BRANCH_ACKNOWLEDGED -> () -> branches.addWork(effect, recordLength);
+            case BRANCH_PENDING -> () -> branches.addLarge(effect, recordLength);
+            case BRANCH_PREPARED -> () -> branches.prepare(effect, recordLength);
+            case BRANCH_COMPLETED -> () -> branches.complete(effect);
+            // A batch is described as the effects that it stands for, and the others are not in a log.
+            case MESSAGE_BATCH, MESSAGES_INDEXED, PENDING_INDEXED, HISTORY_INDEXED, BODY_INDEXED, BATCH_LINKED ->
+                NO_CHANGE;
+            case CONSUMERS_ATTACHED,
+                    CONSUMERS_DETACHED,
+                    NUMBERS_GIVEN,
+                    BRANCH_FORGOTTEN,
+                    PROPERTIES_SET,
+                    SCHEDULE_CREATED,
+                    SCHEDULE_DELETED,
+                    SHARD_MAP_SET,
+                    DUPLICATE_IDS_ADDED,
+                    BATCH_AGREED,
+                    FORMAT_ACTIVATED,
+                    SEGMENTS_DROPPED,
+                    HISTORY_RESCHEDULED,
+                    HISTORY_DELETED,
+                    HISTORY_COMMITTED,
+                    HISTORY_RETAINED,
+                    HISTORY_ARCHIVED,
+                    HISTORY_TRUNCATED,
+                    BODY_CHUNK_ADDED,
+                    BODY_REFERENCED,
+                    BODY_DELETED -> NO_CHANGE;
+        };
+    }
+
+    private void deleteDestination(long number) {
+        if (topics.remove(number) == null) {
+            deleteQueue(number);
+        }
+    }
+
+    private void addPending(JournalEffectDescription effect, long position, int recordLength) {
+        if (!effect.isSpilled()) {
+            largeTransactions.add(effect, position, recordLength);
         }
     }
 
@@ -124,7 +162,7 @@ public final class JournalContentSummary implements AutoCloseable {
         }
         long number = effect.number("number");
         if (effect.isSpilled()) {
-            spilledCount += effect.type().equals("MessageAdded") ? 1 : 0;
+            spilledCount += effect.effectType() == EffectType.MESSAGE_ADDED ? 1 : 0;
             return;
         }
         addMessage(number, position, recordLength, effect, effect.queueNumbers());

@@ -1,16 +1,26 @@
 package io.epona.tools.inspect;
 
+import io.epona.broker.storage.effect.EffectType;
 import java.util.List;
 import java.util.Map;
 
 /**
  * A decoded effect as names and values.
  *
- * @param type the effect's name in the schema
+ * @param effectType null for an effect of a newer version
  * @param fields in schema order; a value is a {@code Long}, {@code Boolean}, {@code String}, a list of {@code Long}, or
  *     a nested map
  */
-public record JournalEffectDescription(String type, Map<String, Object> fields) {
+public record JournalEffectDescription(EffectType effectType, Map<String, Object> fields) {
+    /** The effect's name in the schema, or {@code Unknown}. */
+    public String type() {
+        return nameOf(effectType);
+    }
+
+    static String nameOf(EffectType type) {
+        return type == null ? "Unknown" : type.schemaName();
+    }
+
     /** @throws ClassCastException if the field is not a number */
     long number(String field) {
         return (Long) fields.get(field);

@@ -1,9 +1,13 @@
 package io.epona.tools.offline;
 
 import io.epona.broker.destination.policy.ShardMembership;
+import io.epona.broker.effects.MessageHeaderDecoder;
+import io.epona.broker.effects.ShardMapSetDecoder;
+import io.epona.broker.storage.effect.EffectType;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.journal.JournalConfig;
 import io.epona.journal.JournalOpenException;
+import io.epona.journal.JournalRecordView;
 import io.epona.protocol.Durability;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -20,8 +24,7 @@ public final class DeploymentIdRewriter {
     public static void run(Path directory, long id) throws IOException {
         ShardMembership shards = new ShardMembership();
         try (BlockingJournalWriter writer = BlockingJournalWriter.open(
-                JournalConfig.builder(directory).build(),
-                view -> shards.apply(view.type(), view.buffer(), view.offset(), view.position()))) {
+                JournalConfig.builder(directory).build(), view -> restoreMap(view, shards))) {
             if (shards.map() == null) {
                 throw new IOException("journal has no shard map: directory=" + directory);
             }
@@ -32,6 +35,14 @@ public final class DeploymentIdRewriter {
             writer.sync();
         } catch (JournalOpenException e) {
             throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    private static void restoreMap(JournalRecordView view, ShardMembership shards) {
+        if (view.type() == EffectType.SHARD_MAP_SET.id()) {
+            ShardMapSetDecoder effect = new ShardMapSetDecoder();
+            effect.wrapAndApplyHeader(view.buffer(), view.offset(), new MessageHeaderDecoder());
+            shards.restore(effect, view.position());
         }
     }
 }

@@ -6,6 +6,7 @@ import io.epona.broker.message.queue.QueueEntryDeadlines;
 import io.epona.broker.recovery.BrokerRecovery;
 import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.storage.body.ExternalBodyWriter;
+import io.epona.broker.storage.effect.EffectType;
 import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.broker.storage.effect.HistoryRecordEncoder;
 import io.epona.broker.storage.effect.JournalEffectWriter;
@@ -256,7 +257,7 @@ public final class OfflineMessageImporter implements AutoCloseable {
     /** Writes one record group, so that a crash cannot separate a message from its delivery counts and due times. */
     private void appendOriginal(ImportedMessage message, StoredMessage stored) {
         long rescheduledMs = message.history().rescheduledMs();
-        if (rescheduledMs != ImportedMessage.AS_SENT && effects.versions().allows(HistoryRecordEncoder.VERSION)) {
+        if (rescheduledMs != ImportedMessage.AS_SENT && effects.versions().allows(EffectType.HISTORY_RESCHEDULED)) {
             new HistoryRecordEncoder(effects)
                     .rescheduled(new long[] {previousNumber}, new long[] {rescheduledMs}, false);
         }

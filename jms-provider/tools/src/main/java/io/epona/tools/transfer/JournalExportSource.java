@@ -3,17 +3,17 @@ package io.epona.tools.transfer;
 import io.epona.broker.destination.SubscriptionKey;
 import io.epona.broker.destination.policy.ShardMembership;
 import io.epona.broker.effects.MessageHeaderDecoder;
-import io.epona.broker.effects.MessagesRemovedDecoder;
 import io.epona.broker.effects.SubscriptionCreatedDecoder;
 import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.recovery.BrokerRecovery;
 import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.storage.body.ExternalBodyStore;
-import io.epona.broker.storage.effect.HistoryArchiveRecordEncoder;
+import io.epona.broker.storage.effect.EffectType;
 import io.epona.broker.storage.effect.HistoryRunRecord;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.broker.storage.effect.JournalMessageRecord;
+import io.epona.broker.storage.effect.MessageRole;
 import io.epona.broker.transaction.xa.XaBranch;
 import io.epona.journal.JournalRecordView;
 import io.epona.protocol.Protocol;
@@ -51,30 +51,44 @@ public final class JournalExportSource implements AutoCloseable {
             unknownCount++;
             return;
         }
-        hasRemovals |= view.type() == MessagesRemovedDecoder.TEMPLATE_ID;
-        if (!hasEnvelopes) {
-            findEnvelopes(view);
-        }
+        MessageRole role = EffectType.roleOf(view.type());
+        hasRemovals |= role == MessageRole.REMOVAL;
+        hasEnvelopes = hasEnvelopes || containsEnvelope(role, view);
         if (view.type() == SubscriptionCreatedDecoder.TEMPLATE_ID) {
             note(new SubscriptionCreatedDecoder()
                     .wrapAndApplyHeader(view.buffer(), view.offset(), new MessageHeaderDecoder()));
         }
     }
 
-    private void findEnvelopes(JournalRecordView view) {
-        if (messages.wrap(view)) {
-            do {
-                noteEnvelope(messages.stored());
-            } while (messages.next());
-        } else if (run.wrap(view)) {
-            while (run.next()) {
-                noteEnvelope(run.message());
-            }
-        }
+    private boolean containsEnvelope(MessageRole role, JournalRecordView view) {
+        return switch (role) {
+            case QUEUED, PENDING -> messagesContainEnvelope(view);
+            case ARCHIVED -> runContainsEnvelope(view);
+            case COMMIT, REMOVAL, REQUEUE, NONE -> false;
+        };
     }
 
-    private void noteEnvelope(StoredMessage stored) {
-        hasEnvelopes |= stored.length() >= Protocol.HEADER_LENGTH
+    private boolean messagesContainEnvelope(JournalRecordView view) {
+        for (boolean isFound = messages.wrap(view); isFound; isFound = messages.next()) {
+            if (hasEnvelope(messages.stored())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean runContainsEnvelope(JournalRecordView view) {
+        run.wrap(view);
+        while (run.next()) {
+            if (hasEnvelope(run.message())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean hasEnvelope(StoredMessage stored) {
+        return stored.length() >= Protocol.HEADER_LENGTH
                 && message.wrap(stored.buffer(), stored.offset(), stored.length())
                 && message.isWellFormed()
                 && message.propertyValues().length < message.length(EncodedMessage.MessagePart.PROPERTIES);
@@ -91,7 +105,9 @@ public final class JournalExportSource implements AutoCloseable {
     /** Called after the last record. */
     public void finish(long nowMs) {
         recovery.finish(nowMs);
-        state.branches().all().forEach(branch -> branch.work().forEachSent((sent, send) -> noteEnvelope(sent)));
+        state.branches()
+                .all()
+                .forEach(branch -> branch.work().forEachSent((sent, send) -> hasEnvelopes |= hasEnvelope(sent)));
     }
 
     /** Whether any message in the log, even a consumed one, has an envelope. Valid after {@link #finish}. */
@@ -106,7 +122,7 @@ public final class JournalExportSource implements AutoCloseable {
 
     /** Whether the log may retain consumed messages without recording for which destinations. */
     public boolean mayHaveUnknownRetention() {
-        return hasRemovals && !state.effects().versions().allows(HistoryArchiveRecordEncoder.VERSION);
+        return hasRemovals && !state.effects().versions().allows(EffectType.HISTORY_RETAINED);
     }
 
     /** The queues and subscriptions that have messages, but whose creation record is lost. */

@@ -10,6 +10,7 @@ import io.epona.broker.settings.Retention;
 import io.epona.broker.storage.archive.HistoryRun;
 import io.epona.broker.storage.archive.MessageHistoryMetadata;
 import io.epona.broker.storage.archive.RetainedDestination;
+import io.epona.broker.storage.effect.EffectType;
 import io.epona.broker.storage.effect.HistoryRunRecord;
 import io.epona.broker.storage.effect.JournalMessageRecord;
 import io.epona.journal.JournalRecordView;
@@ -65,12 +66,18 @@ public final class RetainedMessageIndex {
 
     /** Reads the next record of the log. */
     public void onRecord(JournalRecordView view) {
-        if (view.type() == PendingCommittedDecoder.TEMPLATE_ID) {
-            commit(new PendingCommittedDecoder()
-                    .wrapAndApplyHeader(view.buffer(), view.offset(), new MessageHeaderDecoder()));
-        } else if (run.wrap(view)) {
-            addRun(view);
-        } else if (record.wrap(view) && !record.isRelocated() && !record.isSpilled()) {
+        Runnable step =
+                switch (EffectType.roleOf(view.type())) {
+                    case QUEUED, PENDING -> () -> addOriginals(view);
+                    case COMMIT -> () -> commit(view);
+                    case ARCHIVED -> () -> addRun(view);
+                    case REMOVAL, REQUEUE, NONE -> () -> {};
+                };
+        step.run();
+    }
+
+    private void addOriginals(JournalRecordView view) {
+        if (record.wrap(view) && !record.isRelocated() && !record.isSpilled()) {
             do {
                 addOriginal(view.position());
             } while (record.next());
@@ -93,6 +100,7 @@ public final class RetainedMessageIndex {
     }
 
     private void addRun(JournalRecordView view) {
+        run.wrap(view);
         RetainedDestination retained = state.history().archive().find(run.destination());
         HistoryRun current = retained == null ? null : retained.runAfter(run.last() - 1);
         if (current == null || current.position() != view.position()) {
@@ -116,7 +124,9 @@ public final class RetainedMessageIndex {
                 .dueMs(number, archivedMs == PagedMessageIndex.NOWHERE ? ImportedMessage.AS_SENT : archivedMs);
     }
 
-    private void commit(PendingCommittedDecoder effect) {
+    private void commit(JournalRecordView view) {
+        PendingCommittedDecoder effect = new PendingCommittedDecoder()
+                .wrapAndApplyHeader(view.buffer(), view.offset(), new MessageHeaderDecoder());
         Map<DestinationUri, PagedMessageIndex> sent = pending.remove(effect.transaction());
         if (sent != null) {
             sent.forEach((destination, byOrdinal) -> {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import io.epona.broker.storage.effect.EffectType;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,18 +21,18 @@ class JournalContentSummaryTest {
     private final JournalContentSummary content = new JournalContentSummary();
     private long position;
 
-    private void add(String type, Map<String, Object> fields) {
+    private void add(EffectType type, Map<String, Object> fields) {
         position += LENGTH;
         content.add(new JournalEffectDescription(type, fields), position, LENGTH);
     }
 
     private void addQueue(long number, String name) {
-        add("DestinationCreated", Map.of("destination", number, "kind", "QUEUE", "name", name));
+        add(EffectType.DESTINATION_CREATED, Map.of("destination", number, "kind", "QUEUE", "name", name));
     }
 
     private void addMessage(long number, String kind, String destination, Long... targets) {
         add(
-                "MessageAdded",
+                EffectType.MESSAGE_ADDED,
                 Map.of(
                         "number",
                         number,
@@ -54,22 +55,24 @@ class JournalContentSummaryTest {
         fields.put("targets", targets);
         fields.put("deliveryCounts", deliveryCounts);
         fields.put("message", Map.of("destinationKind", "QUEUE", "destination", "orders"));
-        add("MessageRelocated", fields);
+        add(EffectType.MESSAGE_RELOCATED, fields);
     }
 
     @Test
     void shouldCountDeliveriesOfExistingMessages() {
         addQueue(1, "orders");
         addMessage(10, "QUEUE", "orders", 1L);
-        add("MessagesReturned", Map.of("queue", 1L, "numbers", List.of(10L, 11L), "deliveryCounts", List.of(3L, 4L)));
-        add("MessagesReturned", Map.of("queue", 2L, "numbers", List.of(10L), "deliveryCounts", List.of(5L)));
+        add(
+                EffectType.MESSAGES_RETURNED,
+                Map.of("queue", 1L, "numbers", List.of(10L, 11L), "deliveryCounts", List.of(3L, 4L)));
+        add(EffectType.MESSAGES_RETURNED, Map.of("queue", 2L, "numbers", List.of(10L), "deliveryCounts", List.of(5L)));
 
         assertEquals(3, content.queueByNumber(1).deliveryCount(10));
         assertEquals(0, content.queueByNumber(1).deliveryCount(11));
     }
 
     private void remove(long queue, Long... numbers) {
-        add("MessagesRemoved", Map.of("queue", queue, "numbers", List.of(numbers)));
+        add(EffectType.MESSAGES_REMOVED, Map.of("queue", queue, "numbers", List.of(numbers)));
     }
 
     @Test
@@ -153,12 +156,12 @@ class JournalContentSummaryTest {
 
     @Test
     void shouldForgetWhatOnlyADeletedSubscriptionHad() {
-        add("DestinationCreated", Map.of("destination", TOPIC, "kind", "TOPIC", "name", "prices"));
+        add(EffectType.DESTINATION_CREATED, Map.of("destination", TOPIC, "kind", "TOPIC", "name", "prices"));
         add(
-                "SubscriptionCreated",
+                EffectType.SUBSCRIPTION_CREATED,
                 Map.of("queue", SUBSCRIPTION, "topic", TOPIC, "clientId", "client", "name", "ticker"));
         addMessage(7, "TOPIC", "prices", SUBSCRIPTION);
-        add("SubscriptionDeleted", Map.of("queue", SUBSCRIPTION));
+        add(EffectType.SUBSCRIPTION_DELETED, Map.of("queue", SUBSCRIPTION));
         addMessage(8, "TOPIC", "prices", SUBSCRIPTION);
 
         assertEquals(0, content.liveCount());
@@ -168,23 +171,23 @@ class JournalContentSummaryTest {
 
     @Test
     void shouldForgetWhatADeletedQueueHad() {
-        add("DestinationCreated", Map.of("destination", TOPIC, "kind", "TOPIC", "name", "prices"));
+        add(EffectType.DESTINATION_CREATED, Map.of("destination", TOPIC, "kind", "TOPIC", "name", "prices"));
         addQueue(ORDERS, "orders");
         addQueue(BILLS, "bills");
         addMessage(7, "QUEUE", "orders", ORDERS, BILLS);
-        add("DestinationDeleted", Map.of("destination", ORDERS));
-        add("DestinationDeleted", Map.of("destination", TOPIC));
+        add(EffectType.DESTINATION_DELETED, Map.of("destination", ORDERS));
+        add(EffectType.DESTINATION_DELETED, Map.of("destination", TOPIC));
 
         assertEquals(1, content.liveCount());
         assertEquals("orders", content.nameOf(ORDERS));
         assertEquals(1, content.queues().size());
-        add("DestinationDeleted", Map.of("destination", BILLS));
+        add(EffectType.DESTINATION_DELETED, Map.of("destination", BILLS));
         assertEquals(0, content.liveCount());
     }
 
     @Test
     void shouldCountUnknownEffects() {
-        add(JournalEffectDescriber.UNKNOWN, Map.of("recordType", 99L, "length", 8L));
+        add(null, Map.of("recordType", 99L, "length", 8L));
 
         assertEquals(1, content.unknownCount());
     }

@@ -11,6 +11,7 @@ import io.epona.broker.effects.MessageHeaderEncoder;
 import io.epona.broker.effects.NumbersGivenEncoder;
 import io.epona.broker.message.MessageNumbers;
 import io.epona.broker.storage.effect.CronScheduleRecordEncoder;
+import io.epona.broker.storage.effect.EffectType;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalConfig;
@@ -201,7 +202,7 @@ class OfflineMessageImporterTest {
 
         Map<String, Object> fields =
                 Map.of("schedule", 7L, "name", "report", "cron", "0 6 * * *", "zone", "UTC", "destination", "jobs");
-        assertEquals(List.of(new JournalEffectDescription("ScheduleCreated", fields)), found);
+        assertEquals(List.of(new JournalEffectDescription(EffectType.SCHEDULE_CREATED, fields)), found);
     }
 
     private record Tally(JournalContentSummary content, JournalEffectDescriber journalEffectDescriber)

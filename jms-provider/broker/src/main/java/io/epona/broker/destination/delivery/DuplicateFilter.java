@@ -9,7 +9,7 @@ import io.epona.broker.message.selector.MessageGroupReader;
 import io.epona.broker.message.selector.MessagePropertyReader;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.settings.DuplicateDetection;
-import io.epona.broker.storage.effect.DuplicateIdRecordEncoder;
+import io.epona.broker.storage.effect.EffectType;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.broker.storage.producer.DuplicateIdStore;
@@ -48,7 +48,7 @@ public final class DuplicateFilter {
 
     /** Whether the journal can record ids. In a cluster, that needs the support of all nodes. */
     public boolean isSupported() {
-        return effects.versions().allows(DuplicateIdRecordEncoder.VERSION);
+        return effects.versions().allows(EffectType.DUPLICATE_IDS_ADDED);
     }
 
     /** The id of a message, or null if it has none or its destination does not check it. */
@@ -101,7 +101,7 @@ public final class DuplicateFilter {
             throw new RequestRejectedException(
                     ErrorCode.NOT_SUPPORTED,
                     "duplicate detection needs all nodes of the cluster upgraded: effectsVersion="
-                            + effects.versions().active() + " needed=" + DuplicateIdRecordEncoder.VERSION);
+                            + effects.versions().active() + " needed=" + EffectType.DUPLICATE_IDS_ADDED.sinceVersion());
         }
     }
 

@@ -2,8 +2,8 @@ package io.epona.broker.destination.delivery;
 
 import io.epona.broker.message.MessageAges;
 import io.epona.broker.message.MessageNumbers;
+import io.epona.broker.storage.effect.EffectType;
 import io.epona.broker.storage.effect.EffectsSchemaVersions;
-import io.epona.broker.storage.effect.HistoryRecordEncoder;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.protocol.Durability;
 import java.util.concurrent.TimeUnit;
@@ -112,7 +112,7 @@ public final class MessageNumberSequence {
         if (isJournalDurable
                 && MessageNumbers.timeUs(lastUnjournaled) - MessageNumbers.timeUs(lastMarked) >= MARK_INTERVAL_US
                 && !effects.isGroupOpen()
-                && effects.versions().allows(HistoryRecordEncoder.VERSION)) {
+                && effects.versions().allows(EffectType.SEGMENTS_DROPPED)) {
             lastMarked = last;
             effects.require(Durability.OS).run(() -> effects.numbersGiven(last, 0));
         }

@@ -5,6 +5,7 @@ import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.storage.batch.BatchTargets;
 import io.epona.broker.storage.batch.MessageBatchRecordBuilder;
+import io.epona.broker.storage.effect.EffectType;
 import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
@@ -108,7 +109,7 @@ public final class MessageRelocator {
         if (targets.isEmpty()
                 || message.length() > MessageBatchRecordBuilder.MAX_MESSAGES_LENGTH / 2
                 || message.externalBody() != null
-                || !effects.versions().allows(MessageBatchRecordBuilder.VERSION)) {
+                || !effects.versions().allows(EffectType.MESSAGE_BATCH)) {
             relocateFound(number, message, false);
         } else if (isCopiedAsSent(message, 0)) {
             if (destination != runDestination || !messageBatchRecordBuilder.hasRoomFor(message.length())) {

@@ -12,8 +12,8 @@ import io.epona.broker.message.selector.MessageGroupReader;
 import io.epona.broker.runtime.ProtocolViolationException;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.storage.archive.HistoryGaps;
-import io.epona.broker.storage.batch.MessageBatchRecordBuilder;
 import io.epona.broker.storage.body.ExternalBodyStore;
+import io.epona.broker.storage.effect.EffectType;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournalEffectWriter.ProducerSequence;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
@@ -440,7 +440,7 @@ public final class SentMessageRouter {
             ProducerSequence origin,
             boolean endsGroup) {
         boolean isBatched =
-                to - from > 1 && isJournalDurable && effects.versions().allows(MessageBatchRecordBuilder.VERSION);
+                to - from > 1 && isJournalDurable && effects.versions().allows(EffectType.MESSAGE_BATCH);
         boolean isRetained = isRetained(destination);
         boolean areStored = true;
         for (int i = from; i < to; i++) {

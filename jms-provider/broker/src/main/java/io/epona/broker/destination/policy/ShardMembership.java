@@ -1,8 +1,8 @@
 package io.epona.broker.destination.policy;
 
-import io.epona.broker.effects.MessageHeaderDecoder;
 import io.epona.broker.effects.ShardMapSetDecoder;
 import io.epona.broker.message.queue.QueueName;
+import io.epona.broker.storage.effect.EffectType;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournaledState;
 import io.epona.broker.storage.effect.ShardMapRecordEncoder;
@@ -11,12 +11,11 @@ import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.ShardRule;
 import java.util.List;
 import java.util.function.Consumer;
-import org.agrona.DirectBuffer;
 
 /** Which shard of which deployment this broker is, if any, and the journal record of that. Event loop only. */
 public final class ShardMembership implements JournaledState {
     /** The first effects version with shards. */
-    public static final int EFFECTS_VERSION = 12;
+    public static final int EFFECTS_VERSION = EffectType.SHARD_MAP_SET.sinceVersion();
 
     private ShardMap map;
     private ShardMap durableMap;
@@ -62,22 +61,12 @@ public final class ShardMembership implements JournaledState {
         ShardMapRecordEncoder.write(effects, shard, map);
     }
 
-    /**
-     * Applies an effect during recovery if it sets the map.
-     *
-     * @return false for any other effect
-     */
-    public boolean apply(int type, DirectBuffer buffer, int offset, long position) {
-        if (type != ShardMapSetDecoder.TEMPLATE_ID) {
-            return false;
-        }
-        ShardMapSetDecoder effect =
-                new ShardMapSetDecoder().wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder());
+    /** Sets the map during recovery. */
+    public void restore(ShardMapSetDecoder effect, long position) {
         shard = effect.shard();
         map = ShardMap.parse(effect.text());
         durableMap = map;
         recordedAt = position;
-        return true;
     }
 
     @Override

@@ -1,7 +1,6 @@
 package io.epona.broker.destination.schedule;
 
 import io.epona.broker.effects.Kind;
-import io.epona.broker.effects.MessageHeaderDecoder;
 import io.epona.broker.effects.ScheduleCreatedDecoder;
 import io.epona.broker.effects.ScheduleDeletedDecoder;
 import io.epona.broker.storage.effect.CronScheduleRecordEncoder;
@@ -16,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import org.agrona.DirectBuffer;
 
 /** The registry of cron schedules, and their journal records. Event loop only. */
 public final class CronScheduleRegistry implements JournaledState {
@@ -86,24 +84,14 @@ public final class CronScheduleRegistry implements JournaledState {
         return recordedLength;
     }
 
-    /**
-     * Recovery: applies one effect, if it is about schedules.
-     *
-     * @return false if it is about something else
-     */
-    public boolean apply(int type, DirectBuffer buffer, int offset, long position) {
-        if (type == ScheduleDeletedDecoder.TEMPLATE_ID) {
-            remove(new ScheduleDeletedDecoder()
-                    .wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder())
-                    .schedule());
-        } else if (type == ScheduleCreatedDecoder.TEMPLATE_ID) {
-            put(
-                    read(new ScheduleCreatedDecoder().wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder())),
-                    position);
-        } else {
-            return false;
-        }
-        return true;
+    /** Adds a schedule during recovery. */
+    public void restore(ScheduleCreatedDecoder effect, long position) {
+        put(read(effect), position);
+    }
+
+    /** Deletes a schedule during recovery. */
+    public void restore(ScheduleDeletedDecoder effect) {
+        remove(effect.schedule());
     }
 
     private static CronSchedule read(ScheduleCreatedDecoder effect) {

@@ -10,7 +10,7 @@ import io.epona.broker.storage.archive.HistoryArchive;
 import io.epona.broker.storage.archive.HistoryRun;
 import io.epona.broker.storage.archive.MessageHistoryMetadata;
 import io.epona.broker.storage.archive.RetainedDestination;
-import io.epona.broker.storage.effect.HistoryArchiveRecordEncoder;
+import io.epona.broker.storage.effect.EffectType;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.index.IndexedJournal;
 import io.epona.journal.Journal;
@@ -133,7 +133,7 @@ public final class DestinationRetention implements HistoryArchiver {
 
     @Override
     public boolean isEnabled() {
-        return effects.versions().allows(HistoryArchiveRecordEncoder.VERSION);
+        return effects.versions().allows(EffectType.HISTORY_RETAINED);
     }
 
     @Override

@@ -1,13 +1,11 @@
 package io.epona.broker.history.search;
 
-import io.epona.broker.effects.MessageAddedDecoder;
 import io.epona.broker.effects.MessageHeaderDecoder;
-import io.epona.broker.effects.MessageRelocatedDecoder;
-import io.epona.broker.effects.PendingAddedDecoder;
 import io.epona.broker.effects.PendingCommittedDecoder;
 import io.epona.broker.storage.archive.MessageHistoryMetadata;
-import io.epona.broker.storage.batch.MessageBatchRecord;
+import io.epona.broker.storage.effect.EffectType;
 import io.epona.broker.storage.effect.JournalMessageRecord;
+import io.epona.broker.storage.effect.MessageRole;
 import io.epona.broker.storage.index.IndexedJournal;
 import io.epona.broker.storage.index.IndexedJournalScan;
 import io.epona.broker.storage.index.JournalReadBudget;
@@ -243,23 +241,24 @@ public final class JournalMessageScanner {
     }
 
     private boolean isNext(long last) {
-        switch (record.type()) {
-            case PendingCommittedDecoder.TEMPLATE_ID -> enter(last);
-            case MessageAddedDecoder.TEMPLATE_ID, MessageRelocatedDecoder.TEMPLATE_ID, MessageBatchRecord.TYPE -> {
-                return message.wrapCopy(record) && isWanted(last);
+        return switch (EffectType.roleOf(record.type())) {
+            case QUEUED -> message.wrapCopy(record) && isWanted(last);
+            case PENDING -> {
+                noteTransactionStart();
+                yield false;
             }
-            case PendingAddedDecoder.TEMPLATE_ID -> {
-                if (message.wrap(record)
-                        && message.transaction() > firstNumber
-                        && transactionStarts.size() < BEGUN_LIMIT) {
-                    transactionStarts.putIfAbsent(message.transaction(), recordPosition);
-                }
+            case COMMIT -> {
+                enter(last);
+                yield false;
             }
-            default -> {
-                // Other records add no messages.
-            }
+            case ARCHIVED, REMOVAL, REQUEUE, NONE -> false;
+        };
+    }
+
+    private void noteTransactionStart() {
+        if (message.wrap(record) && message.transaction() > firstNumber && transactionStarts.size() < BEGUN_LIMIT) {
+            transactionStarts.putIfAbsent(message.transaction(), recordPosition);
         }
-        return false;
     }
 
     private boolean isWantedCopy(long last) {
@@ -297,7 +296,7 @@ public final class JournalMessageScanner {
     }
 
     private boolean isOfTransaction(long last) {
-        return record.type() == PendingAddedDecoder.TEMPLATE_ID
+        return EffectType.roleOf(record.type()) == MessageRole.PENDING
                 && message.wrap(record)
                 && message.transaction() == transaction
                 && pass(shift + message.number(), last);

@@ -7,7 +7,6 @@ import io.epona.broker.destination.delivery.DeliveryTrace.DeliveryTraceEntry;
 import io.epona.broker.effects.MessageHeaderDecoder;
 import io.epona.broker.effects.MessagesRemovedDecoder;
 import io.epona.broker.effects.MessagesReturnedDecoder;
-import io.epona.broker.effects.PendingAddedDecoder;
 import io.epona.broker.effects.PendingCommittedDecoder;
 import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.message.EncodedMessage.MessagePart;
@@ -16,6 +15,7 @@ import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueName;
 import io.epona.broker.runtime.report.ReportPageBuilder;
 import io.epona.broker.storage.archive.MessageHistoryMetadata;
+import io.epona.broker.storage.effect.EffectType;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.broker.storage.effect.JournalMessageRecord;
 import io.epona.broker.storage.index.IndexedJournal;
@@ -195,16 +195,23 @@ public final class MessageTracer {
     }
 
     private void add() {
-        switch (record.type()) {
-            case MessagesRemovedDecoder.TEMPLATE_ID -> addRemoved();
-            case MessagesReturnedDecoder.TEMPLATE_ID -> addReturned();
-            case PendingCommittedDecoder.TEMPLATE_ID -> addCommitted();
-            default -> {
-                for (boolean isFound = message.wrapCopy(record); isFound; isFound = message.next()) {
-                    if (isTracedMessage()) {
-                        addStored();
-                    }
-                }
+        Runnable step =
+                switch (EffectType.roleOf(record.type())) {
+                    case QUEUED -> () -> forEachTraced(this::addStored);
+                    case PENDING -> () -> forEachTraced(this::addPending);
+                    case COMMIT -> this::addCommitted;
+                    case REMOVAL -> this::addRemoved;
+                    case REQUEUE -> this::addReturned;
+                    // The archive has been searched before the log.
+                    case ARCHIVED, NONE -> () -> {};
+                };
+        step.run();
+    }
+
+    private void forEachTraced(Runnable action) {
+        for (boolean isFound = message.wrapCopy(record); isFound; isFound = message.next()) {
+            if (isTracedMessage()) {
+                action.run();
             }
         }
     }
@@ -214,14 +221,14 @@ public final class MessageTracer {
                 && encoded.has(MessagePart.MESSAGE_ID, id);
     }
 
+    private void addPending() {
+        ordinals.put(message.transaction(), message.number());
+        sentTo = destination();
+        classifier.onUnclassifiedCopy(encoded);
+        emit("sent", destination(), "in a transaction, not visible yet");
+    }
+
     private void addStored() {
-        if (record.type() == PendingAddedDecoder.TEMPLATE_ID) {
-            ordinals.put(message.transaction(), message.number());
-            sentTo = destination();
-            classifier.onUnclassifiedCopy(encoded);
-            emit("sent", destination(), "in a transaction, not visible yet");
-            return;
-        }
         PermissionScope destination = destination();
         boolean isNewlyReplayed = classifier.isReplayed(encoded) && replayedNumbers.add(message.number());
         if (follow(message.number())) {

@@ -5,14 +5,12 @@ import io.epona.broker.effects.HistoryIndexedDecoder;
 import io.epona.broker.effects.HistoryRetainedDecoder;
 import io.epona.broker.effects.HistoryTruncatedDecoder;
 import io.epona.broker.effects.Kind;
-import io.epona.broker.effects.MessageHeaderDecoder;
+import io.epona.broker.storage.effect.EffectHandler;
 import io.epona.broker.storage.effect.HistoryRunEncoder;
-import org.agrona.DirectBuffer;
 
 /** Rebuilds the {@link HistoryArchive} from its effects. */
-final class HistoryArchiveRecovery {
+final class HistoryArchiveRecovery implements EffectHandler.Archive {
     private final HistoryArchive archive;
-    private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private long lastNumber;
 
     HistoryArchiveRecovery(HistoryArchive archive) {
@@ -24,25 +22,8 @@ final class HistoryArchiveRecovery {
         return lastNumber;
     }
 
-    /** @return false for any other effect */
-    boolean apply(int type, DirectBuffer buffer, int offset, long position) {
-        switch (type) {
-            case HistoryRetainedDecoder.TEMPLATE_ID ->
-                restore(new HistoryRetainedDecoder().wrapAndApplyHeader(buffer, offset, header), position);
-            case HistoryArchivedDecoder.TEMPLATE_ID ->
-                restore(new HistoryArchivedDecoder().wrapAndApplyHeader(buffer, offset, header), position);
-            case HistoryIndexedDecoder.TEMPLATE_ID ->
-                restore(new HistoryIndexedDecoder().wrapAndApplyHeader(buffer, offset, header));
-            case HistoryTruncatedDecoder.TEMPLATE_ID ->
-                restore(new HistoryTruncatedDecoder().wrapAndApplyHeader(buffer, offset, header));
-            default -> {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    private void restore(HistoryRetainedDecoder effect, long position) {
+    @Override
+    public void onHistoryRetained(HistoryRetainedDecoder effect, long position) {
         RetainedDestination destination = archive.restore((int) effect.destination());
         destination.sizes().forgetUpTo(Long.MAX_VALUE);
         for (HistoryRetainedDecoder.ExtentsDecoder extent : effect.extents()) {
@@ -55,12 +36,14 @@ final class HistoryArchiveRecovery {
         lastNumber = Math.max(lastNumber, Math.max(effect.start(), effect.countedUpTo()));
     }
 
-    private void restore(HistoryArchivedDecoder effect, long position) {
+    @Override
+    public void onHistoryArchived(HistoryArchivedDecoder effect, long position) {
         int length = HistoryRunEncoder.recordLength(effect.sbeDecodedLength());
         put(new HistoryRun((int) effect.destination(), effect.after(), effect.last(), position, length));
     }
 
-    private void restore(HistoryIndexedDecoder effect) {
+    @Override
+    public void onHistoryIndexed(HistoryIndexedDecoder effect, long position) {
         int destination = (int) effect.destination();
         for (HistoryIndexedDecoder.RunsDecoder run : effect.runs()) {
             put(new HistoryRun(destination, run.after(), run.last(), run.position(), run.bytes()));
@@ -72,7 +55,8 @@ final class HistoryArchiveRecovery {
         lastNumber = Math.max(lastNumber, run.last());
     }
 
-    private void restore(HistoryTruncatedDecoder effect) {
+    @Override
+    public void onHistoryTruncated(HistoryTruncatedDecoder effect, long position) {
         for (HistoryTruncatedDecoder.DestinationsDecoder each : effect.destinations()) {
             archive.restoreTruncation((int) each.destination(), each.start());
             lastNumber = Math.max(lastNumber, each.start());

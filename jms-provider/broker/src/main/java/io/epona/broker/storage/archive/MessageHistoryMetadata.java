@@ -4,7 +4,7 @@ import io.epona.broker.effects.HistoryCommittedDecoder;
 import io.epona.broker.effects.HistoryDeletedDecoder;
 import io.epona.broker.effects.HistoryRescheduledDecoder;
 import io.epona.broker.effects.Kind;
-import io.epona.broker.effects.MessageHeaderDecoder;
+import io.epona.broker.storage.effect.EffectHandler;
 import io.epona.broker.storage.effect.HistoryRecordEncoder;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournaledState;
@@ -20,7 +20,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import org.agrona.DirectBuffer;
 
 /**
  * Facts about journaled messages that a history reader must know in advance: they were rescheduled or cancelled, their
@@ -29,7 +28,7 @@ import org.agrona.DirectBuffer;
  * <p>Each fact is journaled after the messages that it concerns, so it outlives them. Compaction need not rewrite it,
  * and it is dropped when they are. A {@linkplain HistoryArchive run} that is written later includes the fact. Event loop only.
  */
-public final class MessageHistoryMetadata implements JournaledState {
+public final class MessageHistoryMetadata implements JournaledState, EffectHandler.History {
     /** The due time of a message that was cancelled. */
     public static final long CANCELLED = -1;
 
@@ -248,36 +247,25 @@ public final class MessageHistoryMetadata implements JournaledState {
         return Math.max(lastRecovered, archiveRecovery.lastNumber());
     }
 
-    /**
-     * Recovery: applies one effect, if it is about history.
-     *
-     * @return false if it is another effect
-     */
-    public boolean apply(int type, DirectBuffer buffer, int offset, long position) {
-        switch (type) {
-            case HistoryRescheduledDecoder.TEMPLATE_ID ->
-                new HistoryRescheduledDecoder()
-                        .wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder())
-                        .messages()
-                        .forEach(message -> dueTimes.put(message.number(), message.dueMs(), position));
-            case HistoryDeletedDecoder.TEMPLATE_ID ->
-                restore(new HistoryDeletedDecoder().wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder()));
-            case HistoryCommittedDecoder.TEMPLATE_ID ->
-                restore(new HistoryCommittedDecoder().wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder()));
-            default -> {
-                return archiveRecovery.apply(type, buffer, offset, position);
-            }
-        }
-        return true;
+    /** Rebuilds the {@link #archive()} during recovery. */
+    public EffectHandler.Archive archiveRecovery() {
+        return archiveRecovery;
     }
 
-    private void restore(HistoryDeletedDecoder effect) {
+    @Override
+    public void onHistoryRescheduled(HistoryRescheduledDecoder effect, long position) {
+        effect.messages().forEach(message -> dueTimes.put(message.number(), message.dueMs(), position));
+    }
+
+    @Override
+    public void onHistoryDeleted(HistoryDeletedDecoder effect, long position) {
         lastRecovered = Math.max(lastRecovered, effect.lastMessage());
         deletions.merge(
                 new DeletedDestinationKey(effect.kind() == Kind.QUEUE, effect.name()), effect.lastMessage(), Math::max);
     }
 
-    private void restore(HistoryCommittedDecoder effect) {
+    @Override
+    public void onHistoryCommitted(HistoryCommittedDecoder effect, long position) {
         lastRecovered = Math.max(lastRecovered, effect.lastMessage());
         IntArrayList destinations = new IntArrayList();
         effect.destinations().forEach(each -> destinations.addInt((int) each.destination()));

@@ -1,11 +1,9 @@
 package io.epona.broker.storage.archive;
 
-import io.epona.broker.effects.MessageAddedDecoder;
 import io.epona.broker.effects.MessageHeaderDecoder;
 import io.epona.broker.effects.NumbersGivenDecoder;
 import io.epona.broker.effects.PendingCommittedDecoder;
-import io.epona.broker.storage.batch.MessageBatchRecord;
-import io.epona.broker.storage.effect.HistoryRecordEncoder;
+import io.epona.broker.storage.effect.EffectType;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournalMessageRecord;
 import io.epona.journal.Journal;
@@ -50,7 +48,7 @@ public final class SegmentMessageNumberRanges {
             return;
         }
         // In earlier versions, this effect means that segments were dropped.
-        if (markedEnd != UNKNOWN && effects.versions().allows(HistoryRecordEncoder.VERSION)) {
+        if (markedEnd != UNKNOWN && effects.versions().allows(EffectType.SEGMENTS_DROPPED)) {
             effects.require(Durability.OS).run(() -> effects.numbersGiven(lastNumber.getAsLong(), 0));
         }
         markedEnd = endOf(segmentAt(journal.appendPosition()));
@@ -121,19 +119,19 @@ public final class SegmentMessageNumberRanges {
     }
 
     private long boundOfRecord() {
-        return switch (record.type()) {
-            case MessageAddedDecoder.TEMPLATE_ID, MessageBatchRecord.TYPE ->
-                message.wrap(record) && message.isAdded() ? message.number() - 1 : UNKNOWN;
-            case PendingCommittedDecoder.TEMPLATE_ID ->
+        if (record.type() == EffectType.NUMBERS_GIVEN.id()) {
+            return new NumbersGivenDecoder()
+                    .wrapAndApplyHeader(record.buffer(), record.offset(), header)
+                    .lastMessage();
+        }
+        return switch (EffectType.roleOf(record.type())) {
+            case QUEUED -> message.wrap(record) && message.isAdded() ? message.number() - 1 : UNKNOWN;
+            case COMMIT ->
                 new PendingCommittedDecoder()
                                 .wrapAndApplyHeader(record.buffer(), record.offset(), header)
                                 .shift()
                         - 1;
-            case NumbersGivenDecoder.TEMPLATE_ID ->
-                new NumbersGivenDecoder()
-                        .wrapAndApplyHeader(record.buffer(), record.offset(), header)
-                        .lastMessage();
-            default -> UNKNOWN;
+            case PENDING, ARCHIVED, REMOVAL, REQUEUE, NONE -> UNKNOWN;
         };
     }
 }

@@ -15,9 +15,6 @@ import org.agrona.MutableDirectBuffer;
 
 /** Collects copies of messages, and encodes them as one batch record. Not thread-safe. */
 public final class MessageBatchRecordBuilder {
-    /** The effects version that introduced the record. */
-    public static final int VERSION = 10;
-
     /** The limit for the messages of a record together. It is that of a frame, so that a frame needs one record. */
     public static final int MAX_MESSAGES_LENGTH = MessageBatch.MAX_LENGTH;
 

@@ -5,12 +5,12 @@ import io.epona.broker.effects.BodyDeletedDecoder;
 import io.epona.broker.effects.BodyIndexedDecoder;
 import io.epona.broker.effects.BodyReferencedDecoder;
 import io.epona.broker.effects.Kind;
-import io.epona.broker.effects.MessageHeaderDecoder;
 import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.message.ExternalBody;
 import io.epona.broker.storage.effect.BodyRecordEncoder;
 import io.epona.broker.storage.effect.BodyRecordEncoder.BodyFields;
 import io.epona.broker.storage.effect.BodyReference;
+import io.epona.broker.storage.effect.EffectHandler;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.broker.storage.effect.JournalMessageRecord;
@@ -25,7 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import org.agrona.DirectBuffer;
 
 /**
  * The {@linkplain ExternalBody external bodies} in the journal. Copies of a message, such as dead letters, share its body.
@@ -35,7 +34,7 @@ import org.agrona.DirectBuffer;
  * that {@linkplain #addReference refer} to it is queued or retained. Compaction checks that when it reaches the body, and
  * either copies or deletes it.
  */
-public final class ExternalBodyStore implements JournaledState {
+public final class ExternalBodyStore implements JournaledState, EffectHandler.Bodies {
     /** A record is never split, so chunks are small enough to fill a segment well. */
     private static final int CHUNKS_PER_SEGMENT = 8;
 
@@ -243,41 +242,20 @@ public final class ExternalBodyStore implements JournaledState {
         BodyRecordEncoder.deleted(effects, body.id());
     }
 
-    /**
-     * Applies an effect during recovery if it is about an external body.
-     *
-     * @return false for any other effect
-     */
-    public boolean apply(int type, DirectBuffer buffer, int offset, long position) {
-        switch (type) {
-            case BodyChunkAddedDecoder.TEMPLATE_ID ->
-                restore(
-                        new BodyChunkAddedDecoder().wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder()),
-                        position);
-            case BodyReferencedDecoder.TEMPLATE_ID ->
-                restore(
-                        new BodyReferencedDecoder().wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder()),
-                        position);
-            case BodyIndexedDecoder.TEMPLATE_ID ->
-                restore(new BodyIndexedDecoder().wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder()));
-            case BodyDeletedDecoder.TEMPLATE_ID ->
-                bodies.remove(new BodyDeletedDecoder()
-                        .wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder())
-                        .body());
-            default -> {
-                return false;
-            }
-        }
-        return true;
+    @Override
+    public void onBodyDeleted(BodyDeletedDecoder effect, long position) {
+        bodies.remove(effect.body());
     }
 
-    private void restore(BodyChunkAddedDecoder effect, long position) {
+    @Override
+    public void onBodyChunkAdded(BodyChunkAddedDecoder effect, long position) {
         BodyFields fields =
                 new BodyFields(effect.body(), effect.bodyLength(), effect.chunkLength(), effect.damaged() != 0);
         findOrAdd(fields.id()).setPosition(fields, effect.index(), position);
     }
 
-    private void restore(BodyReferencedDecoder effect, long position) {
+    @Override
+    public void onBodyReferenced(BodyReferencedDecoder effect, long position) {
         BodyReference reference = new BodyReference(
                 effect.transaction(),
                 effect.number(),
@@ -288,7 +266,8 @@ public final class ExternalBodyStore implements JournaledState {
         findOrAdd(effect.body()).referencePositions().put(reference, position);
     }
 
-    private void restore(BodyIndexedDecoder effect) {
+    @Override
+    public void onBodyIndexed(BodyIndexedDecoder effect, long position) {
         BodyFields fields =
                 new BodyFields(effect.body(), effect.bodyLength(), effect.chunkLength(), effect.damaged() != 0);
         StoredBody body = findOrAdd(fields.id());

@@ -22,7 +22,7 @@ public final class BodyRecordEncoder {
     public record BodyFields(long id, int length, int chunkLength, boolean isDamaged) {}
 
     public static long chunk(JournalEffectWriter effects, BodyFields body, int index, byte[] content, int length) {
-        MutableDirectBuffer buffer = effects.claim(BodyChunkAddedEncoder.TEMPLATE_ID, CONTENT_OFFSET + length);
+        MutableDirectBuffer buffer = effects.claim(EffectType.BODY_CHUNK_ADDED, CONTENT_OFFSET + length);
         new BodyChunkAddedEncoder()
                 .wrapAndApplyHeader(buffer, effects.claimOffset(), new MessageHeaderEncoder())
                 .body(body.id())
@@ -38,7 +38,7 @@ public final class BodyRecordEncoder {
     public static long referenced(JournalEffectWriter effects, long body, BodyReference reference) {
         byte[] name = reference.destination().getBytes(StandardCharsets.UTF_8);
         MutableDirectBuffer buffer = effects.claim(
-                BodyReferencedEncoder.TEMPLATE_ID,
+                EffectType.BODY_REFERENCED,
                 HEADER + BodyReferencedEncoder.BLOCK_LENGTH + BodyReferencedEncoder.nameHeaderLength() + name.length);
         new BodyReferencedEncoder()
                 .wrapAndApplyHeader(buffer, effects.claimOffset(), new MessageHeaderEncoder())
@@ -54,8 +54,7 @@ public final class BodyRecordEncoder {
 
     /** Ends the open group, if there is one. */
     public static long deleted(JournalEffectWriter effects, long body) {
-        MutableDirectBuffer buffer =
-                effects.claim(BodyDeletedEncoder.TEMPLATE_ID, HEADER + BodyDeletedEncoder.BLOCK_LENGTH);
+        MutableDirectBuffer buffer = effects.claim(EffectType.BODY_DELETED, HEADER + BodyDeletedEncoder.BLOCK_LENGTH);
         new BodyDeletedEncoder()
                 .wrapAndApplyHeader(buffer, effects.claimOffset(), new MessageHeaderEncoder())
                 .body(body);
@@ -65,7 +64,7 @@ public final class BodyRecordEncoder {
     /** For a checkpoint. */
     public static void indexed(JournalEffectWriter effects, BodyFields body, long[] positions) {
         MutableDirectBuffer buffer = effects.claim(
-                BodyIndexedEncoder.TEMPLATE_ID,
+                EffectType.BODY_INDEXED,
                 HEADER
                         + BodyIndexedEncoder.BLOCK_LENGTH
                         + BodyIndexedEncoder.ChunksEncoder.HEADER_SIZE

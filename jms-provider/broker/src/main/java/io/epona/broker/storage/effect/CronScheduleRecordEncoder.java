@@ -51,7 +51,7 @@ public final class CronScheduleRecordEncoder {
         for (Map.Entry<String, String> property : fields.properties().entrySet()) {
             length += 2 * PREFIX + bytes(property.getKey()).length + bytes(property.getValue()).length;
         }
-        MutableDirectBuffer buffer = effects.claim(ScheduleCreatedEncoder.TEMPLATE_ID, length);
+        MutableDirectBuffer buffer = effects.claim(EffectType.SCHEDULE_CREATED, length);
         ScheduleCreatedEncoder created = new ScheduleCreatedEncoder()
                 .wrapAndApplyHeader(buffer, effects.claimOffset(), header)
                 .schedule(fields.schedule())
@@ -74,7 +74,7 @@ public final class CronScheduleRecordEncoder {
     /** Records the deletion of a schedule. */
     public void deleted(long schedule) {
         MutableDirectBuffer buffer =
-                effects.claim(ScheduleDeletedEncoder.TEMPLATE_ID, HEADER + ScheduleDeletedEncoder.BLOCK_LENGTH);
+                effects.claim(EffectType.SCHEDULE_DELETED, HEADER + ScheduleDeletedEncoder.BLOCK_LENGTH);
         new ScheduleDeletedEncoder()
                 .wrapAndApplyHeader(buffer, effects.claimOffset(), header)
                 .schedule(schedule);

@@ -32,7 +32,7 @@ final class DestinationRecordEncoder {
                 + DestinationCreatedEncoder.BLOCK_LENGTH
                 + DestinationCreatedEncoder.nameHeaderLength()
                 + encodedName.length;
-        MutableDirectBuffer buffer = sink.claim(DestinationCreatedEncoder.TEMPLATE_ID, length);
+        MutableDirectBuffer buffer = sink.claim(EffectType.DESTINATION_CREATED, length);
         destinationCreated
                 .wrapAndApplyHeader(buffer, sink.claimOffset(), header)
                 .destination(destination)
@@ -43,7 +43,7 @@ final class DestinationRecordEncoder {
 
     void deleted(int destination) {
         MutableDirectBuffer buffer =
-                sink.claim(DestinationDeletedEncoder.TEMPLATE_ID, HEADER + DestinationDeletedEncoder.BLOCK_LENGTH);
+                sink.claim(EffectType.DESTINATION_DELETED, HEADER + DestinationDeletedEncoder.BLOCK_LENGTH);
         new DestinationDeletedEncoder()
                 .wrapAndApplyHeader(buffer, sink.claimOffset(), header)
                 .destination(destination);
@@ -61,7 +61,7 @@ final class DestinationRecordEncoder {
                 + encodedName.length
                 + SubscriptionCreatedEncoder.selectorHeaderLength()
                 + encodedSelector.length;
-        MutableDirectBuffer buffer = sink.claim(SubscriptionCreatedEncoder.TEMPLATE_ID, length);
+        MutableDirectBuffer buffer = sink.claim(EffectType.SUBSCRIPTION_CREATED, length);
         subscriptionCreated
                 .wrapAndApplyHeader(buffer, sink.claimOffset(), header)
                 .queue(fields.queue())
@@ -75,7 +75,7 @@ final class DestinationRecordEncoder {
 
     void subscriptionDeleted(int queue) {
         MutableDirectBuffer buffer =
-                sink.claim(SubscriptionDeletedEncoder.TEMPLATE_ID, HEADER + SubscriptionDeletedEncoder.BLOCK_LENGTH);
+                sink.claim(EffectType.SUBSCRIPTION_DELETED, HEADER + SubscriptionDeletedEncoder.BLOCK_LENGTH);
         subscriptionDeleted
                 .wrapAndApplyHeader(buffer, sink.claimOffset(), header)
                 .queue(queue);
@@ -84,9 +84,7 @@ final class DestinationRecordEncoder {
     void propertiesSet(int destination, Map<String, String> values) {
         PropertiesSetEncoder.PropertiesEncoder group = new PropertiesSetEncoder()
                 .wrapAndApplyHeader(
-                        sink.claim(PropertiesSetEncoder.TEMPLATE_ID, propertiesLength(values)),
-                        sink.claimOffset(),
-                        header)
+                        sink.claim(EffectType.PROPERTIES_SET, propertiesLength(values)), sink.claimOffset(), header)
                 .destination(destination)
                 .propertiesCount(values.size());
         values.forEach((key, value) -> group.next().key(key).value(value));

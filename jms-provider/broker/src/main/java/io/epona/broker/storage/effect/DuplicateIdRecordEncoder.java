@@ -8,9 +8,6 @@ import org.agrona.MutableDirectBuffer;
 
 /** Encodes the effect that adds ids to a destination's duplicate window. */
 public final class DuplicateIdRecordEncoder {
-    /** The effects version that introduced duplicate detection. */
-    public static final int VERSION = 13;
-
     private DuplicateIdRecordEncoder() {}
 
     /**
@@ -22,7 +19,7 @@ public final class DuplicateIdRecordEncoder {
     public static long write(
             JournalEffectWriter effects, int destination, long start, long first, List<UUID> ids, boolean endsGroup) {
         MutableDirectBuffer buffer = effects.claim(
-                DuplicateIdsAddedEncoder.TEMPLATE_ID,
+                EffectType.DUPLICATE_IDS_ADDED,
                 MessageHeaderEncoder.ENCODED_LENGTH
                         + DuplicateIdsAddedEncoder.BLOCK_LENGTH
                         + DuplicateIdsAddedEncoder.IdsEncoder.HEADER_SIZE

@@ -2,12 +2,10 @@ package io.epona.broker.storage.effect;
 
 import io.epona.broker.effects.FormatActivatedDecoder;
 import io.epona.broker.effects.FormatActivatedEncoder;
-import io.epona.broker.effects.MessageHeaderDecoder;
 import io.epona.broker.effects.MessageHeaderEncoder;
 import io.epona.protocol.Durability;
 import java.util.List;
 import java.util.function.Consumer;
-import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
@@ -32,7 +30,7 @@ public final class EffectsSchemaVersions implements JournaledState {
     public static final int COMPRESSION = 9;
 
     /** The first version with external bodies, which messages above 16 MiB need. */
-    public static final int EXTERNAL_BODIES = 15;
+    public static final int EXTERNAL_BODIES = EffectType.BODY_CHUNK_ADDED.sinceVersion();
 
     /** The first version whose batch records may have different queues for each message. */
     public static final int SELECTIVE_BATCHES = 16;
@@ -57,6 +55,11 @@ public final class EffectsSchemaVersions implements JournaledState {
         return version <= active;
     }
 
+    /** Whether effects of this type may be written now. Once true, it stays true. */
+    public boolean allows(EffectType type) {
+        return allows(type.sinceVersion());
+    }
+
     /** The version that records are written in. */
     public int active() {
         return active;
@@ -77,31 +80,20 @@ public final class EffectsSchemaVersions implements JournaledState {
 
     private void write(JournalEffectWriter effects) {
         MutableDirectBuffer buffer = effects.claim(
-                FormatActivatedEncoder.TEMPLATE_ID,
-                MessageHeaderEncoder.ENCODED_LENGTH + FormatActivatedEncoder.BLOCK_LENGTH);
+                EffectType.FORMAT_ACTIVATED, MessageHeaderEncoder.ENCODED_LENGTH + FormatActivatedEncoder.BLOCK_LENGTH);
         new FormatActivatedEncoder()
                 .wrapAndApplyHeader(buffer, effects.claimOffset(), new MessageHeaderEncoder())
                 .effectsVersion(active);
         effects.commit(true);
     }
 
-    /**
-     * Applies an effect during recovery if it activates a version.
-     *
-     * @return false for any other effect
-     */
-    public boolean apply(int type, DirectBuffer buffer, int offset, long position) {
-        if (type != FormatActivatedDecoder.TEMPLATE_ID) {
-            return false;
-        }
-        int version = new FormatActivatedDecoder()
-                .wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder())
-                .effectsVersion();
+    /** Applies an activation during recovery. */
+    public void restore(FormatActivatedDecoder effect, long position) {
+        int version = effect.effectsVersion();
         if (version >= active) {
             active = version;
             recordedAt = position;
         }
-        return true;
     }
 
     @Override

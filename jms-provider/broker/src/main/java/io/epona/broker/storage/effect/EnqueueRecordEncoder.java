@@ -33,7 +33,7 @@ final class EnqueueRecordEncoder {
                 + targetsLength
                 + MessageAddedEncoder.messageHeaderLength()
                 + message.length();
-        MutableDirectBuffer buffer = sink.claim(MessageAddedEncoder.TEMPLATE_ID, length);
+        MutableDirectBuffer buffer = sink.claim(EffectType.MESSAGE_ADDED, length);
         messageAdded
                 .wrapAndApplyHeader(buffer, sink.claimOffset(), header)
                 .number(number)
@@ -62,7 +62,7 @@ final class EnqueueRecordEncoder {
                 + targetsLength
                 + MessageRelocatedEncoder.messageHeaderLength()
                 + message.length();
-        MutableDirectBuffer buffer = sink.claim(MessageRelocatedEncoder.TEMPLATE_ID, length);
+        MutableDirectBuffer buffer = sink.claim(EffectType.MESSAGE_RELOCATED, length);
         messageRelocated
                 .wrapAndApplyHeader(buffer, sink.claimOffset(), header)
                 .number(number)
@@ -87,7 +87,7 @@ final class EnqueueRecordEncoder {
                 + targets.size() * targetLength
                 + MessageRelocatedEncoder.messageHeaderLength()
                 + message.length();
-        MutableDirectBuffer buffer = sink.claim(MessageRelocatedEncoder.TEMPLATE_ID, length);
+        MutableDirectBuffer buffer = sink.claim(EffectType.MESSAGE_RELOCATED, length);
         messageRelocated
                 .wrapAndApplyHeader(buffer, sink.claimOffset(), header)
                 .number(number)

@@ -1,11 +1,9 @@
 package io.epona.broker.storage.effect;
 
-import io.epona.broker.effects.MessageHeaderDecoder;
 import io.epona.broker.effects.MessageHeaderEncoder;
 import io.epona.broker.effects.NumbersGivenDecoder;
 import io.epona.broker.effects.SegmentsDroppedDecoder;
 import io.epona.broker.effects.SegmentsDroppedEncoder;
-import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
@@ -20,9 +18,8 @@ public final class ExpectedJournalStart {
     /** Effects version 6 records that segments were dropped, but not which. */
     public static final long UNKNOWN = Long.MAX_VALUE;
 
-    private static final int SINCE_VERSION = 7;
+    private static final int SINCE_VERSION = EffectType.SEGMENTS_DROPPED.sinceVersion();
 
-    private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private long position;
 
     /** Records that the segments before a position are about to be dropped, if the active effects version allows it. */
@@ -45,14 +42,14 @@ public final class ExpectedJournalStart {
         write(sink, activeVersion, isDropped(start) ? position : start);
     }
 
-    /** Called with every effect that recovery reads, in the log or in a checkpoint. */
-    public void onEffect(int type, DirectBuffer buffer, int offset) {
-        if (type == TYPE) {
-            position = new SegmentsDroppedDecoder()
-                    .wrapAndApplyHeader(buffer, offset, header)
-                    .position();
-        } else if (type == NumbersGivenDecoder.TEMPLATE_ID
-                && header.wrap(buffer, offset).version() < SINCE_VERSION) {
+    /** Applies a drop during recovery. */
+    public void restore(SegmentsDroppedDecoder effect) {
+        position = effect.position();
+    }
+
+    /** Applies the effect with which version 6 marks a drop. */
+    public void restore(NumbersGivenDecoder effect) {
+        if (effect.actingVersion() < SINCE_VERSION) {
             position = UNKNOWN;
         }
     }

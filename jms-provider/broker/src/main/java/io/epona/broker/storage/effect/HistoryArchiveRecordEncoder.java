@@ -12,9 +12,6 @@ import org.agrona.MutableDirectBuffer;
 
 /** Encodes the effects of retention per destination through a {@link JournalEffectWriter}, except the runs themselves. */
 public final class HistoryArchiveRecordEncoder {
-    /** The effects version that introduced these effects. */
-    public static final int VERSION = 9;
-
     private static final int HEADER = MessageHeaderEncoder.ENCODED_LENGTH;
     private static final int MAX_TRUNCATIONS = 1_000;
     private static final int EXTENT_VALUES = 3;
@@ -44,7 +41,7 @@ public final class HistoryArchiveRecordEncoder {
                 + count * HistoryRetainedEncoder.ExtentsEncoder.sbeBlockLength()
                 + HistoryRetainedEncoder.nameHeaderLength()
                 + name.length;
-        MutableDirectBuffer buffer = effects.claim(HistoryRetainedEncoder.TEMPLATE_ID, length);
+        MutableDirectBuffer buffer = effects.claim(EffectType.HISTORY_RETAINED, length);
         HistoryRetainedEncoder effect = new HistoryRetainedEncoder()
                 .wrapAndApplyHeader(buffer, effects.claimOffset(), header)
                 .destination(fields.destination())
@@ -67,7 +64,7 @@ public final class HistoryArchiveRecordEncoder {
                     + HistoryTruncatedEncoder.BLOCK_LENGTH
                     + HistoryTruncatedEncoder.DestinationsEncoder.HEADER_SIZE
                     + count * HistoryTruncatedEncoder.DestinationsEncoder.sbeBlockLength();
-            MutableDirectBuffer buffer = effects.claim(HistoryTruncatedEncoder.TEMPLATE_ID, length);
+            MutableDirectBuffer buffer = effects.claim(EffectType.HISTORY_TRUNCATED, length);
             HistoryTruncatedEncoder.DestinationsEncoder group = new HistoryTruncatedEncoder()
                     .wrapAndApplyHeader(buffer, effects.claimOffset(), header)
                     .destinationsCount(count);
@@ -89,7 +86,7 @@ public final class HistoryArchiveRecordEncoder {
                 + HistoryIndexedEncoder.BLOCK_LENGTH
                 + HistoryIndexedEncoder.RunsEncoder.HEADER_SIZE
                 + count * HistoryIndexedEncoder.RunsEncoder.sbeBlockLength();
-        MutableDirectBuffer buffer = effects.claim(HistoryIndexedEncoder.TEMPLATE_ID, length);
+        MutableDirectBuffer buffer = effects.claim(EffectType.HISTORY_INDEXED, length);
         HistoryIndexedEncoder.RunsEncoder group = new HistoryIndexedEncoder()
                 .wrapAndApplyHeader(buffer, effects.claimOffset(), header)
                 .destination(destination)

@@ -13,9 +13,6 @@ import org.agrona.MutableDirectBuffer;
  * not support them; the leader then keeps these facts in memory until it stops.
  */
 public final class HistoryRecordEncoder {
-    /** The effects version that introduced these effects. */
-    public static final int VERSION = 7;
-
     private static final int HEADER = MessageHeaderEncoder.ENCODED_LENGTH;
 
     private final JournalEffectWriter effects;
@@ -27,14 +24,14 @@ public final class HistoryRecordEncoder {
 
     /** Records new due times for messages, which may be never. */
     public void rescheduled(long[] numbers, long[] duesMs, boolean endsGroup) {
-        if (!effects.versions().allows(VERSION)) {
+        if (!effects.versions().allows(EffectType.HISTORY_RESCHEDULED)) {
             return;
         }
         int length = HEADER
                 + HistoryRescheduledEncoder.BLOCK_LENGTH
                 + HistoryRescheduledEncoder.MessagesEncoder.HEADER_SIZE
                 + numbers.length * HistoryRescheduledEncoder.MessagesEncoder.sbeBlockLength();
-        MutableDirectBuffer buffer = effects.claim(HistoryRescheduledEncoder.TEMPLATE_ID, length);
+        MutableDirectBuffer buffer = effects.claim(EffectType.HISTORY_RESCHEDULED, length);
         HistoryRescheduledEncoder.MessagesEncoder group = new HistoryRescheduledEncoder()
                 .wrapAndApplyHeader(buffer, effects.claimOffset(), header)
                 .messagesCount(numbers.length);
@@ -46,13 +43,13 @@ public final class HistoryRecordEncoder {
 
     /** Records that the messages sent to this name, up to a message number, belong to a deleted destination. */
     public void deleted(boolean isQueue, String name, long lastMessage, boolean endsGroup) {
-        if (!effects.versions().allows(VERSION)) {
+        if (!effects.versions().allows(EffectType.HISTORY_DELETED)) {
             return;
         }
         byte[] encoded = name.getBytes(StandardCharsets.UTF_8);
         int length =
                 HEADER + HistoryDeletedEncoder.BLOCK_LENGTH + HistoryDeletedEncoder.nameHeaderLength() + encoded.length;
-        MutableDirectBuffer buffer = effects.claim(HistoryDeletedEncoder.TEMPLATE_ID, length);
+        MutableDirectBuffer buffer = effects.claim(EffectType.HISTORY_DELETED, length);
         new HistoryDeletedEncoder()
                 .wrapAndApplyHeader(buffer, effects.claimOffset(), header)
                 .lastMessage(lastMessage)
@@ -66,7 +63,7 @@ public final class HistoryRecordEncoder {
      * many for one record; readers then assume all destinations.
      */
     public void committed(long transaction, long lastMessage, int[] destinations, boolean endsGroup) {
-        if (!effects.versions().allows(VERSION)
+        if (!effects.versions().allows(EffectType.HISTORY_COMMITTED)
                 || destinations == null
                 || destinations.length > HistoryCommittedEncoder.DestinationsEncoder.countMaxValue()) {
             return;
@@ -75,7 +72,7 @@ public final class HistoryRecordEncoder {
                 + HistoryCommittedEncoder.BLOCK_LENGTH
                 + HistoryCommittedEncoder.DestinationsEncoder.HEADER_SIZE
                 + destinations.length * HistoryCommittedEncoder.DestinationsEncoder.sbeBlockLength();
-        MutableDirectBuffer buffer = effects.claim(HistoryCommittedEncoder.TEMPLATE_ID, length);
+        MutableDirectBuffer buffer = effects.claim(EffectType.HISTORY_COMMITTED, length);
         HistoryCommittedEncoder.DestinationsEncoder group = new HistoryCommittedEncoder()
                 .wrapAndApplyHeader(buffer, effects.claimOffset(), header)
                 .transaction(transaction)

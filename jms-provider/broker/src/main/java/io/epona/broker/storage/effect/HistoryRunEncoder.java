@@ -70,8 +70,8 @@ public final class HistoryRunEncoder {
 
     /** Journals the messages as the history in {@code (after, last]}, and returns the position of the record. */
     public long write(int destination, long after, long last) {
-        MutableDirectBuffer buffer = effects.claim(
-                HistoryArchivedEncoder.TEMPLATE_ID, MessageHeaderEncoder.ENCODED_LENGTH + encodedLength());
+        MutableDirectBuffer buffer =
+                effects.claim(EffectType.HISTORY_ARCHIVED, MessageHeaderEncoder.ENCODED_LENGTH + encodedLength());
         HistoryArchivedEncoder.MessagesEncoder group = new HistoryArchivedEncoder()
                 .wrapAndApplyHeader(buffer, effects.claimOffset(), new MessageHeaderEncoder())
                 .destination(destination)

@@ -7,7 +7,6 @@ import io.epona.broker.message.ExternalBody;
 import io.epona.broker.message.queue.PackedEntries;
 import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.storage.batch.MessageBatchHeader;
-import io.epona.broker.storage.batch.MessageBatchRecord;
 import io.epona.broker.storage.batch.MessageBatchRecordBuilder;
 import io.epona.broker.storage.reserve.DiskReserve;
 import io.epona.broker.storage.reserve.ReservePause;
@@ -192,7 +191,7 @@ public final class JournalEffectWriter {
      * @return the journal position of the record, which all its messages share
      */
     public long messageBatch(MessageBatchHeader fields, MessageBatchRecordBuilder batch, boolean endsGroup) {
-        MutableDirectBuffer buffer = claim(MessageBatchRecord.TYPE, batch.encodedLength(fields));
+        MutableDirectBuffer buffer = claim(EffectType.MESSAGE_BATCH, batch.encodedLength(fields));
         batch.encode(fields, buffer, sink.claimOffset());
         return commit(endsGroup);
     }
@@ -295,7 +294,7 @@ public final class JournalEffectWriter {
 
     /** Also records the highest coarse message number, for a reader that will not see the earlier records. */
     public void numbersGiven(long lastMessage, long lastCoarseMessage, int lastDestination) {
-        MutableDirectBuffer buffer = claim(NumbersGivenEncoder.TEMPLATE_ID, HEADER + NumbersGivenEncoder.BLOCK_LENGTH);
+        MutableDirectBuffer buffer = claim(EffectType.NUMBERS_GIVEN, HEADER + NumbersGivenEncoder.BLOCK_LENGTH);
         numbersGiven
                 .wrapAndApplyHeader(buffer, sink.claimOffset(), header)
                 .lastMessage(lastMessage)
@@ -422,7 +421,7 @@ public final class JournalEffectWriter {
         return commit(!isJoining);
     }
 
-    MutableDirectBuffer claim(int type, int length) {
+    MutableDirectBuffer claim(EffectType type, int length) {
         return sink.claim(type, length);
     }
 

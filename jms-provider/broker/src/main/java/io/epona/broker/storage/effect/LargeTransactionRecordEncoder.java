@@ -43,7 +43,7 @@ public final class LargeTransactionRecordEncoder {
                 + PendingAddedEncoder.BLOCK_LENGTH
                 + PendingAddedEncoder.messageHeaderLength()
                 + message.length();
-        MutableDirectBuffer buffer = effects.claim(PendingAddedEncoder.TEMPLATE_ID, length);
+        MutableDirectBuffer buffer = effects.claim(EffectType.PENDING_ADDED, length);
         added.wrapAndApplyHeader(buffer, effects.claimOffset(), header)
                 .transaction(fields.transaction())
                 .place(fields.ordinal())
@@ -64,7 +64,7 @@ public final class LargeTransactionRecordEncoder {
                 + PendingIndexedEncoder.BLOCK_LENGTH
                 + PendingIndexedEncoder.entriesHeaderLength()
                 + packed.length();
-        MutableDirectBuffer buffer = effects.claim(PendingIndexedEncoder.TEMPLATE_ID, length);
+        MutableDirectBuffer buffer = effects.claim(EffectType.PENDING_INDEXED, length);
         indexed.wrapAndApplyHeader(buffer, effects.claimOffset(), header)
                 .transaction(transaction)
                 .destination(destination)
@@ -90,7 +90,7 @@ public final class LargeTransactionRecordEncoder {
                     + PendingCommittedEncoder.BLOCK_LENGTH
                     + PendingCommittedEncoder.RoutesEncoder.HEADER_SIZE
                     + count * PendingCommittedEncoder.RoutesEncoder.sbeBlockLength();
-            MutableDirectBuffer buffer = effects.claim(PendingCommittedEncoder.TEMPLATE_ID, length);
+            MutableDirectBuffer buffer = effects.claim(EffectType.PENDING_COMMITTED, length);
             PendingCommittedEncoder.RoutesEncoder group = committed
                     .wrapAndApplyHeader(buffer, effects.claimOffset(), header)
                     .transaction(transaction)

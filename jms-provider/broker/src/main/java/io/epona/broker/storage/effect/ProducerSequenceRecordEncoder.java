@@ -25,7 +25,7 @@ final class ProducerSequenceRecordEncoder {
 
     void advanced(long producerId, long sequence) {
         MutableDirectBuffer buffer =
-                sink.claim(ProducerAdvancedEncoder.TEMPLATE_ID, HEADER + ProducerAdvancedEncoder.BLOCK_LENGTH);
+                sink.claim(EffectType.PRODUCER_ADVANCED, HEADER + ProducerAdvancedEncoder.BLOCK_LENGTH);
         producerAdvanced
                 .wrapAndApplyHeader(buffer, sink.claimOffset(), header)
                 .producerId(producerId)
@@ -34,7 +34,7 @@ final class ProducerSequenceRecordEncoder {
 
     void transactionCommitted(long producerId, long sequence) {
         MutableDirectBuffer buffer =
-                sink.claim(TransactionCommittedEncoder.TEMPLATE_ID, HEADER + TransactionCommittedEncoder.BLOCK_LENGTH);
+                sink.claim(EffectType.TRANSACTION_COMMITTED, HEADER + TransactionCommittedEncoder.BLOCK_LENGTH);
         transactionCommitted
                 .wrapAndApplyHeader(buffer, sink.claimOffset(), header)
                 .producerId(producerId)
@@ -44,7 +44,7 @@ final class ProducerSequenceRecordEncoder {
     /** @param earlierCount how many sequences directly before it were rejected likewise */
     void sequenceRejected(long producerId, long sequence, int earlierCount, ErrorCode code) {
         MutableDirectBuffer buffer =
-                sink.claim(SequenceRejectedEncoder.TEMPLATE_ID, HEADER + SequenceRejectedEncoder.BLOCK_LENGTH);
+                sink.claim(EffectType.SEQUENCE_REJECTED, HEADER + SequenceRejectedEncoder.BLOCK_LENGTH);
         sequenceRejected
                 .wrapAndApplyHeader(buffer, sink.claimOffset(), header)
                 .producerId(producerId)
@@ -55,7 +55,7 @@ final class ProducerSequenceRecordEncoder {
 
     void forgotten(long producerId) {
         MutableDirectBuffer buffer =
-                sink.claim(ProducerForgottenEncoder.TEMPLATE_ID, HEADER + ProducerForgottenEncoder.BLOCK_LENGTH);
+                sink.claim(EffectType.PRODUCER_FORGOTTEN, HEADER + ProducerForgottenEncoder.BLOCK_LENGTH);
         producerForgotten.wrapAndApplyHeader(buffer, sink.claimOffset(), header).producerId(producerId);
     }
 }

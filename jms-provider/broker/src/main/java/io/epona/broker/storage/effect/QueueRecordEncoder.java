@@ -29,7 +29,7 @@ final class QueueRecordEncoder {
                 + MessagesRemovedEncoder.BLOCK_LENGTH
                 + MessagesRemovedEncoder.NumbersEncoder.HEADER_SIZE
                 + count * MessagesRemovedEncoder.NumbersEncoder.sbeBlockLength();
-        MutableDirectBuffer buffer = sink.claim(MessagesRemovedEncoder.TEMPLATE_ID, length);
+        MutableDirectBuffer buffer = sink.claim(EffectType.MESSAGES_REMOVED, length);
         messagesRemoved.wrapAndApplyHeader(buffer, sink.claimOffset(), header).queue(queue);
         MessagesRemovedEncoder.NumbersEncoder group = messagesRemoved.numbersCount(count);
         for (int i = start; i < start + count; i++) {
@@ -42,7 +42,7 @@ final class QueueRecordEncoder {
                 + MessagesIndexedEncoder.BLOCK_LENGTH
                 + MessagesIndexedEncoder.entriesHeaderLength()
                 + packed.length();
-        MutableDirectBuffer buffer = sink.claim(MessagesIndexedEncoder.TEMPLATE_ID, length);
+        MutableDirectBuffer buffer = sink.claim(EffectType.MESSAGES_INDEXED, length);
         messagesIndexed
                 .wrapAndApplyHeader(buffer, sink.claimOffset(), header)
                 .queue(queue)
@@ -54,7 +54,7 @@ final class QueueRecordEncoder {
 
     void consumersAttached(ConnectionId connection, int queue) {
         MutableDirectBuffer buffer =
-                sink.claim(ConsumersAttachedEncoder.TEMPLATE_ID, HEADER + ConsumersAttachedEncoder.BLOCK_LENGTH);
+                sink.claim(EffectType.CONSUMERS_ATTACHED, HEADER + ConsumersAttachedEncoder.BLOCK_LENGTH);
         consumersAttached
                 .wrapAndApplyHeader(buffer, sink.claimOffset(), header)
                 .connectionIdHigh(connection.high())
@@ -64,7 +64,7 @@ final class QueueRecordEncoder {
 
     void consumersDetached(ConnectionId connection, int queue) {
         MutableDirectBuffer buffer =
-                sink.claim(ConsumersDetachedEncoder.TEMPLATE_ID, HEADER + ConsumersDetachedEncoder.BLOCK_LENGTH);
+                sink.claim(EffectType.CONSUMERS_DETACHED, HEADER + ConsumersDetachedEncoder.BLOCK_LENGTH);
         consumersDetached
                 .wrapAndApplyHeader(buffer, sink.claimOffset(), header)
                 .connectionIdHigh(connection.high())

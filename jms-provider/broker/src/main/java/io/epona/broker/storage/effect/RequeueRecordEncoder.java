@@ -48,7 +48,7 @@ public final class RequeueRecordEncoder {
     }
 
     private void write(int queue, RequeuedMessages messages, int start, int end, boolean endsGroup) {
-        MutableDirectBuffer buffer = effects.claim(MessagesReturnedEncoder.TEMPLATE_ID, (int) lengthOf(end - start));
+        MutableDirectBuffer buffer = effects.claim(EffectType.MESSAGES_RETURNED, (int) lengthOf(end - start));
         MessagesReturnedEncoder.MessagesEncoder group = encoder.wrapAndApplyHeader(
                         buffer, effects.claimOffset(), header)
                 .queue(queue)

@@ -14,7 +14,7 @@ public final class ShardMapRecordEncoder {
     public static void write(JournalEffectWriter effects, int shard, ShardMap map) {
         byte[] text = map.toString().getBytes(StandardCharsets.UTF_8);
         MutableDirectBuffer buffer = effects.claim(
-                ShardMapSetEncoder.TEMPLATE_ID,
+                EffectType.SHARD_MAP_SET,
                 MessageHeaderEncoder.ENCODED_LENGTH
                         + ShardMapSetEncoder.BLOCK_LENGTH
                         + ShardMapSetEncoder.textHeaderLength()

@@ -44,7 +44,7 @@ public final class XaBranchRecordEncoder {
     public void sent(long branch, StoredMessage message) {
         int length =
                 HEADER + BranchSentEncoder.BLOCK_LENGTH + BranchSentEncoder.messageHeaderLength() + message.length();
-        MutableDirectBuffer buffer = effects.claim(BranchSentEncoder.TEMPLATE_ID, length);
+        MutableDirectBuffer buffer = effects.claim(EffectType.BRANCH_SENT, length);
         sent.wrapAndApplyHeader(buffer, effects.claimOffset(), header)
                 .branch(branch)
                 .checksum(message.checksumToKeep())
@@ -55,7 +55,7 @@ public final class XaBranchRecordEncoder {
     /** Records that a large transaction belongs to a branch that is being prepared. Leaves the group open. */
     public void pending(long branch, long transaction) {
         MutableDirectBuffer buffer =
-                effects.claim(BranchPendingEncoder.TEMPLATE_ID, HEADER + BranchPendingEncoder.BLOCK_LENGTH);
+                effects.claim(EffectType.BRANCH_PENDING, HEADER + BranchPendingEncoder.BLOCK_LENGTH);
         pending.wrapAndApplyHeader(buffer, effects.claimOffset(), header)
                 .branch(branch)
                 .transaction(transaction);
@@ -70,7 +70,7 @@ public final class XaBranchRecordEncoder {
                     + BranchAcknowledgedEncoder.BLOCK_LENGTH
                     + BranchAcknowledgedEncoder.NumbersEncoder.HEADER_SIZE
                     + count * BranchAcknowledgedEncoder.NumbersEncoder.sbeBlockLength();
-            MutableDirectBuffer buffer = effects.claim(BranchAcknowledgedEncoder.TEMPLATE_ID, length);
+            MutableDirectBuffer buffer = effects.claim(EffectType.BRANCH_ACKNOWLEDGED, length);
             BranchAcknowledgedEncoder.NumbersEncoder group = acknowledged
                     .wrapAndApplyHeader(buffer, effects.claimOffset(), header)
                     .branch(branch)
@@ -104,7 +104,7 @@ public final class XaBranchRecordEncoder {
                 + qualifier.length
                 + BranchPreparedEncoder.clientIdHeaderLength()
                 + clientId.length;
-        MutableDirectBuffer buffer = effects.claim(BranchPreparedEncoder.TEMPLATE_ID, length);
+        MutableDirectBuffer buffer = effects.claim(EffectType.BRANCH_PREPARED, length);
         prepared.wrapAndApplyHeader(buffer, effects.claimOffset(), header)
                 .branch(branch)
                 .startedMs(origin.startedMs())
@@ -137,7 +137,7 @@ public final class XaBranchRecordEncoder {
                 + globalId.length
                 + BranchCompletedEncoder.qualifierHeaderLength()
                 + qualifier.length;
-        MutableDirectBuffer buffer = effects.claim(BranchCompletedEncoder.TEMPLATE_ID, length);
+        MutableDirectBuffer buffer = effects.claim(EffectType.BRANCH_COMPLETED, length);
         completed
                 .wrapAndApplyHeader(buffer, effects.claimOffset(), header)
                 .outcome(outcome)
@@ -159,7 +159,7 @@ public final class XaBranchRecordEncoder {
                 + globalId.length
                 + BranchForgottenEncoder.qualifierHeaderLength()
                 + qualifier.length;
-        MutableDirectBuffer buffer = effects.claim(BranchForgottenEncoder.TEMPLATE_ID, length);
+        MutableDirectBuffer buffer = effects.claim(EffectType.BRANCH_FORGOTTEN, length);
         forgotten
                 .wrapAndApplyHeader(buffer, effects.claimOffset(), header)
                 .formatId(xid.getFormatId())

@@ -1,12 +1,11 @@
 package io.epona.broker.storage.index;
 
-import io.epona.broker.effects.HistoryArchivedDecoder;
 import io.epona.broker.effects.MessageHeaderDecoder;
 import io.epona.broker.effects.MessagesRemovedDecoder;
 import io.epona.broker.effects.MessagesReturnedDecoder;
-import io.epona.broker.effects.PendingCommittedDecoder;
 import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.message.selector.IndexedFieldHashes;
+import io.epona.broker.storage.effect.EffectType;
 import io.epona.broker.storage.effect.HistoryRunRecord;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.broker.storage.effect.JournalMessageRecord;
@@ -53,36 +52,48 @@ final class JournalRecordIndexKeys {
     /** The keys of a record, valid until the next call. */
     IntArrayList of(JournalRecordView record) {
         keys.clear();
-        switch (record.type()) {
-            case PendingCommittedDecoder.TEMPLATE_ID -> keys.addInt(COMMITTED);
-            case HistoryArchivedDecoder.TEMPLATE_ID -> addRun(record);
-            case MessagesRemovedDecoder.TEMPLATE_ID -> {
-                removed.wrapAndApplyHeader(record.buffer(), record.offset(), header);
-                for (MessagesRemovedDecoder.NumbersDecoder each : removed.numbers()) {
-                    addNumber(each.number());
-                }
-            }
-            case MessagesReturnedDecoder.TEMPLATE_ID -> {
-                returned.wrapAndApplyHeader(record.buffer(), record.offset(), header);
-                for (MessagesReturnedDecoder.MessagesDecoder each : returned.messages()) {
-                    addNumber(each.number());
-                }
-            }
-            default -> addMessages(record);
+        return switch (EffectType.roleOf(record.type())) {
+            case QUEUED, PENDING -> addMessages(record);
+            case COMMIT -> addCommit();
+            case ARCHIVED -> addRun(record);
+            case REMOVAL -> addRemoved(record);
+            case REQUEUE -> addReturned(record);
+            case NONE -> keys;
+        };
+    }
+
+    private IntArrayList addCommit() {
+        keys.addInt(COMMITTED);
+        return keys;
+    }
+
+    private IntArrayList addRemoved(JournalRecordView record) {
+        removed.wrapAndApplyHeader(record.buffer(), record.offset(), header);
+        for (MessagesRemovedDecoder.NumbersDecoder each : removed.numbers()) {
+            addNumber(each.number());
         }
         return keys;
     }
 
-    private void addMessages(JournalRecordView record) {
+    private IntArrayList addReturned(JournalRecordView record) {
+        returned.wrapAndApplyHeader(record.buffer(), record.offset(), header);
+        for (MessagesReturnedDecoder.MessagesDecoder each : returned.messages()) {
+            addNumber(each.number());
+        }
+        return keys;
+    }
+
+    private IntArrayList addMessages(JournalRecordView record) {
         for (boolean isFound = message.wrap(record); isFound; isFound = message.next()) {
             if (encoded.wrap(message.buffer(), message.offset(), message.length())) {
                 hashes.addTo(keys, encoded);
                 lastNumber = message.isAdded() ? Math.max(lastNumber, message.number()) : lastNumber;
             }
         }
+        return keys;
     }
 
-    private void addRun(JournalRecordView record) {
+    private IntArrayList addRun(JournalRecordView record) {
         run.wrap(record);
         while (run.next()) {
             StoredMessage retained = run.message();
@@ -90,6 +101,7 @@ final class JournalRecordIndexKeys {
                 hashes.addTo(keys, encoded);
             }
         }
+        return keys;
     }
 
     private void addNumber(long number) {

@@ -1,7 +1,6 @@
 package io.epona.broker.storage.producer;
 
 import io.epona.broker.effects.DuplicateIdsAddedDecoder;
-import io.epona.broker.effects.MessageHeaderDecoder;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournaledState;
 import io.epona.broker.storage.memory.HeapBudget;
@@ -12,7 +11,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Consumer;
-import org.agrona.DirectBuffer;
 
 /**
  * The duplicate windows of the destinations that have received messages with an application's id. Event loop only.
@@ -163,17 +161,8 @@ public final class DuplicateIdStore implements JournaledState {
         windows.values().forEach(window -> tally.add(window.heapBytes()));
     }
 
-    /**
-     * Applies an effect during recovery if it adds ids.
-     *
-     * @return false for any other effect
-     */
-    public boolean apply(int type, DirectBuffer buffer, int offset, long position) {
-        if (type != DuplicateIdsAddedDecoder.TEMPLATE_ID) {
-            return false;
-        }
-        DuplicateIdsAddedDecoder effect =
-                new DuplicateIdsAddedDecoder().wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder());
+    /** Adds ids during recovery. */
+    public void restore(DuplicateIdsAddedDecoder effect, long position) {
         DuplicateWindow window = window((int) effect.destination());
         int before = window.size();
         window.restore(effect, position);
@@ -181,7 +170,6 @@ public final class DuplicateIdStore implements JournaledState {
         if (idCount > limit + Math.max(limit / REPLAY_EXCESS_PARTS, MIN_REPLAY_EXCESS)) {
             cutLongest();
         }
-        return true;
     }
 
     /** Applies the limit exactly. The next record of each window journals its cut, so a start writes nothing. */

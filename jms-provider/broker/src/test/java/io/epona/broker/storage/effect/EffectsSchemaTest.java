@@ -12,8 +12,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import javax.xml.parsers.DocumentBuilderFactory;
 import org.junit.jupiter.api.Test;
@@ -58,16 +61,22 @@ class EffectsSchemaTest {
     }
 
     @Test
-    void shouldGuardEachEffectWithItsVersion() throws Exception {
+    void shouldHaveTheEffectsOfTheCatalogueWithTheSameNumbersAndVersions() throws Exception {
+        Map<Integer, String> inSchema = new TreeMap<>();
         for (Part part : parts(Files.readString(SCHEMA))) {
-            if (part.element().getTagName().equals("sbe:message")) {
-                int type = Integer.parseInt(part.element().getAttribute("id"));
-                assertEquals(
-                        part.sinceVersion(),
-                        VersionCheckingEffectSink.sinceVersion(type),
-                        "VersionCheckingEffectSink.sinceVersion of " + part.line());
+            Element element = part.element();
+            if (element.getTagName().equals("sbe:message")) {
+                int id = Integer.parseInt(element.getAttribute("id"));
+                inSchema.put(id, id + " " + element.getAttribute("name") + " since " + part.sinceVersion());
             }
         }
+
+        assertEquals(
+                List.copyOf(inSchema.values()),
+                Arrays.stream(EffectType.values())
+                        .map(type -> type.id() + " " + type.schemaName() + " since " + type.sinceVersion())
+                        .toList(),
+                "EffectType must list the schema's messages in the order of their numbers");
     }
 
     @ParameterizedTest

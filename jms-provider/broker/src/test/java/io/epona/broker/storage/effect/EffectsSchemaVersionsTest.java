@@ -109,7 +109,7 @@ class EffectsSchemaVersionsTest {
 
     @Test
     void shouldRejectAnEffectThatTheActiveVersionLacks() throws Exception {
-        write(() -> assertThrows(IllegalStateException.class, () -> effects.claim(ACTIVATED, 16)));
+        write(() -> assertThrows(IllegalStateException.class, () -> effects.claim(EffectType.FORMAT_ACTIVATED, 16)));
 
         assertEquals(List.of(), stored());
     }
