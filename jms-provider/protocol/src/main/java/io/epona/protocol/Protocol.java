@@ -27,7 +27,6 @@ public final class Protocol {
     /** The first version in which one frame can carry several messages. */
     public static final int BATCH_VERSION = 15;
 
-
     /** The first version in which an administrator can browse, purge and delete a durable subscription. */
     public static final int SUBSCRIPTION_ADMIN_VERSION = 15;
 

@@ -20,7 +20,8 @@ public final class BackupRequests {
     public static AdminRequest<BackupSnapshot> begin(boolean isHeld) {
         return new AdminRequest<>(
                 new MinVersion(
-                        15, "broker is too old for an online backup; upgrade it, or stop it and copy its data directory"),
+                        15,
+                        "broker is too old for an online backup; upgrade it, or stop it and copy its data directory"),
                 ShardRouting.ADDRESSED,
                 BackupSnapshot.class,
                 "begin backup",

@@ -48,14 +48,12 @@ import org.w3c.dom.NodeList;
 /** Compares the definitions of the administrative requests with the wire schema, and sends each to a broker. */
 class AdminRequestDefinitionsTest extends JmsTest {
     /** The frames with a request number that are responses, or belong to a session's messaging. */
-    private static final Set<String> NOT_ADMINISTRATIVE = Set.of(
-            """
+    private static final Set<String> NOT_ADMINISTRATIVE = Set.of("""
             Response SessionOpened ConsumerOpened DestinationChecked Browsed BrowseResponse BranchResponse BranchesListed
             DestinationsListed MessagesHandled BackupBegun BackupRead Inspected
             OpenSession CloseSession OpenConsumer CloseConsumer Look Recover Unsubscribe CheckDestination Browse
             BrowseSubscription StartBranch EndBranch CompleteBranch ListBranches CreateTemporary DeleteTemporary Load
-            """
-                    .split("\\s+"));
+            """.split("\\s+"));
 
     /** The schema's administrative requests, by template id. */
     private static final Map<Integer, Element> SCHEMA = new HashMap<>();
