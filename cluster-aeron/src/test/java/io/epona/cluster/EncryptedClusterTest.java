@@ -12,6 +12,8 @@ import io.epona.cluster.net.InterNodeTls;
 import io.epona.cluster.net.UdpReachabilityProbe;
 import io.epona.cluster.peer.PeerConnection;
 import io.epona.cluster.peer.PeerRequestServer;
+import io.epona.harness.CommandResult;
+import io.epona.harness.Jdk;
 import io.epona.protocol.tls.TlsException;
 import io.epona.protocol.tls.TlsFiles;
 import java.io.IOException;
@@ -42,10 +44,10 @@ class EncryptedClusterTest {
         Path store = directory.resolve(name + ".p12");
         Path password = Files.writeString(directory.resolve("password"), "changeit\n");
         String keytool =
-                Path.of(System.getProperty("java.home"), "bin", "keytool").toString();
+                Jdk.tool("keytool");
         List<String> command = new ArrayList<>(List.of(keytool, "-keystore", store.toString(), "-ext", "san=" + host));
         command.addAll(List.of("-genkeypair -keyalg EC -storepass changeit -dname CN=node".split(" ")));
-        assertEquals(0, new ProcessBuilder(command).start().waitFor());
+        CommandResult.run(new ProcessBuilder(command)).requireSuccess();
         return new TlsFiles(store, null, password, store);
     }
 

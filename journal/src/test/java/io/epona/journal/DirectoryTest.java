@@ -1,13 +1,13 @@
 package io.epona.journal;
 
-import static io.epona.journal.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.epona.harness.ChildProcess;
+import io.epona.harness.Jdk;
 import io.epona.journal.segment.SpareSegmentPool;
-import java.io.BufferedReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -122,26 +122,13 @@ class DirectoryTest {
 
     /** A JVM that opens a journal, prints the outcome, and is killed on close. */
     private static final class OtherProcess implements AutoCloseable {
-        private final Process process;
+        private final ChildProcess process;
         private final String firstLine;
 
         OtherProcess(Path directory) throws Exception {
-            process = new ProcessBuilder(
-                            Path.of(System.getProperty("java.home"), "bin", "java")
-                                    .toString(),
-                            "-cp",
-                            System.getProperty("java.class.path"),
-                            Holder.class.getName(),
-                            directory.toString())
-                    .redirectError(ProcessBuilder.Redirect.DISCARD)
-                    .start();
-            BufferedReader output = process.inputReader();
-            String[] line = new String[1];
-            Thread reader =
-                    new Thread(() -> line[0] = output.lines().findFirst().orElse("nothing"));
-            reader.start();
-            await(() -> !reader.isAlive(), "the other process");
-            firstLine = line[0];
+            process = ChildProcess.start(new ProcessBuilder(
+                    Jdk.javaCommand(List.of(), Holder.class.getName(), List.of(directory.toString()))));
+            firstLine = process.out().awaitLine(line -> true, 60_000).orElse("nothing");
         }
 
         String firstLine() {
@@ -154,8 +141,7 @@ class DirectoryTest {
 
         @Override
         public void close() {
-            process.destroyForcibly();
-            await(() -> !process.isAlive(), "the end of the other process");
+            process.close();
         }
     }
 

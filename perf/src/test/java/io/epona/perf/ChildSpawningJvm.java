@@ -1,9 +1,9 @@
 package io.epona.perf;
 
-import java.io.BufferedReader;
+import io.epona.harness.ChildProcess;
+import io.epona.harness.Jdk;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -14,42 +14,38 @@ import java.util.concurrent.TimeUnit;
 public final class ChildSpawningJvm implements AutoCloseable {
     private static final long TIMEOUT_S = 60;
 
-    private final Process jvm;
+    private final ChildProcess jvm;
     private final ProcessHandle started;
 
-    private ChildSpawningJvm(Process jvm, ProcessHandle started) {
+    private ChildSpawningJvm(ChildProcess jvm, ProcessHandle started) {
         this.jvm = jvm;
         this.started = started;
     }
 
     /** Runs a class from this class path and waits until its child process has started. */
-    public static ChildSpawningJvm run(Class<?> mainClass, Path argument) throws IOException {
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(List.of("-cp", System.getProperty("java.class.path")));
-        command.addAll(List.of(mainClass.getName(), argument.toString()));
-        Process jvm = new ProcessBuilder(command)
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
-                .start();
-        BufferedReader output = jvm.inputReader();
+    public static ChildSpawningJvm run(Class<?> mainClass, Path argument) throws IOException, InterruptedException {
+        List<String> command = Jdk.javaCommand(List.of(), mainClass.getName(), List.of(argument.toString()));
+        ChildProcess jvm = ChildProcess.start(new ProcessBuilder(command));
         try {
-            long pid = Long.parseLong(output.readLine());
-            return new ChildSpawningJvm(jvm, ProcessHandle.of(pid).orElseThrow());
-        } catch (IOException | RuntimeException e) {
-            jvm.destroyForcibly();
+            String pid = jvm.out()
+                    .awaitLine(line -> true, TimeUnit.SECONDS.toMillis(TIMEOUT_S))
+                    .orElseThrow(() -> new IOException("no pid printed: stderr=" + jvm.err().text()));
+            return new ChildSpawningJvm(jvm, ProcessHandle.of(Long.parseLong(pid)).orElseThrow());
+        } catch (IOException | InterruptedException | RuntimeException e) {
+            jvm.close();
             throw e;
         }
     }
 
     /** Terminates the JVM and waits until both processes have exited. */
     public void end() throws Exception {
-        jvm.destroy();
-        CompletableFuture.allOf(jvm.onExit(), started.onExit()).get(TIMEOUT_S, TimeUnit.SECONDS);
+        jvm.sendTerminate();
+        CompletableFuture.allOf(jvm.handle().onExit(), started.onExit()).get(TIMEOUT_S, TimeUnit.SECONDS);
     }
 
     @Override
     public void close() {
         started.destroyForcibly();
-        jvm.destroyForcibly();
+        jvm.close();
     }
 }

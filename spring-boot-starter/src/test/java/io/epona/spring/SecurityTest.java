@@ -10,6 +10,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.epona.broker.EponaBroker;
 import io.epona.broker.users.User;
 import io.epona.broker.users.UsersFile;
+import io.epona.harness.CommandResult;
+import io.epona.harness.Jdk;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.protocol.scram.ScramVerifier;
 import io.epona.protocol.tls.ServerTls;
@@ -61,12 +63,10 @@ class SecurityTest {
 
     private static void keytool(String... arguments) throws Exception {
         List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
+        command.add(Jdk.tool("keytool"));
         command.addAll(List.of(arguments));
         command.addAll(List.of("-J-XX:TieredStopAtLevel=1", "-keystore", store.toString(), "-storepass", "changeit"));
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        String output = new String(process.getInputStream().readAllBytes());
-        assertEquals(0, process.waitFor(), output);
+        CommandResult.run(new ProcessBuilder(command)).requireSuccess();
     }
 
     @AfterAll

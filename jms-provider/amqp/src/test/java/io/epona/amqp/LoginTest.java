@@ -13,6 +13,8 @@ import ch.qos.logback.core.AppenderBase;
 import io.epona.broker.EponaBroker;
 import io.epona.broker.users.User;
 import io.epona.broker.users.UsersFile;
+import io.epona.harness.CommandResult;
+import io.epona.harness.Jdk;
 import io.epona.protocol.scram.ScramVerifier;
 import io.epona.protocol.tls.ServerTls;
 import io.epona.protocol.tls.TlsFiles;
@@ -20,7 +22,6 @@ import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.JMSSecurityException;
 import jakarta.jms.Session;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -92,12 +93,10 @@ class LoginTest {
 
     private static void keytool(String... arguments) throws Exception {
         List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "keytool").toString()));
+                Jdk.tool("keytool")));
         command.addAll(List.of(arguments));
         command.addAll(List.of("-alias", "alice", "-keystore", store.toString(), "-storepass", "changeit"));
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertEquals(0, process.waitFor(), output);
+        CommandResult.run(new ProcessBuilder(command)).requireSuccess();
     }
 
     @AfterAll

@@ -3,6 +3,8 @@ package io.epona.bridge;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.epona.harness.ChildProcess;
+import io.epona.harness.Jdk;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -16,13 +18,12 @@ final class ChildJvm implements AutoCloseable {
 
     private final Path log;
     private final String readyText;
-    private final List<String> command = new ArrayList<>();
-    private Process process;
-    private int startCount;
+    private final List<String> command;
+    private ChildProcess process;
 
     /** @param readyText what it prints once at each start */
     ChildJvm(Path log, String readyText, Class<?> main, List<String> arguments) throws IOException {
-        this(log, readyText, System.getProperty("java.class.path"), main, arguments);
+        this(log, readyText, List.of(), main, arguments);
     }
 
     ChildJvm(Path log, String readyText, String classPath, Class<?> main, List<String> arguments) throws IOException {
@@ -33,37 +34,25 @@ final class ChildJvm implements AutoCloseable {
             throws IOException {
         this.log = log;
         this.readyText = readyText;
-        command.addAll(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx512m",
-                System.getProperty("epona.jit", "-XX:TieredStopAtLevel=1"),
-                "-XX:+UseSerialGC"));
-        command.addAll(options);
-        command.add(main.getName());
-        command.addAll(arguments);
+        List<String> all = new ArrayList<>(
+                List.of("-Xmx512m", System.getProperty("epona.jit", "-XX:TieredStopAtLevel=1"), "-XX:+UseSerialGC"));
+        all.addAll(options);
+        command = Jdk.javaCommand(all, main.getName(), arguments);
         start();
     }
 
     /** @param maxHeap as for {@code -Xmx} */
     static ChildJvm withHeap(String maxHeap, Path log, String readyText, Class<?> main, List<String> arguments)
             throws IOException {
-        List<String> options = List.of("-Xmx" + maxHeap, "-cp", System.getProperty("java.class.path"));
-        return new ChildJvm(log, readyText, options, main, arguments);
+        return new ChildJvm(log, readyText, List.of("-Xmx" + maxHeap), main, arguments);
     }
 
     private void start() throws IOException {
-        process = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
-                .start();
-        startCount++;
+        process = ChildProcess.start(new ProcessBuilder(command), log);
     }
 
-    void awaitReady() throws Exception {
-        Await.until(
-                () -> !process.isAlive() || output().split(readyText, -1).length > startCount,
-                TIMEOUT_MS,
-                this::output);
+    void awaitReady() throws InterruptedException {
+        assertTrue(process.out().awaitLine(line -> line.contains(readyText), TIMEOUT_MS).isPresent(), this::output);
         assertTrue(process.isAlive(), this::output);
     }
 
@@ -79,6 +68,6 @@ final class ChildJvm implements AutoCloseable {
 
     @Override
     public void close() {
-        process.destroyForcibly().onExit().join();
+        process.kill();
     }
 }

@@ -1,38 +1,31 @@
 package io.epona.demo;
 
+import io.epona.harness.ChildProcess;
+import io.epona.harness.Jdk;
+import io.epona.harness.ReadyLine;
 import io.epona.protocol.WaitTimeouts;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.io.Writer;
+import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.function.Consumer;
 
 /**
  * A broker in a child process, started as {@code epona run} with this JVM's java and class path. It exits when this
  * process does, for whatever reason. Thread-safe.
  */
 public final class DemoBrokerProcess implements AutoCloseable {
-    private static final Pattern READY = Pattern.compile("Epona \\S+ ready in (\\d+) ms at (\\S+), .*");
     private static final long START_LIMIT_MS = 60_000;
     private static final long END_LIMIT_MS = 30_000;
     private static final int OUTPUT_LIMIT = 200;
 
-    private final Process process;
-    private final Writer log;
-    private final List<String> output = new ArrayList<>();
-    private final CountDownLatch readyOrEnded = new CountDownLatch(1);
-    private volatile Matcher ready;
+    private final ChildProcess process;
+    private volatile ReadyLine ready;
     private volatile long readyAtNs;
 
     /**
@@ -50,50 +43,52 @@ public final class DemoBrokerProcess implements AutoCloseable {
         }
     }
 
-    private DemoBrokerProcess(Process process, Writer log) {
-        this.process = process;
-        this.log = log;
+    private DemoBrokerProcess(Launch launch, String logLevel, Consumer<String> log) throws IOException {
+        List<String> arguments = new ArrayList<>(List.of("run", "--until-stdin-ends", "--log-level", logLevel));
+        arguments.addAll(List.of("--data", launch.directory().toString(), "--port", Integer.toString(launch.port())));
+        arguments.addAll(launch.options());
+        ProcessBuilder builder = new ProcessBuilder(Jdk.javaCommand(jvmOptions(launch), launch.mainClass(), arguments));
+        ChildProcess.withoutEponaVariables(builder).redirectErrorStream(true);
+        process = ChildProcess.start(builder, OUTPUT_LIMIT, line -> {
+            ReadyLine.parse(line).ifPresent(this::onReady);
+            log.accept(line);
+        });
     }
 
     /** Starts the process; {@link #awaitReady} tells whether it becomes a broker. */
     public static DemoBrokerProcess start(Launch launch) throws IOException {
-        return start(launch, "warn", Writer.nullWriter());
+        return new DemoBrokerProcess(launch, "warn", line -> {});
     }
 
     /** Like {@link #start(Launch)}, and appends all its output, at the level INFO, to a file. */
     public static DemoBrokerProcess start(Launch launch, Path logFile) throws IOException {
-        return start(
-                launch, "info", Files.newBufferedWriter(logFile, StandardOpenOption.CREATE, StandardOpenOption.APPEND));
+        Files.writeString(logFile, "", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+        return new DemoBrokerProcess(launch, "info", line -> append(logFile, line));
     }
 
-    private static DemoBrokerProcess start(Launch launch, String logLevel, Writer log) throws IOException {
-        List<String> command = javaCommand();
-        command.addAll(launch.flags());
-        command.addAll(List.of(launch.mainClass(), "run", "--until-stdin-ends", "--log-level", logLevel));
-        command.addAll(List.of("--data", launch.directory().toString(), "--port", Integer.toString(launch.port())));
-        command.addAll(launch.options());
-        ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
-        // These variables configure a real broker, whose cluster and files the demo must not touch.
-        builder.environment().keySet().removeIf(name -> name.startsWith("EPONA_"));
-        DemoBrokerProcess broker = new DemoBrokerProcess(builder.start(), log);
-        Thread reader = new Thread(broker::readOutput, "broker-output");
-        reader.setDaemon(true);
-        reader.start();
-        return broker;
+    private static void append(Path logFile, String line) {
+        try {
+            Files.writeString(logFile, line + "\n", StandardOpenOption.APPEND);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
-    /** The start of a command that runs a class as this JVM would. */
-    static List<String> javaCommand() {
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    private static List<String> jvmOptions(Launch launch) {
+        List<String> options = new ArrayList<>();
         for (String argument : ManagementFactory.getRuntimeMXBean().getInputArguments()) {
             if (argument.startsWith("--") || argument.startsWith("-Xmx") || argument.equals("-ea")) {
-                command.add(argument);
+                options.add(argument);
             }
         }
-        command.addAll(ChildJvmJitOptions.inherited());
-        command.addAll(List.of("-cp", System.getProperty("java.class.path")));
-        return command;
+        options.addAll(Jdk.jitOptions());
+        options.addAll(launch.flags());
+        return options;
+    }
+
+    private void onReady(ReadyLine line) {
+        readyAtNs = System.nanoTime();
+        ready = line;
     }
 
     /**
@@ -102,7 +97,7 @@ public final class DemoBrokerProcess implements AutoCloseable {
      * @throws IOException with the process's output if it ended instead
      */
     public DemoBrokerProcess awaitReady() throws IOException, InterruptedException {
-        if (!readyOrEnded.await(START_LIMIT_MS, TimeUnit.MILLISECONDS) || ready == null) {
+        if (!process.out().await(lines -> ready != null, START_LIMIT_MS)) {
             throw new IOException("broker did not start: pid=" + pid() + " output=" + String.join(" | ", output()));
         }
         return this;
@@ -120,11 +115,11 @@ public final class DemoBrokerProcess implements AutoCloseable {
 
     /** Milliseconds from the start of its JVM until it was ready, as it says itself. */
     long readyMs() {
-        return Long.parseLong(ready.group(1));
+        return ready.readyMs();
     }
 
     public String uri() {
-        return ready.group(2);
+        return ready.uri();
     }
 
     long pid() {
@@ -133,22 +128,20 @@ public final class DemoBrokerProcess implements AutoCloseable {
 
     /** The first lines of its output. */
     List<String> output() {
-        synchronized (output) {
-            return List.copyOf(output);
-        }
+        return process.out().lines();
     }
 
     boolean isAlive() {
         return process.isAlive();
     }
 
-    Process process() {
+    ChildProcess process() {
         return process;
     }
 
     /** Kills it with SIGKILL, so that it can do nothing more, and waits until it has ended. */
     public void kill() {
-        process.destroyForcibly();
+        process.sendKill();
         awaitExit(END_LIMIT_MS);
     }
 
@@ -158,8 +151,7 @@ public final class DemoBrokerProcess implements AutoCloseable {
      * @return the exit code; empty if it did not stop in time
      */
     Optional<Integer> terminate() {
-        // Through the handle, because the process's own method also closes the streams it is read from.
-        process.toHandle().destroy();
+        process.sendTerminate();
         return awaitExit(END_LIMIT_MS);
     }
 
@@ -172,43 +164,14 @@ public final class DemoBrokerProcess implements AutoCloseable {
 
     private Optional<Integer> awaitExit(long limitMs) {
         try {
-            if (process.waitFor(limitMs, TimeUnit.MILLISECONDS)) {
-                return Optional.of(process.exitValue());
+            if (process.awaitExit(limitMs).isPresent()) {
+                return Optional.of(process.exitCode());
             }
             WaitTimeouts.warn("brokerExit pid=" + pid(), limitMs);
             return Optional.empty();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return Optional.empty();
-        }
-    }
-
-    private void readOutput() {
-        try (log;
-                BufferedReader reader =
-                        new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8))) {
-            for (String line = reader.readLine(); line != null; line = reader.readLine()) {
-                accept(line);
-                log.append(line).append('\n').flush();
-            }
-        } catch (IOException e) {
-            accept("output not readable: " + e.getMessage());
-        } finally {
-            readyOrEnded.countDown();
-        }
-    }
-
-    private void accept(String line) {
-        synchronized (output) {
-            if (output.size() < OUTPUT_LIMIT) {
-                output.add(line);
-            }
-        }
-        Matcher matcher = READY.matcher(line);
-        if (matcher.matches()) {
-            readyAtNs = System.nanoTime();
-            ready = matcher;
-            readyOrEnded.countDown();
         }
     }
 }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.epona.harness.Jdk;
 import io.epona.harness.Ports;
 import io.epona.server.config.ServerConfiguration;
 import io.epona.testing.Extended;
@@ -109,7 +110,7 @@ class ArchiveTest {
                     }
                 }
                 """);
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        String java = Jdk.tool("java");
         try (ShellCommand broker = startBroker()) {
             String url = broker.awaitReady();
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumingThat;
 
 import io.epona.broker.EponaBroker;
+import io.epona.harness.Jdk;
 import io.epona.testing.Extended;
 import java.io.File;
 import java.io.IOException;
@@ -125,7 +126,7 @@ class LibraryConflictTest {
     }
 
     private static List<String> java(Path directory, String... arguments) throws IOException, InterruptedException {
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        String java = Jdk.tool("java");
         Stream<String> words = Stream.concat(Stream.of(java, "-XX:TieredStopAtLevel=1"), Stream.of(arguments));
         return ShellCommand.run(directory, words.toArray(String[]::new));
     }

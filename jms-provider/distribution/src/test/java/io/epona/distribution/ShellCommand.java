@@ -1,36 +1,27 @@
 package io.epona.distribution;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.epona.harness.ChildProcess;
+import io.epona.harness.ReadyLine;
 import java.io.File;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 /** A command as a user types it, in a process of its own; what it writes goes to files. */
 final class ShellCommand implements AutoCloseable {
-    private static final Pattern READY = Pattern.compile("Epona \\S+ ready in \\d+ ms at (\\S+), .*");
     private static final long LIMIT_MS = 120_000;
-    private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
-    private final Process process;
-    private final Path out;
-    private final Path err;
+    private final ChildProcess process;
 
-    private ShellCommand(Process process, Path out, Path err) {
+    private ShellCommand(ChildProcess process) {
         this.process = process;
-        this.out = out;
-        this.err = err;
     }
 
     /**
@@ -49,7 +40,7 @@ final class ShellCommand implements AutoCloseable {
         // The Java of the build, whichever is on the path.
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
         builder.environment().putAll(variables);
-        return new ShellCommand(builder.start(), out, err);
+        return new ShellCommand(ChildProcess.start(builder));
     }
 
     /** Runs one that has to succeed, and returns what it wrote. */
@@ -80,61 +71,41 @@ final class ShellCommand implements AutoCloseable {
 
     /** Writes lines to its standard input. */
     void write(List<String> lines) throws IOException {
-        process.getOutputStream().write((String.join("\n", lines) + "\n").getBytes(StandardCharsets.UTF_8));
-        process.getOutputStream().flush();
+        process.write(String.join("\n", lines) + "\n");
     }
 
-    void closeInput() throws IOException {
-        process.getOutputStream().close();
+    void closeInput() {
+        process.closeInput();
     }
 
     /** Waits until a broker takes connections, and returns its URI. */
     String awaitReady() {
-        long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(LIMIT_MS);
-        while (true) {
-            for (String line : out()) {
-                Matcher matcher = READY.matcher(line);
-                if (matcher.matches()) {
-                    return matcher.group(1);
-                }
-            }
-            assertTrue(process.isAlive() && System.nanoTime() < deadlineNs, () -> "broker did not start: " + err());
-            LockSupport.parkNanos(PAUSE_NS);
-        }
+        return assertDoesNotThrow(() -> ReadyLine.await(process.out(), LIMIT_MS))
+                .orElseThrow(() -> new AssertionError("broker did not start: " + err()))
+                .uri();
     }
 
     int exitCode() throws InterruptedException {
-        assertTrue(process.waitFor(LIMIT_MS, TimeUnit.MILLISECONDS), () -> "still runs: stderr=" + err());
-        return process.exitValue();
+        return process.awaitExit(LIMIT_MS).orElseThrow(() -> new AssertionError("still runs: stderr=" + err()));
     }
 
-    /** Sends SIGTERM. */
+    /** Sends SIGTERM, and ends its input. */
     int terminate() throws InterruptedException {
-        process.destroy();
+        process.sendTerminate();
+        process.closeInput();
         return exitCode();
     }
 
     List<String> out() {
-        return lines(out);
+        return process.out().lines();
     }
 
     List<String> err() {
-        return lines(err);
-    }
-
-    private static List<String> lines(Path file) {
-        try {
-            return Files.readAllLines(file);
-        } catch (IOException e) {
-            throw new AssertionError("output not readable: file=" + file, e);
-        }
+        return process.err().lines();
     }
 
     @Override
     public void close() {
-        process.destroyForcibly()
-                .onExit()
-                .orTimeout(LIMIT_MS, TimeUnit.MILLISECONDS)
-                .join();
+        process.kill();
     }
 }

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.sun.net.httpserver.HttpServer;
+import io.epona.harness.ChildProcess;
+import io.epona.harness.CommandResult;
 import io.epona.protocol.tls.ServerTls;
 import io.epona.protocol.tls.TlsFiles;
 import io.epona.testing.production.Login;
@@ -64,20 +66,13 @@ class RealClientsTest {
                 .send(requests, "grüß")
                 .send(requests, BINARY);
         Path log = directory.resolve("log");
-        Process process = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile())
-                .start();
-        try {
+        try (ChildProcess process = ChildProcess.start(new ProcessBuilder(command), log)) {
             Message text = consumer.receive(RawClient.WAIT_MS);
-            assertNotNull(text, Files.readString(log));
+            assertNotNull(text, process.out().text());
             assertEquals("grüß", text.getBody(String.class));
             assertEquals("a:b", text.getJMSCorrelationID());
             assertEquals(2, text.getIntProperty("attempts"));
             assertArrayEquals(BINARY, consumer.receiveBody(byte[].class, RawClient.WAIT_MS));
-        } finally {
-            process.descendants().forEach(ProcessHandle::destroyForcibly);
-            process.destroyForcibly().waitFor();
         }
         assertEquals(List.of(), BROKER.drain());
     }
@@ -87,10 +82,7 @@ class RealClientsTest {
     void shouldServeStompPy(String version) throws Exception {
         assumeTrue(
                 Files.isExecutable(Path.of(PYTHON))
-                        && new ProcessBuilder(PYTHON, "-c", "import stomp")
-                                        .start()
-                                        .waitFor()
-                                == 0,
+                        && CommandResult.run(PYTHON, "-c", "import stomp").exitCode() == 0,
                 "python3-stomp is not installed");
         Path script = Files.write(directory.resolve("echo.py"), resource("echo.py"));
 

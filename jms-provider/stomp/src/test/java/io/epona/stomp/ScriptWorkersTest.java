@@ -1,14 +1,13 @@
 package io.epona.stomp;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.epona.harness.ChildProcess;
 import io.epona.testing.production.Login;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -57,15 +56,12 @@ class ScriptWorkersTest {
     }
 
     private int run(String... command) throws Exception {
-        Process process = new ProcessBuilder(command)
+        ProcessBuilder builder = new ProcessBuilder(command)
                 .redirectErrorStream(true)
-                .redirectOutput(directory.resolve("log").toFile())
-                .start();
-        try {
-            assertTrue(process.waitFor(RawClient.WAIT_MS, TimeUnit.MILLISECONDS), "the script does not exit");
-            return process.exitValue();
-        } finally {
-            process.destroyForcibly().waitFor();
+                .redirectOutput(directory.resolve("log").toFile());
+        try (ChildProcess process = ChildProcess.start(builder)) {
+            return process.awaitExit(RawClient.WAIT_MS)
+                    .orElseThrow(() -> new AssertionError("the script does not exit"));
         }
     }
 }

@@ -1,11 +1,12 @@
 package io.epona.stomp;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.EponaBroker;
 import io.epona.broker.users.User;
 import io.epona.broker.users.UsersFile;
+import io.epona.harness.CommandResult;
+import io.epona.harness.Jdk;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.scram.ScramVerifier;
 import io.epona.protocol.tls.ServerTls;
@@ -14,7 +15,6 @@ import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.WebSocket;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
@@ -42,9 +42,8 @@ class SecurityTest {
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
         Path store = directory.resolve("store.p12");
-        Process keytool = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "keytool")
-                                .toString(),
+        CommandResult.run(
+                        Jdk.tool("keytool"),
                         "-J-XX:TieredStopAtLevel=1",
                         "-genkeypair",
                         "-keyalg",
@@ -57,10 +56,7 @@ class SecurityTest {
                         store.toString(),
                         "-storepass",
                         "changeit")
-                .redirectErrorStream(true)
-                .start();
-        String output = new String(keytool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertEquals(0, keytool.waitFor(), output);
+                .requireSuccess();
         TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
         trust.init(KeyStore.getInstance(store.toFile(), "changeit".toCharArray()));
         tls = SSLContext.getInstance("TLS");

@@ -107,7 +107,7 @@ public final class DurableSendBenchmark implements Callable<Integer> {
     }
 
     private static long cpuMs(DemoBrokerProcess broker) {
-        return broker.process().info().totalCpuDuration().orElseThrow().toMillis();
+        return broker.process().handle().info().totalCpuDuration().orElseThrow().toMillis();
     }
 
     private static String resident(DemoBrokerProcess broker) throws IOException {

@@ -1,8 +1,8 @@
 package io.epona.perf.machine;
 
+import io.epona.harness.Jdk;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 
 /** Measures the live heap of another JVM with the JDK's {@code jcmd}. */
 public final class LiveHeapProbe {
@@ -15,7 +15,7 @@ public final class LiveHeapProbe {
      */
     public static long liveBytes(long pid) throws IOException {
         Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(),
+                        Jdk.tool("jcmd"),
                         Long.toString(pid),
                         "GC.class_histogram")
                 .redirectErrorStream(true)

@@ -1,5 +1,6 @@
 package io.epona.perf.provider;
 
+import io.epona.harness.Jdk;
 import io.epona.perf.machine.MachineDescription;
 import io.epona.perf.peer.ThirdPartyBrokerMain;
 import java.io.File;
@@ -74,7 +75,7 @@ record BrokerLaunchSpec(
     /** The start of a command line: this JVM's java, options, and the class path. */
     static List<String> java(List<String> options, List<Path> classPath) {
         List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.add(Jdk.tool("java"));
         if (Runtime.version().feature() >= FLAGS_SINCE) {
             // Netty loads native libraries and uses sun.misc.Unsafe, of which these JDKs warn.
             command.add("--enable-native-access=ALL-UNNAMED");

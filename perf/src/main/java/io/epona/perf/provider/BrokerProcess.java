@@ -1,5 +1,6 @@
 package io.epona.perf.provider;
 
+import io.epona.harness.ChildProcess;
 import io.epona.harness.Ports;
 import io.epona.perf.driver.BenchmarkDriver;
 import io.epona.perf.machine.ProcessResourceUsage;
@@ -41,8 +42,8 @@ public final class BrokerProcess implements AutoCloseable {
     private final BrokerLaunchSpec launch;
     private final Path directory;
     private final int port;
-    private final List<Process> nodes = new ArrayList<>();
-    private final List<Process> helpers = new ArrayList<>();
+    private final List<ChildProcess> nodes = new ArrayList<>();
+    private final List<ChildProcess> helpers = new ArrayList<>();
     private final ConnectionFactorySpec factory;
     private double readyMs;
 
@@ -93,17 +94,12 @@ public final class BrokerProcess implements AutoCloseable {
         }
     }
 
-    private Process startNode(int node) throws IOException {
+    private ChildProcess startNode(int node) throws IOException {
         return startProcess(launch.commands().get(node), log(node));
     }
 
-    private static Process startProcess(List<String> command, Path log) throws IOException {
-        ProcessBuilder builder = new ProcessBuilder(command);
-        // These variables would change the settings under test.
-        builder.environment().keySet().removeIf(name -> name.startsWith("EPONA_"));
-        return builder.redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
-                .start();
+    private static ChildProcess startProcess(List<String> command, Path log) throws IOException {
+        return ChildProcess.start(ChildProcess.withoutEponaVariables(new ProcessBuilder(command)), log);
     }
 
     private Path log(int node) {
@@ -151,7 +147,7 @@ public final class BrokerProcess implements AutoCloseable {
     public int killLeader() {
         int node = leaderIndex();
         if (node >= 0) {
-            nodes.get(node).destroyForcibly();
+            nodes.get(node).sendKill();
         }
         return node;
     }
@@ -163,13 +159,13 @@ public final class BrokerProcess implements AutoCloseable {
      * @return the milliseconds from the start of the new process until it accepts connections
      */
     public double restart(boolean isKilled) throws IOException, InterruptedException, ProviderException {
-        Process former = nodes.get(0);
+        ChildProcess former = nodes.get(0);
         if (isKilled) {
-            former.destroyForcibly();
+            former.sendKill();
         } else {
-            former.toHandle().destroy();
+            former.sendTerminate();
         }
-        if (!former.waitFor(START_LIMIT_NS, TimeUnit.NANOSECONDS)) {
+        if (former.awaitExit(TimeUnit.NANOSECONDS.toMillis(START_LIMIT_NS)).isEmpty()) {
             throw new ProviderException("broker did not stop: provider=" + preset.name());
         }
         long startNs = System.nanoTime();
@@ -195,7 +191,7 @@ public final class BrokerProcess implements AutoCloseable {
     }
 
     private void pause(long limitNs, Exception last) throws ProviderException {
-        boolean isAlive = nodes.stream().allMatch(Process::isAlive);
+        boolean isAlive = nodes.stream().allMatch(ChildProcess::isAlive);
         if (!isAlive || System.nanoTime() - limitNs >= 0) {
             throw new ProviderException(
                     "broker did not start: provider=" + preset.name() + " alive=" + isAlive + " last=" + last
@@ -231,7 +227,7 @@ public final class BrokerProcess implements AutoCloseable {
 
     /** One process per node. */
     public List<ProcessHandle> processes() {
-        return nodes.stream().map(Process::toHandle).toList();
+        return nodes.stream().map(ChildProcess::handle).toList();
     }
 
     /** The specification of a connection factory for this broker. */
@@ -242,7 +238,7 @@ public final class BrokerProcess implements AutoCloseable {
     /** The total resource usage of all nodes so far. */
     public ProcessResourceUsage usage() throws IOException {
         ProcessResourceUsage sum = new ProcessResourceUsage(System.nanoTime(), 0, 0);
-        for (Process node : nodes) {
+        for (ChildProcess node : nodes) {
             ProcessResourceUsage usage = ProcessResourceUsage.of(node.pid());
             sum = new ProcessResourceUsage(
                     usage.atNs(), sum.cpuNs() + usage.cpuNs(), sum.residentBytes() + usage.residentBytes());
@@ -267,7 +263,7 @@ public final class BrokerProcess implements AutoCloseable {
      */
     @Override
     public void close() {
-        boolean hasFailed = nodes.stream().anyMatch(node -> !node.isAlive() && node.exitValue() != KILLED);
+        boolean hasFailed = nodes.stream().anyMatch(node -> !node.isAlive() && node.exitCode() != KILLED);
         stop();
         if (hasFailed) {
             throw new IllegalStateException("broker exited unexpectedly: provider=" + preset.name() + " output="
@@ -276,29 +272,28 @@ public final class BrokerProcess implements AutoCloseable {
     }
 
     private void stop() {
-        List<Process> all = new ArrayList<>(nodes);
+        List<ChildProcess> all = new ArrayList<>(nodes);
         all.addAll(helpers);
         List<ProcessHandle> descendants =
-                all.stream().flatMap(Process::descendants).toList();
-        // Use the handle, because Process.destroy() also closes the streams.
-        all.forEach(process -> process.toHandle().destroy());
+                all.stream().flatMap(process -> process.handle().descendants()).toList();
+        all.forEach(ChildProcess::sendTerminate);
         try {
             awaitExit(all, GRACE_S);
-            all.forEach(Process::destroy);
+            all.forEach(ChildProcess::closeInput);
             awaitExit(all, STOP_LIMIT_S);
-            all.forEach(Process::destroyForcibly);
+            all.forEach(ChildProcess::sendKill);
             awaitExit(all, STOP_LIMIT_S);
         } catch (InterruptedException e) {
-            all.forEach(Process::destroyForcibly);
+            all.forEach(ChildProcess::sendKill);
             Thread.currentThread().interrupt();
         }
         descendants.forEach(ProcessHandle::destroyForcibly);
     }
 
-    private static void awaitExit(List<Process> processes, long limitS) throws InterruptedException {
+    private static void awaitExit(List<ChildProcess> processes, long limitS) throws InterruptedException {
         long limitNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(limitS);
-        for (Process process : processes) {
-            process.waitFor(limitNs - System.nanoTime(), TimeUnit.NANOSECONDS);
+        for (ChildProcess process : processes) {
+            process.awaitExit(TimeUnit.NANOSECONDS.toMillis(limitNs - System.nanoTime()));
         }
     }
 }

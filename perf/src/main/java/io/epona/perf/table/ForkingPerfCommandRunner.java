@@ -1,12 +1,11 @@
 package io.epona.perf.table;
 
-import java.io.File;
+import io.epona.harness.ChildProcess;
+import io.epona.harness.Jdk;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -21,47 +20,39 @@ final class ForkingPerfCommandRunner implements PerfCommandRunner {
     private static final long LIMIT_MINUTES = 120;
 
     private final String mainClass;
-    private final Set<Process> running = ConcurrentHashMap.newKeySet();
+    private final Set<ChildProcess> running = ConcurrentHashMap.newKeySet();
 
     ForkingPerfCommandRunner(String mainClass) {
         this.mainClass = mainClass;
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> running.forEach(Process::destroy), "perf-runs-end"));
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> running.forEach(ChildProcess::sendTerminate), "perf-runs-end"));
     }
 
     @Override
     public RunFigures run(List<String> arguments, Path json, Consumer<ProcessHandle> onStarted)
             throws IOException, InterruptedException {
         Files.deleteIfExists(json);
-        File log = new File(json.toString().replaceFirst("\\.json$", "") + ".log");
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), mainClass));
-        command.addAll(arguments);
+        Path log = Path.of(json.toString().replaceFirst("\\.json$", "") + ".log");
+        Files.deleteIfExists(log);
+        List<String> command =
+                Jdk.javaCommand(ManagementFactory.getRuntimeMXBean().getInputArguments(), mainClass, arguments);
         if (!arguments.get(0).equals(SeriesRun.COMMAND)) {
             command.addAll(List.of("--json", json.toString()));
         }
-        Process process = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(log)
-                .start();
+        ChildProcess process = ChildProcess.start(new ProcessBuilder(command), log);
         running.add(process);
         try {
-            onStarted.accept(process.toHandle());
-            if (!process.waitFor(LIMIT_MINUTES, TimeUnit.MINUTES)) {
+            onStarted.accept(process.handle());
+            if (process.awaitExit(TimeUnit.MINUTES.toMillis(LIMIT_MINUTES)).isEmpty()) {
                 return RunFigures.failed("TIMED OUT");
             }
         } finally {
-            process.destroy();
+            process.sendTerminate();
             running.remove(process);
         }
-        return RunFigures.read(arguments.get(0), json, "FAILED: " + lastLine(log));
+        return RunFigures.read(arguments.get(0), json, "FAILED: " + lastLine(process.out().lines()));
     }
 
-    private static String lastLine(File log) throws IOException {
-        List<String> lines = new String(Files.readAllBytes(log.toPath()), StandardCharsets.UTF_8)
-                .lines()
-                .toList();
+    private static String lastLine(List<String> lines) {
         return lines.isEmpty() ? "no output" : lines.get(lines.size() - 1);
     }
 }

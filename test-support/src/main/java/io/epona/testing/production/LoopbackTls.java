@@ -1,5 +1,6 @@
 package io.epona.testing.production;
 
+import io.epona.harness.Jdk;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.Charset;
@@ -77,7 +78,7 @@ public final class LoopbackTls {
             Files.delete(store);
             List<String> command = new ArrayList<>();
             command.add(
-                    Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
+                    Jdk.tool("keytool"));
             command.addAll(List.of(KEYTOOL_OPTIONS.split(" ")));
             command.addAll(List.of("-alias", ALIAS, "-storepass", STORE_PASSWORD, "-keystore", store.toString()));
             Process keytool =

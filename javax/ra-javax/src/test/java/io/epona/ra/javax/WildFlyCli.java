@@ -1,17 +1,14 @@
 package io.epona.ra.javax;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.epona.harness.CommandResult;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** The result of a script of {@code jboss-cli.sh}. */
 record WildFlyCli(int exitCode, String output) {
-    private static final long TIMEOUT_SECONDS = 150;
-
     /**
      * Copies a server's default configuration into a base directory, and runs a script there.
      *
@@ -26,25 +23,16 @@ record WildFlyCli(int exitCode, String output) {
                 Files.copy(file, configuration.resolve(file.getFileName()));
             }
         }
-        Path log = base.resolve("cli.log");
         ProcessBuilder builder = new ProcessBuilder(
                         home.resolve("bin/jboss-cli.sh").toString(),
-                        "--file=" + Files.writeString(base.resolve("script.cli"), script))
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile());
+                        "--file=" + Files.writeString(base.resolve("script.cli"), script));
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
         builder.environment()
                 .put(
                         "JAVA_OPTS",
                         "-XX:TieredStopAtLevel=1 -Djboss.http.port=0 -Djboss.https.port=0 -Djboss.management.http.port=0"
                                 + " -Djboss.server.base.dir=" + base);
-        Process cli = builder.start();
-        try {
-            assertTrue(cli.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS), "jboss-cli.sh timed out");
-            return new WildFlyCli(cli.exitValue(), Files.readString(log));
-        } finally {
-            cli.descendants().forEach(ProcessHandle::destroyForcibly);
-            cli.destroyForcibly();
-        }
+        CommandResult cli = CommandResult.run(builder);
+        return new WildFlyCli(cli.exitCode(), cli.output());
     }
 }

@@ -3,6 +3,7 @@ package io.epona.broker.users;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.epona.harness.Jdk;
 import io.epona.protocol.scram.ScramVerifier;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -98,7 +99,7 @@ class UsersFileTest {
             Files.delete(directory.resolve("users.txt.lock"));
             Files.createDirectory(directory.resolve("users.txt.lock"));
         }
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        String java = Jdk.tool("java");
         String classPath = System.getProperty("java.class.path");
         Process other = new ProcessBuilder(java, "-cp", classPath, Adder.class.getName(), file.toString(), "process")
                 .redirectError(ProcessBuilder.Redirect.INHERIT)

@@ -1,13 +1,14 @@
 package io.epona.demo.appserver;
 
-import io.epona.demo.ConditionPoller;
+import io.epona.harness.ChildProcess;
+import io.epona.harness.CommandResult;
+import io.epona.protocol.WaitTimeouts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -22,7 +23,7 @@ final class ApplicationServerProcess {
 
     private final Path directory;
     private final List<Path> logs = new ArrayList<>();
-    private volatile Process process;
+    private volatile ChildProcess process;
 
     /** @param directory for its output */
     ApplicationServerProcess(Path directory) {
@@ -31,21 +32,7 @@ final class ApplicationServerProcess {
 
     /** Runs a command to its end and returns what it has printed. */
     static String run(ProcessBuilder command) throws IOException, InterruptedException {
-        Path output = Files.createTempFile("epona-demo-", ".out");
-        try {
-            Process running = command.redirectErrorStream(true)
-                    .redirectOutput(output.toFile())
-                    .start();
-            boolean hasEnded = running.waitFor(STEP_LIMIT_MS, TimeUnit.MILLISECONDS);
-            String text = Files.readString(output, StandardCharsets.UTF_8);
-            if (!hasEnded || running.exitValue() != 0) {
-                killTree(running);
-                throw new IOException("command failed: command=" + command.command() + " output=" + text);
-            }
-            return text;
-        } finally {
-            Files.delete(output);
-        }
+        return CommandResult.run(command).requireSuccess();
     }
 
     /**
@@ -56,20 +43,9 @@ final class ApplicationServerProcess {
     void start(ProcessBuilder command, Predicate<String> isReady) throws IOException, InterruptedException {
         Path log = directory.resolve("server-" + logs.size() + ".log");
         logs.add(log);
-        Process started =
-                command.redirectErrorStream(true).redirectOutput(log.toFile()).start();
-        process = started;
-        ConditionPoller.await(() -> has(log, isReady) || !started.isAlive(), STEP_LIMIT_MS);
-        if (!has(log, isReady)) {
+        process = ChildProcess.start(command, log);
+        if (process.out().awaitLine(isReady, STEP_LIMIT_MS).isEmpty()) {
             throw new IOException("application does not run: complaints=" + warnings());
-        }
-    }
-
-    private static boolean has(Path log, Predicate<String> line) {
-        try (Stream<String> lines = Files.lines(log, StandardCharsets.UTF_8)) {
-            return lines.anyMatch(line);
-        } catch (IOException e) {
-            throw new IllegalStateException("output not readable: log=" + log, e);
         }
     }
 
@@ -104,25 +80,14 @@ final class ApplicationServerProcess {
 
     /** Waits for it to end by itself, and returns whether it has. */
     boolean awaitEnd() throws InterruptedException {
-        return ConditionPoller.await(() -> !process.isAlive(), STEP_LIMIT_MS);
+        return process.awaitExit(STEP_LIMIT_MS).isPresent();
     }
 
-    /** Kills it with SIGKILL. */
-    void kill() throws InterruptedException {
-        Process killed = process;
-        if (killed != null) {
-            killTree(killed);
+    /** Kills the script and the server with SIGKILL. */
+    void kill() {
+        ChildProcess killed = process;
+        if (killed != null && !killed.killTree(STEP_LIMIT_MS)) {
+            WaitTimeouts.warn("serverExit", STEP_LIMIT_MS);
         }
-    }
-
-    /** The script's process has the server as its child. */
-    private static void killTree(Process script) throws InterruptedException {
-        List<ProcessHandle> children = script.descendants().toList();
-        children.forEach(ProcessHandle::destroyForcibly);
-        script.destroyForcibly();
-        ConditionPoller.expect(
-                "serverExit",
-                () -> !script.isAlive() && children.stream().noneMatch(ProcessHandle::isAlive),
-                STEP_LIMIT_MS);
     }
 }

@@ -1,5 +1,6 @@
 package io.epona.demo.appserver;
 
+import io.epona.harness.Jdk;
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -26,7 +27,7 @@ record OrdersDatabase(Path driver, Path file) {
 
     /** Returns what the database's shell prints. */
     String execute(String statement) throws IOException, InterruptedException {
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        String java = Jdk.tool("java");
         String url = "jdbc:h2:file:" + file + ";AUTO_SERVER=TRUE";
         return ApplicationServerProcess.run(new ProcessBuilder(
                 java,

@@ -1,6 +1,6 @@
 package io.epona.demo.appserver;
 
-import io.epona.demo.ChildJvmJitOptions;
+import io.epona.harness.Jdk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,7 +52,7 @@ final class WildFlyServer implements ApplicationServer {
                 .put(
                         "JAVA_OPTS",
                         options + " -Djboss.server.base.dir=" + directory + " "
-                                + String.join(" ", ChildJvmJitOptions.inherited()));
+                                + String.join(" ", Jdk.jitOptions()));
         return builder;
     }
 

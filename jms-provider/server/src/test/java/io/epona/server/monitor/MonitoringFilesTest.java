@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.epona.harness.CommandResult;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import java.io.File;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -97,12 +97,7 @@ class MonitoringFilesTest {
         boolean isThere = Arrays.stream(System.getenv("PATH").split(File.pathSeparator))
                 .anyMatch(directory -> Files.isExecutable(Path.of(directory, "promtool")));
         assumeTrue(isThere, "no promtool on the PATH");
-        Process check = new ProcessBuilder("promtool", command, "rules", file.toString())
-                .redirectErrorStream(true)
-                .start();
-        String said = new String(check.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-
-        assertEquals(0, check.waitFor(), said);
+        CommandResult.run("promtool", command, "rules", file.toString()).requireSuccess();
     }
 
     @Test

@@ -2,8 +2,8 @@ package io.epona.server.console;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.epona.harness.ChildProcess;
 import io.epona.server.text.JsonWriter;
-import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;
@@ -28,16 +28,17 @@ import java.util.stream.Stream;
 /** A headless Chromium with one open page, controlled through the DevTools protocol. Not thread-safe. */
 final class HeadlessBrowser implements AutoCloseable {
     private static final long TIMEOUT_MS = 30_000;
+    private static final long START_TIMEOUT_MS = 150_000;
     private static final String LISTENING = "DevTools listening on ws://";
     private static final String NAVIGATED = "Inspected target navigated or closed";
     private static final List<String> NAMES = List.of("chromium", "chromium-browser", "google-chrome");
 
-    private final Process process;
+    private final ChildProcess process;
     private final WebSocket socket;
     private final BlockingQueue<String> responses = new LinkedBlockingQueue<>();
     private int count;
 
-    private HeadlessBrowser(Process process, String address) throws Exception {
+    private HeadlessBrowser(ChildProcess process, String address) throws Exception {
         this.process = process;
         HttpClient client = HttpClient.newHttpClient();
         HttpRequest list = HttpRequest.newBuilder(URI.create("http://" + address + "/json/list"))
@@ -82,22 +83,15 @@ final class HeadlessBrowser implements AutoCloseable {
             // It does not start as root otherwise.
             command.add(1, "--no-sandbox");
         }
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        ChildProcess process = ChildProcess.start(new ProcessBuilder(command).redirectErrorStream(true));
         try {
-            BufferedReader out = process.inputReader();
-            String line = out.readLine();
-            while (line != null && !line.startsWith(LISTENING)) {
-                line = out.readLine();
-            }
-            assertTrue(line != null, "browser did not start");
-            String address = line.substring(LISTENING.length());
-            // Drain the remaining output, which would otherwise fill the pipe.
-            Thread reader = new Thread(() -> out.lines().forEach(each -> {}), "browser-output");
-            reader.setDaemon(true);
-            reader.start();
+            String address = process.out()
+                    .awaitLine(line -> line.startsWith(LISTENING), START_TIMEOUT_MS)
+                    .orElseThrow(() -> new AssertionError("browser did not start: " + process.out().text()))
+                    .substring(LISTENING.length());
             return new HeadlessBrowser(process, address.substring(0, address.indexOf('/')));
         } catch (Exception | AssertionError e) {
-            end(process);
+            process.close();
             throw e;
         }
     }
@@ -211,17 +205,9 @@ final class HeadlessBrowser implements AutoCloseable {
                                 .toString()));
     }
 
-    private static void end(Process process) {
-        process.descendants().forEach(ProcessHandle::destroyForcibly);
-        process.destroyForcibly()
-                .onExit()
-                .orTimeout(TIMEOUT_MS, TimeUnit.MILLISECONDS)
-                .join();
-    }
-
     @Override
     public void close() {
         socket.abort();
-        end(process);
+        process.close();
     }
 }

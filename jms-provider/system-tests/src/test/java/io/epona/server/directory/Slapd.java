@@ -3,6 +3,7 @@ package io.epona.server.directory;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.epona.harness.ChildProcess;
 import io.epona.harness.Ports;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -79,7 +80,7 @@ final class Slapd implements AutoCloseable {
     private final int ldapsPort = Ports.next();
     private final int ldapPort = Ports.next();
     private final Path directory;
-    private Process process;
+    private ChildProcess process;
 
     /**
      * Starts a server. The password of each person is their name and {@code -secret}.
@@ -102,7 +103,7 @@ final class Slapd implements AutoCloseable {
         Files.writeString(directory.resolve("entries.ldif"), ENTRIES + "\n" + moreEntries);
         assertEquals(
                 0,
-                run("-T", "add", "-q", "-f", "slapd.conf", "-l", "entries.ldif").waitFor(),
+                run("-T", "add", "-q", "-f", "slapd.conf", "-l", "entries.ldif").awaitExit(60_000).orElse(-1),
                 this::output);
         start(certificate != null);
     }
@@ -141,13 +142,12 @@ final class Slapd implements AutoCloseable {
                 """.formatted(commonName, user, status);
     }
 
-    private Process run(String... arguments) throws IOException {
+    private ChildProcess run(String... arguments) throws IOException {
         ProcessBuilder builder = new ProcessBuilder(PROGRAM.toString());
         builder.command().addAll(List.of(arguments));
-        return builder.directory(directory.toFile())
+        return ChildProcess.start(builder.directory(directory.toFile())
                 .redirectErrorStream(true)
-                .redirectOutput(directory.resolve("output").toFile())
-                .start();
+                .redirectOutput(directory.resolve("output").toFile()));
     }
 
     private String output() {
@@ -183,6 +183,6 @@ final class Slapd implements AutoCloseable {
 
     @Override
     public void close() {
-        process.destroyForcibly().onExit().join();
+        process.close();
     }
 }

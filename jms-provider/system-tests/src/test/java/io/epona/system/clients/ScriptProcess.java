@@ -2,29 +2,20 @@ package io.epona.system.clients;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.epona.harness.ChildProcess;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /** A client program in another language. */
 public final class ScriptProcess implements AutoCloseable {
-    private static final long TIMEOUT_S = 60;
+    private static final long TIMEOUT_MS = 60_000;
 
-    private final Path out;
-    private final Path err;
-    private final Process process;
+    private final ChildProcess process;
 
-    /** @param directory where it runs, and where its output is kept */
+    /** @param directory where it runs */
     public ScriptProcess(Path directory, List<String> command) throws IOException {
-        out = Files.createTempFile(directory, "script", ".out");
-        err = Files.createTempFile(directory, "script", ".err");
-        process = new ProcessBuilder(command)
-                .directory(directory.toFile())
-                .redirectOutput(out.toFile())
-                .redirectError(err.toFile())
-                .start();
+        process = ChildProcess.start(new ProcessBuilder(command).directory(directory.toFile()));
     }
 
     /** False also if the program is not installed. */
@@ -37,19 +28,19 @@ public final class ScriptProcess implements AutoCloseable {
     }
 
     private boolean awaitSuccess() throws InterruptedException {
-        return process.waitFor(TIMEOUT_S, TimeUnit.SECONDS) && process.exitValue() == 0;
+        return process.awaitExit(TIMEOUT_MS).orElse(-1) == 0;
     }
 
     /** Waits for a successful exit, and returns the standard output. */
     public List<String> awaitOutput() throws IOException, InterruptedException {
         boolean hasSucceeded = awaitSuccess();
-        List<String> lines = Files.readAllLines(out);
-        assertTrue(hasSucceeded, "script failed: stdout=" + lines + " stderr=" + Files.readString(err));
+        List<String> lines = process.out().lines();
+        assertTrue(hasSucceeded, "script failed: stdout=" + lines + " stderr=" + process.err().text());
         return lines;
     }
 
     @Override
     public void close() {
-        process.destroyForcibly().onExit().join();
+        process.close();
     }
 }

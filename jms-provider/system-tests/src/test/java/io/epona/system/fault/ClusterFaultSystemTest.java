@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.epona.cluster.AeronAgreement;
+import io.epona.harness.Jdk;
 import io.epona.system.fault.Fault.Needs;
 import io.epona.system.jvm.QuickJvm;
 import io.epona.testing.Extended;
@@ -69,7 +70,7 @@ class ClusterFaultSystemTest {
         if (available != Needs.PROCESSES) {
             command.addAll(List.of("unshare", "--net", "--mount"));
         }
-        command.addAll(List.of(QuickJvm.JAVA, "-ea", "-Xmx1g", "-XX:+UseSerialGC"));
+        command.addAll(List.of(Jdk.tool("java"), "-ea", "-Xmx1g", "-XX:+UseSerialGC"));
         command.addAll(AeronAgreement.JVM_FLAGS);
         command.addAll(QuickJvm.options());
         System.getProperties().stringPropertyNames().stream()

@@ -1,9 +1,9 @@
 package io.epona.system.fault;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.cluster.ClusterMember;
+import io.epona.harness.ChildProcess;
 import io.epona.harness.Ports;
 import io.epona.server.cli.EponaCli;
 import io.epona.testing.production.Login;
@@ -23,13 +23,12 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLSocketFactory;
 
 /** One member of a cluster across the restarts of its process. All of its output goes to one log file. */
 final class ClusterNodeProcess {
-    private static final int EXIT_TIMEOUT_S = 60;
+    private static final long EXIT_TIMEOUT_MS = 60_000;
     private static final int HTTP_TIMEOUT_MS = 2_000;
 
     final int number;
@@ -51,7 +50,7 @@ final class ClusterNodeProcess {
     private SSLSocketFactory tls;
 
     /** Null while the test keeps the node stopped. */
-    private volatile Process process;
+    private volatile ChildProcess process;
 
     /** @param directory of the cluster, with its {@code epona.conf} */
     ClusterNodeProcess(int number, String host, Path directory) {
@@ -96,9 +95,7 @@ final class ClusterNodeProcess {
         note("start");
         ProcessBuilder builder = new ProcessBuilder(command);
         clock.ifPresent(own -> builder.environment().putAll(own.environment()));
-        process = builder.redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
-                .start();
+        process = ChildProcess.start(builder, log);
     }
 
     /** Reports what the test does to this node, also in the node's log. */
@@ -116,7 +113,7 @@ final class ClusterNodeProcess {
     /** Sends SIGKILL to all of them, and then waits for their exit. */
     static void kill(List<ClusterNodeProcess> nodes) throws IOException, InterruptedException {
         nodes.forEach(ClusterNodeProcess::checkAlive);
-        nodes.forEach(node -> node.process.destroyForcibly());
+        nodes.forEach(node -> node.process.sendKill());
         for (ClusterNodeProcess node : nodes) {
             node.awaitExit();
             node.note("killed");
@@ -130,15 +127,13 @@ final class ClusterNodeProcess {
     void terminate() throws IOException, InterruptedException {
         checkAlive();
         note("SIGTERM");
-        // The process's own method would also close its input, which is another reason to exit.
-        process.toHandle().destroy();
+        process.sendTerminate();
         assertEquals(0, awaitExit(), "exit code after SIGTERM: " + this);
     }
 
     /** Waits for an exit that the test expects, and returns its code. */
     int awaitExit() throws InterruptedException {
-        assertTrue(process.waitFor(EXIT_TIMEOUT_S, TimeUnit.SECONDS), "process does not exit: " + this);
-        int exitCode = process.exitValue();
+        int exitCode = process.awaitExit(EXIT_TIMEOUT_MS).orElseThrow(() -> new AssertionError("process does not exit: " + this));
         process = null;
         return exitCode;
     }
@@ -153,23 +148,23 @@ final class ClusterNodeProcess {
 
     private void signal(String name) throws IOException, InterruptedException {
         checkAlive();
-        SystemCommands.run("kill", "-" + name, Long.toString(process.pid()));
+        process.signal(name);
         note("SIG" + name);
     }
 
     /** Fails if the process has exited unexpectedly. */
     void checkAlive() {
-        Process current = process;
+        ChildProcess current = process;
         if (current != null && !current.isAlive()) {
-            throw new AssertionError("process has exited by itself: " + this + " exitCode=" + current.exitValue());
+            throw new AssertionError("process has exited by itself: " + this + " exitCode=" + current.exitCode());
         }
     }
 
     /** Ends the process, if there is one, in whatever state it is. */
     void destroy() {
-        Process current = process;
+        ChildProcess current = process;
         if (current != null) {
-            current.destroyForcibly().onExit().join();
+            current.kill();
         }
     }
 

@@ -3,6 +3,7 @@ package io.epona.system.fault;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.epona.cluster.AeronAgreement;
+import io.epona.harness.Jdk;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.server.cli.CliRun;
 import io.epona.system.jvm.QuickJvm;
@@ -57,7 +58,7 @@ final class ProcessCluster implements AutoCloseable {
     List<String> java(ClusterNodeProcess node, List<String> options) {
         List<String> command = new ArrayList<>(isIsolated ? Firewall.prefix(node) : List.of());
         command.addAll(List.of(
-                QuickJvm.JAVA,
+                Jdk.tool("java"),
                 "-ea",
                 "-Xmx" + (isSecured ? ProductionConditions.HEAP_MIB : 512) + "m",
                 "-XX:+UseSerialGC"));

@@ -1,7 +1,7 @@
 package io.epona.system.fault;
 
+import io.epona.harness.CommandResult;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -14,11 +14,7 @@ final class SystemCommands {
 
     /** @throws IOException with the command's output if it fails */
     static void run(String... command) throws IOException, InterruptedException {
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        if (process.waitFor() != 0) {
-            throw new IOException("command failed: command=" + String.join(" ", command) + " output=" + output.strip());
-        }
+        CommandResult.run(command).requireSuccess();
     }
 
     /** Why a command fails; empty if it does not. */

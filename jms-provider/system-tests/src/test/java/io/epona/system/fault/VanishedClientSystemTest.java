@@ -1,23 +1,19 @@
 package io.epona.system.fault;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.epona.broker.EponaBroker;
 import io.epona.demo.StompClient;
+import io.epona.harness.CommandResult;
+import io.epona.harness.Jdk;
 import io.epona.system.jvm.QuickJvm;
 import io.epona.testing.Extended;
 import java.io.IOException;
 import java.net.Socket;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -29,12 +25,12 @@ class VanishedClientSystemTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void shouldRequeueTheJobsOfVanishedClientsButNotOfABusyOne(boolean usesEpoll, @TempDir Path directory)
+    void shouldRequeueTheJobsOfVanishedClientsButNotOfABusyOne(boolean usesEpoll)
             throws Exception {
         String obstacle = SystemCommands.obstacle("unshare", "--net", "sh", "-c", SET_UP, "sh", "true");
         assumeTrue(obstacle.isEmpty(), "needs root and nft: " + obstacle);
         List<String> command = new ArrayList<>(List.of("unshare", "--net", "sh", "-c", SET_UP, "sh"));
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.add(Jdk.tool("java"));
         command.addAll(QuickJvm.options());
         command.addAll(List.of(
                 "--enable-native-access=ALL-UNNAMED",
@@ -43,18 +39,7 @@ class VanishedClientSystemTest {
                 System.getProperty("java.class.path"),
                 Scenario.class.getName(),
                 "" + usesEpoll));
-        Path log = directory.resolve("log");
-
-        Process process = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile())
-                .start();
-        try {
-            assertTrue(process.waitFor(3, TimeUnit.MINUTES), "the scenario does not end");
-            assertEquals(0, process.exitValue(), Files.readString(log));
-        } finally {
-            process.destroyForcibly().waitFor();
-        }
+        CommandResult.run(new ProcessBuilder(command)).requireSuccess();
     }
 
     /** Runs in the namespace. */

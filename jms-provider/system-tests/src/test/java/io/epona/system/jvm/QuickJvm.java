@@ -1,8 +1,8 @@
 package io.epona.system.jvm;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.epona.demo.ChildJvmJitOptions;
+import io.epona.harness.CommandResult;
+import io.epona.harness.Jdk;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -24,9 +24,6 @@ import java.util.zip.ZipFile;
  * archive of the jars. The first test JVM that needs the archive builds it, as the launcher does for the product. Thread-safe.
  */
 public final class QuickJvm {
-    public static final String JAVA =
-            Path.of(System.getProperty("java.home"), "bin", "java").toString();
-
     private static final List<String> JARS = entries(true);
 
     /** The tests' class path, jars first: an archive applies only if its jars are a prefix of the class path. */
@@ -62,7 +59,7 @@ public final class QuickJvm {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        List<String> options = new ArrayList<>(ChildJvmJitOptions.inherited());
+        List<String> options = new ArrayList<>(Jdk.jitOptions());
         options.addAll(List.of("-XX:SharedArchiveFile=" + archive, "-Xlog:cds=off", "-cp", CLASS_PATH));
         return options;
     }
@@ -70,7 +67,7 @@ public final class QuickJvm {
     private static String key() {
         List<Long> times =
                 JARS.stream().map(jar -> new File(jar).lastModified()).toList();
-        return Integer.toHexString(Objects.hash(JAVA, Runtime.version().toString(), JARS, times));
+        return Integer.toHexString(Objects.hash(Jdk.tool("java"), Runtime.version().toString(), JARS, times));
     }
 
     private static void build(Path archive) throws IOException {
@@ -79,7 +76,6 @@ public final class QuickJvm {
         Path data = work.resolve("data");
         Path draft = work.resolve("archive");
         run(
-                work,
                 "-XX:DumpLoadedClassList=" + classes,
                 "-cp",
                 CLASS_PATH,
@@ -87,7 +83,6 @@ public final class QuickJvm {
                 data.toString());
         Files.write(classes, xaClasses(), StandardOpenOption.APPEND);
         run(
-                work,
                 "-Xshare:dump",
                 "-XX:SharedClassListFile=" + classes,
                 "-XX:SharedArchiveFile=" + draft,
@@ -116,15 +111,15 @@ public final class QuickJvm {
         return names;
     }
 
-    private static void run(Path work, String... arguments) throws IOException {
-        List<String> command = new ArrayList<>(List.of(JAVA));
-        command.addAll(ChildJvmJitOptions.inherited());
+    private static void run(String... arguments) throws IOException {
+        List<String> command = new ArrayList<>(List.of(Jdk.tool("java")));
+        command.addAll(Jdk.jitOptions());
         command.addAll(List.of(arguments));
-        Path log = work.resolve("log");
-        Process process = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile())
-                .start();
-        assertEquals(0, process.onExit().join().exitValue(), () -> "class archive not built: log=" + log);
+        try {
+            CommandResult.run(new ProcessBuilder(command)).requireSuccess();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("interrupted while building the class archive", e);
+        }
     }
 }

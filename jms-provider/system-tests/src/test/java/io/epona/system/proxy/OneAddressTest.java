@@ -5,12 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.epona.broker.EponaBroker;
+import io.epona.harness.CommandResult;
+import io.epona.harness.Jdk;
 import io.epona.harness.Ports;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.protocol.ErrorCode;
 import io.epona.server.http.HttpBrokerFixture;
 import jakarta.jms.JMSException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -72,20 +73,11 @@ class OneAddressTest {
         Path hosts = Files.writeString(directory.resolve("hosts"), "127.0.0.2 nodes.test\n127.0.0.1 nodes.test\n");
         try (EponaBroker broker = EponaBroker.builder().inMemory().port(0).start();
                 EponaAdmin admin = EponaAdmin.connect(broker.uri())) {
-            Process client = new ProcessBuilder(
-                            Path.of(System.getProperty("java.home"), "bin", "java")
-                                    .toString(),
-                            "-XX:TieredStopAtLevel=1",
-                            "-Djdk.net.hosts.file=" + hosts,
-                            "-cp",
-                            System.getProperty("java.class.path"),
-                            Client.class.getName(),
-                            "epona://nodes.test:" + broker.port())
-                    .redirectErrorStream(true)
-                    .start();
-            String output = new String(client.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-
-            assertEquals(0, client.waitFor(), output);
+            List<String> command = Jdk.javaCommand(
+                    List.of("-XX:TieredStopAtLevel=1", "-Djdk.net.hosts.file=" + hosts),
+                    Client.class.getName(),
+                    List.of("epona://nodes.test:" + broker.port()));
+            String output = CommandResult.run(new ProcessBuilder(command)).requireSuccess();
             assertNotNull(admin.queue("reached"), output);
         }
     }
