@@ -69,7 +69,7 @@ public final class PackedEntries {
 
     /** Whether the encoding of a checkpoint keeps all state of this chunk, with the same indexes and handles. */
     private static boolean isLossless(QueueEntryChunk chunk) {
-        boolean isLossless = chunk.slots == null;
+        boolean isLossless = !chunk.load().hasSlots();
         for (int i = 0; i < chunk.size() && isLossless; i++) {
             isLossless = ChunkSummarizer.survivesRestart(chunk, i)
                     && (chunk.state(i) == QueueEntryState.READY || chunk.dueMs(i) != 0)
@@ -101,16 +101,20 @@ public final class PackedEntries {
         count = isExact ? chunk.size() : summary.count();
         putEntries(chunk);
         if (isExact) {
-            put(chunk.slots == null ? 0 : 1);
-            for (int i = 0; i < count && chunk.slots != null; i++) {
-                put(chunk.slots[i] - (i == 0 ? 0 : chunk.slots[i - 1]));
-            }
+            putSlots(chunk.load());
         }
-        boolean hasGroups = isExact ? chunk.optional != null && chunk.optional.groups != null : summary.isGrouped();
+        boolean hasGroups = isExact ? chunk.load().hasGroups() : summary.isGrouped();
         for (int i = 0; i < chunk.size() && hasGroups; i++) {
             if (isExact || ChunkSummarizer.survivesRestart(chunk, i)) {
                 putGroup(isExact ? chunk.group(i) : MessageGroupKey.asSent(chunk.group(i)));
             }
+        }
+    }
+
+    private void putSlots(EntryColumns columns) {
+        put(columns.hasSlots() ? 1 : 0);
+        for (int i = 0; i < count && columns.hasSlots(); i++) {
+            put(columns.slot(i) - (i == 0 ? 0 : columns.slot(i - 1)));
         }
     }
 
@@ -196,10 +200,11 @@ public final class PackedEntries {
         readOffset = 0;
         getEntries(chunk);
         if (isExact && get() != 0) {
-            chunk.slots = new short[count];
+            short[] slots = new short[count];
             for (int i = 0; i < count; i++) {
-                chunk.slots[i] = (short) (get() + (i == 0 ? 0 : chunk.slots[i - 1]));
+                slots[i] = (short) (get() + (i == 0 ? 0 : slots[i - 1]));
             }
+            chunk.load().setSlots(slots);
         }
         for (int i = 0; i < count && readOffset < length; i++) {
             chunk.setGroup(i, getGroup());

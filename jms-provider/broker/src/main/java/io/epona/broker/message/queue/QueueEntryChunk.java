@@ -1,12 +1,10 @@
 package io.epona.broker.message.queue;
 
 import io.epona.broker.message.collections.DeadlineHeap;
-import java.util.Arrays;
 import java.util.function.IntConsumer;
 
 /**
- * Consecutive entries of a lane, stored in primitive arrays. An entry takes 24 contiguous bytes for cache locality,
- * plus 8 bytes each if the chunk has expirations, delays or groups.
+ * Consecutive entries of a lane, with their states and totals. {@link EntryColumns} stores the values.
  *
  * <p>A chunk and an index identify an entry until the {@link SparseChunkCompactor} runs next. A {@link #handle} does so
  * until the entry is removed: it holds the entry's <i>slot</i>, the index that it would have without compaction. Entries
@@ -15,8 +13,8 @@ import java.util.function.IntConsumer;
  * <p>A chunk waits in a {@link DeadlineHeap} for the earliest due time or expiration of its entries, so a delayed or
  * expiring message needs no object or timer of its own.
  *
- * <p>The {@link QueuePager} may drop the arrays. Methods that take an index page them in, which blocks; so each reads them
- * after {@link #load}, and writes them after {@link #modify}.
+ * <p>The {@link QueuePager} may drop the columns. Methods that take an index page them in, which blocks; so each reads them
+ * through {@link #load}, and writes them after {@link #modify}.
  */
 public final class QueueEntryChunk extends DeadlineHeap.Node {
     /** The number of slots that a handle can address. */
@@ -24,23 +22,10 @@ public final class QueueEntryChunk extends DeadlineHeap.Node {
 
     private static final int SLOT_MASK = CAPACITY - 1;
     private static final int INITIAL_CAPACITY = 4;
-    private static final int FIELDS = 3;
-    private static final int POSITION = 1;
-    private static final int REST = 2;
-    private static final long TRAITS_MASK = 0xFFFFFFFFL;
 
     private final QueuePriorityLane lane;
-    /**
-     * Three longs per entry: number, position, and length (high half) with {@link QueueEntryAttributes} and state (low half).
-     * Null while the chunk is paged out, like the other arrays.
-     */
-    long[] fields;
-
-    /** Null until an entry has an expiration, a delay or a group. */
-    OptionalEntryColumns optional;
-
-    /** The entries' slots, ascending; null while they equal the indexes. */
-    short[] slots;
+    /** Null while the chunk is paged out. */
+    private EntryColumns columns;
 
     /** Null unless the page file has the current entries. */
     private ChunkPage page;
@@ -72,7 +57,7 @@ public final class QueueEntryChunk extends DeadlineHeap.Node {
     /** @param lane null for a temporary chunk, which must not outgrow its capacity */
     QueueEntryChunk(QueuePriorityLane lane, int capacity) {
         this.lane = lane;
-        fields = new long[capacity * FIELDS];
+        columns = new EntryColumns(capacity);
     }
 
     /** Creates a chunk that is paged out. All entries of the page must be live. */
@@ -92,7 +77,7 @@ public final class QueueEntryChunk extends DeadlineHeap.Node {
 
     /** Whether access to an entry would read the page file. */
     public boolean isPagedOut() {
-        return fields == null;
+        return columns == null;
     }
 
     /** Null unless the page file has the current entries. */
@@ -109,19 +94,17 @@ public final class QueueEntryChunk extends DeadlineHeap.Node {
         cachedBytes = bytes;
     }
 
-    /** Drops the arrays, which this page holds. */
+    /** Drops the columns; the given page must hold the same entries. */
     void pageOut(ChunkPage current) {
         page = current;
-        fields = null;
-        optional = null;
-        slots = null;
+        columns = null;
         cachedBytes = 0;
         lowestPosition = current.summary().lowestPosition();
         highestPosition = current.summary().highestPosition();
     }
 
     /**
-     * Has a task run when this paged-out chunk is next paged in, before anyone else sees an entry. The task must not use
+     * Schedules a task to run when this paged-out chunk is next paged in, before anyone else sees an entry. The task must not use
      * another chunk. It does not run if the queue is deleted first.
      */
     public void deferUntilPagedIn(Runnable task) {
@@ -129,12 +112,20 @@ public final class QueueEntryChunk extends DeadlineHeap.Node {
         page.defer(task);
     }
 
-    private void load() {
-        if (fields == null) {
-            pager().pageIn(this);
-        }
+    /** Takes the columns that were decoded from this chunk's page. */
+    void pageIn(EntryColumns decoded) {
+        columns = decoded;
     }
 
+    /** Returns the columns, after paging them in if necessary. */
+    EntryColumns load() {
+        if (columns == null) {
+            pager().pageIn(this);
+        }
+        return columns;
+    }
+
+    /** Prepares a change: pages the columns in, and frees the page, which is about to be out of date. */
     private void modify() {
         if (page != null) {
             load();
@@ -199,12 +190,12 @@ public final class QueueEntryChunk extends DeadlineHeap.Node {
     }
 
     long firstNumber() {
-        return fields == null ? page.summary().firstNumber() : fields[0];
+        return isPagedOut() ? page.summary().firstNumber() : columns.number(0);
     }
 
     /** The number of the last entry, even if that was removed. */
     public long lastNumber() {
-        return fields == null ? page.summary().lastNumber() : number(size - 1);
+        return isPagedOut() ? page.summary().lastNumber() : columns.number(size - 1);
     }
 
     void append(long number, long position, int length, long expirationMs, long dueMs, int newTraits) {
@@ -217,8 +208,8 @@ public final class QueueEntryChunk extends DeadlineHeap.Node {
 
     /** Returns a non-negative reference to an entry, for callers that keep it beyond the current call. */
     public int handle(int index) {
-        load();
-        return generation | (slots == null ? index : slots[index]);
+        int slot = load().slot(index);
+        return generation | slot;
     }
 
     /**
@@ -227,9 +218,7 @@ public final class QueueEntryChunk extends DeadlineHeap.Node {
      * @throws IllegalStateException if the entry was removed, even if its slot has been reused
      */
     public int resolve(int handle) {
-        load();
-        int slot = handle & SLOT_MASK;
-        int index = slots == null ? slot : Arrays.binarySearch(slots, 0, size, (short) slot);
+        int index = load().indexOfSlot(handle & SLOT_MASK, size);
         if ((handle & ~SLOT_MASK) != generation || index < 0 || isGone(index)) {
             throw new IllegalStateException(
                     "stale reference to a removed queue entry: handle=" + handle + " generation=" + generation);
@@ -242,7 +231,7 @@ public final class QueueEntryChunk extends DeadlineHeap.Node {
         if (isPagedOut()) {
             // There is no need to read the entries: without slots, every handle is stale.
             freePage();
-            fields = new long[FIELDS];
+            columns = new EntryColumns(1);
             liveCount = 0;
             retainedBytes = 0;
             clear();
@@ -263,24 +252,24 @@ public final class QueueEntryChunk extends DeadlineHeap.Node {
     void resetSlots() {
         modify();
         generation = generation + CAPACITY & Integer.MAX_VALUE;
-        slots = null;
+        columns.setSlots(null);
         compactedCount = 0;
     }
 
     /** Inserts a ready entry before the one at an index. The chunk must have a free slot. */
     void insert(int index, long number, long position, int length, long expirationMs, int newTraits) {
         modify();
-        boolean isGrowing = size == capacity();
+        boolean isGrowing = size == columns.capacity();
         if (isGrowing) {
             resize(Math.min(CAPACITY, size * 2));
         }
-        if (slots != null) {
+        if (columns.hasSlots()) {
             assert index == size : "slots must be reset before an insertion in the middle";
-            slots[index] = (short) slotCount();
+            columns.setSlot(index, slotCount());
         } else if (index < size) {
-            move(index, index + 1, size - index);
+            columns.move(index, index + 1, size - index);
         }
-        fields[index * FIELDS] = number;
+        columns.setNumber(index, number);
         setReady(index, position, length, newTraits);
         setExpiration(index, expirationMs);
         setGroup(index, MessageGroupKey.NONE);
@@ -302,71 +291,46 @@ public final class QueueEntryChunk extends DeadlineHeap.Node {
         int kept = 0;
         for (int i = 0; i < size; i++) {
             if (!isGone(i) || i == size - 1) {
-                keptSlots[kept] = slots == null ? (short) i : slots[i];
-                move(i, kept++, 1);
+                keptSlots[kept] = (short) columns.slot(i);
+                columns.move(i, kept++, 1);
             }
         }
         compactedCount = (short) (slotCount() - kept);
         size = kept;
-        slots = keptSlots;
+        columns.setSlots(keptSlots);
         resize(kept);
         updateCache();
     }
 
     /** Heap size of the arrays of a resident chunk. */
     int arrayBytes() {
-        return fields.length * Long.BYTES
-                + (optional == null ? 0 : optional.heapBytes())
-                + (slots == null ? 0 : slots.length * Short.BYTES);
-    }
-
-    private int capacity() {
-        return fields.length / FIELDS;
+        return columns.arrayBytes();
     }
 
     /** Sets an entry's position, length and traits, and marks it ready. */
     private void setReady(int index, long position, int length, int newTraits) {
         setPosition(index, position);
-        fields[index * FIELDS + REST] = (long) length << Integer.SIZE;
-        setTraits(index, QueueEntryAttributes.withState(newTraits, QueueEntryState.READY));
+        columns.setLengthAndTraits(index, length, QueueEntryAttributes.withState(newTraits, QueueEntryState.READY));
     }
 
     private void setPosition(int index, long position) {
-        fields[index * FIELDS + POSITION] = position;
+        columns.setPosition(index, position);
         lowestPosition = Math.min(lowestPosition, position);
         highestPosition = Math.max(highestPosition, position);
     }
 
     private int traitsWithState(int index) {
-        load();
-        return (int) fields[index * FIELDS + REST];
+        return load().traitsWithState(index);
     }
 
     private void setTraits(int index, int newTraits) {
         modify();
-        int at = index * FIELDS + REST;
-        fields[at] = fields[at] & ~TRAITS_MASK | newTraits & TRAITS_MASK;
-    }
-
-    private void move(int from, int to, int count) {
-        System.arraycopy(fields, from * FIELDS, fields, to * FIELDS, count * FIELDS);
-        if (optional != null) {
-            optional.move(from, to, count);
-        }
+        columns.setTraitsWithState(index, newTraits);
     }
 
     private void resize(int capacity) {
         isPageable = pager() != null;
-        fields = Arrays.copyOf(fields, capacity * FIELDS);
-        optional = optional == null ? null : optional.copy(0, capacity);
-        slots = slots == null ? null : Arrays.copyOf(slots, capacity);
-    }
-
-    private OptionalEntryColumns optional() {
-        if (optional == null) {
-            optional = new OptionalEntryColumns();
-        }
-        return optional;
+        columns.resize(capacity);
     }
 
     /** Overwrites an entry, even a removed one, and makes it ready. For {@link QueueRecovery}. */
@@ -388,8 +352,7 @@ public final class QueueEntryChunk extends DeadlineHeap.Node {
         int half = size / 2;
         QueueEntryChunk upper = new QueueEntryChunk(lane);
         upper.size = size - half;
-        upper.fields = Arrays.copyOfRange(fields, half * FIELDS, size * FIELDS);
-        upper.optional = optional == null ? null : optional.copy(half, upper.size);
+        upper.columns.copyFrom(columns, half, upper.size);
         upper.forEachLive(index -> {
             upper.setPosition(index, upper.position(index));
             upper.liveCount++;
@@ -410,20 +373,7 @@ public final class QueueEntryChunk extends DeadlineHeap.Node {
         if (isPagedOut() && (number < firstNumber() || number > lastNumber())) {
             return number < firstNumber() ? -1 : -size - 1;
         }
-        int low = 0;
-        int high = size - 1;
-        while (low <= high) {
-            int middle = (low + high) >>> 1;
-            long found = number(middle);
-            if (found == number) {
-                return middle;
-            } else if (found < number) {
-                low = middle + 1;
-            } else {
-                high = middle - 1;
-            }
-        }
-        return -low - 1;
+        return load().indexOfNumber(number, size);
     }
 
     /** The index of the first entry with a greater number, or the size if there is none. */
@@ -473,21 +423,17 @@ public final class QueueEntryChunk extends DeadlineHeap.Node {
     void delay(int index, long dueMs) {
         assert dueMs != 0;
         changeState(index, QueueEntryState.DELAYED);
-        if (optional().duesMs == null) {
-            optional.duesMs = new long[capacity()];
+        if (columns.setDueMs(index, dueMs)) {
             updateCache();
         }
-        optional.duesMs[index] = dueMs;
     }
 
     void setExpiration(int index, long expirationMs) {
         if (expirationMs != expirationMs(index)) {
             modify();
-            if (optional().expirationsMs == null) {
-                optional.expirationsMs = new long[capacity()];
+            if (columns.setExpirationMs(index, expirationMs)) {
                 updateCache();
             }
-            optional.expirationsMs[index] = expirationMs;
         }
     }
 
@@ -498,8 +444,7 @@ public final class QueueEntryChunk extends DeadlineHeap.Node {
 
     /** Whether any entry can have a deadline. */
     boolean mayHaveDeadlines() {
-        load();
-        return optional != null && (optional.expirationsMs != null || optional.duesMs != null);
+        return load().hasDeadlines();
     }
 
     /** Increments the delivery count of a message that is being requeued. */
@@ -536,26 +481,22 @@ public final class QueueEntryChunk extends DeadlineHeap.Node {
 
     /** The message number, assigned by the broker. */
     public long number(int index) {
-        load();
-        return fields[index * FIELDS];
+        return load().number(index);
     }
 
     /** The message's journal position or, if negative, the complement of its memory handle. */
     public long position(int index) {
-        load();
-        return fields[index * FIELDS + POSITION];
+        return load().position(index);
     }
 
     /** Length of the encoded message. */
     public int length(int index) {
-        load();
-        return (int) (fields[index * FIELDS + REST] >>> Integer.SIZE);
+        return load().length(index);
     }
 
     /** The expiration time, or 0 for never. */
     public long expirationMs(int index) {
-        load();
-        return optional == null || optional.expirationsMs == null ? 0 : optional.expirationsMs[index];
+        return load().expirationMs(index);
     }
 
     /** Whether the message has expired. */
@@ -566,18 +507,15 @@ public final class QueueEntryChunk extends DeadlineHeap.Node {
 
     /** The message's group: see {@link MessageGroupKey}. */
     public long group(int index) {
-        load();
-        return optional == null || optional.groups == null ? MessageGroupKey.NONE : optional.groups[index];
+        return load().group(index);
     }
 
     void setGroup(int index, long group) {
         if (group != group(index)) {
             modify();
-            if (optional().groups == null) {
-                optional.groups = new long[capacity()];
+            if (columns.setGroup(index, group)) {
                 updateCache();
             }
-            optional.groups[index] = group;
         }
     }
 
@@ -593,6 +531,6 @@ public final class QueueEntryChunk extends DeadlineHeap.Node {
 
     /** The earliest delivery time, or 0 if the message is not delayed. */
     public long dueMs(int index) {
-        return state(index) == QueueEntryState.DELAYED ? optional.duesMs[index] : 0;
+        return state(index) == QueueEntryState.DELAYED ? columns.dueMs(index) : 0;
     }
 }

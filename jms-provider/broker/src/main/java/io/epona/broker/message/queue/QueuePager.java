@@ -152,10 +152,7 @@ public final class QueuePager implements QueuePriorityLane.Pager {
     public void pageIn(QueueEntryChunk chunk) {
         ChunkPage page = chunk.page();
         packed.copyPage(chunk);
-        QueueEntryChunk unpacked = packed.unpack();
-        chunk.fields = unpacked.fields;
-        chunk.optional = unpacked.optional;
-        chunk.slots = unpacked.slots;
+        chunk.pageIn(packed.unpack().load());
         readCount++;
         onChanged(chunk);
         page.runDeferred();
