@@ -18,6 +18,18 @@ import io.epona.journal.timing.FlightRecorderDetector;
 import io.epona.protocol.ErrorCode;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.LongFunction;
+import io.epona.broker.storage.effect.JournalEffectWriter;
+import io.epona.broker.storage.index.IndexedJournal;
+import io.epona.broker.security.access.AccessControl;
+import io.epona.broker.core.inbound.ConnectionAcceptor;
+import io.epona.broker.session.ConnectionRegistry;
+import io.epona.broker.destination.delivery.DeliveryScheduler;
+import io.epona.broker.admin.IdleDestinationSweeper;
+import io.epona.broker.recovery.compaction.Checkpointer;
+import io.epona.broker.recovery.ConsistencyCheck;
+import io.epona.broker.admin.metrics.MetricsHistorySampler;
+import io.epona.broker.admin.ClusterLeaderControl;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
@@ -34,7 +46,25 @@ import org.agrona.concurrent.EpochClock;
 public final class BrokerCore {
     private static final long STOP_PAUSE_NS = 100_000;
 
-    private final CoreComponents parts;
+    private final boolean isDurable;
+    private final Journal journal;
+    private final IndexedJournal indexedJournal;
+    private final JournalEffectWriter effects;
+    private final MessageNumberSequence numbers;
+    private final QueueMemory queueMemory;
+    private final AccessControl access;
+    private final ConnectionAcceptor acceptor;
+    private final ConnectionRegistry connections;
+    private final DeliveryScheduler deliveries;
+    private final DutyCycle dutyCycle;
+    private final IdleDestinationSweeper sweeper;
+    private final Checkpointer checkpoints;
+    private final ConsistencyCheck check;
+    private final MetricsHistorySampler metrics;
+    private final ClientResumeGracePeriod gracePeriod;
+    private final ClusterLeaderControl leadership;
+    private final List<Runnable> startupTasks;
+    private final LongFunction<JournalCorruptionScanner> scrubberFactory;
     private IntSupplier commonVersion = () -> EffectsSchemaVersions.SUPPORTED;
 
     /**
@@ -44,7 +74,26 @@ public final class BrokerCore {
      */
     public BrokerCore(CoreSettings settings, JournalOpener opener, BrokerEventLoop loop, EpochClock clock)
             throws JournalOpenException {
-        parts = new CoreComponents(settings, opener, loop, clock);
+        CoreComponents components = new CoreComponents(settings, opener, loop, clock);
+        isDurable = settings.isDurable();
+        journal = components.journal;
+        indexedJournal = components.indexedJournal;
+        effects = components.effects;
+        numbers = components.numbers;
+        queueMemory = components.queueMemory;
+        access = components.access;
+        acceptor = components.acceptor;
+        connections = components.connections;
+        deliveries = components.deliveries;
+        dutyCycle = components.dutyCycle;
+        sweeper = components.sweeper;
+        checkpoints = components.checkpoints;
+        check = components.check;
+        metrics = components.metrics;
+        gracePeriod = components.gracePeriod;
+        leadership = components.leadership;
+        startupTasks = components.startupTasks();
+        scrubberFactory = components::newScrubber;
     }
 
     /** Opens the journal and replays every record to the handler. */
@@ -56,27 +105,25 @@ public final class BrokerCore {
 
     /** Stores the log's search indexes in the given directory. Must be called before {@link #start}. */
     public void openIndexes(Path journalDirectory) {
-        parts.indexedJournal.open(journalDirectory);
+        indexedJournal.open(journalDirectory);
     }
 
     /** Starts verifying the log in the background, unless the rate is 0 or the broker is in memory. Any thread. */
     public void startScrubber(long bytesPerSecond) {
-        if (bytesPerSecond > 0 && parts.settings.isDurable()) {
-            new JournalCorruptionScanner(
-                            parts.journal, parts.state.corruption(), parts.loop, parts.clock, bytesPerSecond)
-                    .begin();
+        if (bytesPerSecond > 0 && isDurable) {
+            scrubberFactory.apply(bytesPerSecond).begin();
         }
     }
 
     /** Starts sampling the metrics history, or changes its interval. */
     public void sampleMetrics(long intervalMs) {
-        parts.metrics.start(intervalMs);
+        metrics.start(intervalMs);
     }
 
     /** Applies new users and permissions. */
     public void changeUsers(Users users) {
-        parts.access.setUsers(users);
-        parts.connections.onUsersChanged();
+        access.setUsers(users);
+        connections.onUsersChanged();
     }
 
     /**
@@ -86,12 +133,12 @@ public final class BrokerCore {
      *     text
      */
     public void setReloader(Consumer<Consumer<String>> reloader) {
-        parts.access.setReloader(reloader);
+        access.setReloader(reloader);
     }
 
     /** Sets the source of the status report's {@code reloadError}, which must not block. */
     public void setReloadErrors(Supplier<String> errors) {
-        parts.access.setReloadErrors(errors);
+        access.setReloadErrors(errors);
     }
 
     /** Caps the effects version at the one that all cluster nodes support. Called on a leader before {@link #start}. */
@@ -101,12 +148,12 @@ public final class BrokerCore {
 
     /** Lets administrators inspect the cluster and request a step-down. Called on a leader before {@link #start}. */
     public void attach(Agreement agreement) {
-        parts.leadership.attach(agreement);
+        leadership.attach(agreement);
     }
 
     /** Skips the message numbers that a former leader, whose clock shows this time, may have assigned. Before {@link #start}. */
     public void resumeNumbersAfter(long timeMs) {
-        parts.state.numbers().advanceTo(timeMs);
+        numbers.advanceTo(timeMs);
     }
 
     /**
@@ -114,33 +161,26 @@ public final class BrokerCore {
      * period.
      */
     public void start() {
-        parts.gracePeriod.start();
+        gracePeriod.start();
         activateFormat();
-        parts.quarantine.begin();
-        parts.catchUp.resume();
-        parts.scheduler.begin();
-        parts.transactionChecks().begin();
-        parts.resolver.watch();
-        parts.sweeper.begin();
-        parts.state.destinations().temporaries().awaitOwners();
-        parts.loop.schedule(parts.settings.resumeGraceMs(), parts.temporaryRequests::deleteAbandoned);
+        startupTasks.forEach(Runnable::run);
     }
 
     private void activateFormat() {
-        parts.state.effects().versions().activate(commonVersion.getAsInt(), parts.state.effects());
+        effects.versions().activate(commonVersion.getAsInt(), effects);
     }
 
     /** Accepts a socket and returns the handler for its frames. */
     public ClientSocketHandler accept(ClientSocket socket) {
-        return parts.acceptor.accept(socket);
+        return acceptor.accept(socket);
     }
 
     /** Ends a duty cycle: flushes effects to the journal, and sends messages and responses to clients. */
     public void endCycle() {
         DutyCycleEvent event = FlightRecorderDetector.isOn() ? DutyCycleEvent.begun() : null;
         activateFormat();
-        parts.dutyCycle.run();
-        parts.sweeper.onCycle();
+        dutyCycle.run();
+        sweeper.onCycle();
         if (event != null) {
             event.commit();
         }
@@ -148,30 +188,30 @@ public final class BrokerCore {
 
     /** Returns how many requests have failed with an internal error without stopping the broker. Each is a bug. */
     public long failedRequestCount() {
-        return parts.connections.failedRequestCount();
+        return connections.failedRequestCount();
     }
 
     /** Whether the journal's write backlog is so large that sockets should not be read. */
     public boolean isSaturated() {
-        return parts.journal.isSaturated();
+        return journal.isSaturated();
     }
 
     /** Called when the journal's durable position has advanced. {@link #endCycle} follows. */
     public void onDurable() {
-        parts.deliveries.onDurable();
+        deliveries.onDurable();
     }
 
     public MessageNumberSequence numbers() {
-        return parts.state.numbers();
+        return numbers;
     }
 
     public DiskReserve diskReserve() {
-        return parts.state.effects().reserve();
+        return effects.reserve();
     }
 
     /** The memory of all queues, with its counters. */
     public QueueMemory queueMemory() {
-        return parts.state.destinations().queueMemory();
+        return queueMemory;
     }
 
     /**
@@ -179,19 +219,19 @@ public final class BrokerCore {
      * the state is consistent. Takes time in proportion to the number of messages.
      */
     public List<String> audit() {
-        return parts.check.run(parts.connections::audit);
+        return check.run(connections::audit);
     }
 
     /** Disconnects all clients and, on a graceful shutdown, writes a checkpoint. */
     public void stop(ErrorCode code, String reason) {
-        parts.connections.closeAll(code, reason);
-        parts.indexedJournal.close();
+        connections.closeAll(code, reason);
+        indexedJournal.close();
         boolean isOrderly = code == ErrorCode.BROKER_CLOSING;
-        if (isOrderly && parts.settings.isDurable()) {
-            if (parts.connections.redeliveryMarks().needsCheckpoint()) {
-                parts.checkpoints.request();
+        if (isOrderly && isDurable) {
+            if (connections.redeliveryMarks().needsCheckpoint()) {
+                checkpoints.request();
             }
-            parts.checkpoints.finish(() -> LockSupport.parkNanos(STOP_PAUSE_NS));
+            checkpoints.finish(() -> LockSupport.parkNanos(STOP_PAUSE_NS));
         }
     }
 }

@@ -83,34 +83,41 @@ import io.epona.journal.JournalOpenException;
 import io.epona.protocol.report.ReportType;
 import java.util.ArrayList;
 import java.util.List;
+import io.epona.broker.storage.effect.JournalEffectWriter;
+import io.epona.broker.destination.delivery.MessageNumberSequence;
+import io.epona.broker.message.queue.QueueMemory;
+import io.epona.broker.recovery.integrity.JournalCorruptionScanner;
 import java.util.function.Supplier;
 import org.agrona.concurrent.EpochClock;
 
-/** Recovers the broker's state, and assembles the components that {@link BrokerCore} drives. */
+/** Recovers the broker's state and wires its components together. {@link BrokerCore} takes those that it drives, at construction. */
 final class CoreComponents {
-    final CoreSettings settings;
-    final BrokerEventLoop loop;
-    final EpochClock clock;
     final Journal journal;
     final IndexedJournal indexedJournal;
-    final BrokerState state;
+    final JournalEffectWriter effects;
+    final MessageNumberSequence numbers;
+    final QueueMemory queueMemory;
     final AccessControl access;
     final DeliveryScheduler deliveries;
-    final SubscriptionCatchUpCoordinator catchUp;
-    final TemporaryDestinationHandler temporaryRequests;
     final ConnectionAcceptor acceptor;
     final ConnectionRegistry connections;
-    final CrossShardResolver resolver;
     final Checkpointer checkpoints;
     final ConsistencyCheck check;
-    final DamagedMessageQuarantine quarantine;
-    final CronScheduler scheduler;
     final IdleDestinationSweeper sweeper;
     final MetricsHistorySampler metrics;
     final DutyCycle dutyCycle;
     final ClientResumeGracePeriod gracePeriod;
     final ClusterLeaderControl leadership = new ClusterLeaderControl();
 
+    private final CoreSettings settings;
+    private final BrokerEventLoop loop;
+    private final EpochClock clock;
+    private final BrokerState state;
+    private final SubscriptionCatchUpCoordinator catchUp;
+    private final TemporaryDestinationHandler temporaryRequests;
+    private final CrossShardResolver resolver;
+    private final DamagedMessageQuarantine quarantine;
+    private final CronScheduler scheduler;
     private final FlowControl flow;
     private final ResponsesAwaitingDurability awaitingDurability;
     private final XaBranchAssociations branches;
@@ -128,15 +135,18 @@ final class CoreComponents {
         BrokerRecovery recovery = new BrokerRecovery(state);
         this.journal = opener.open(recovery);
         finishRecovery(recovery);
+        this.effects = state.effects();
+        this.numbers = state.numbers();
+        this.queueMemory = state.destinations().queueMemory();
         this.indexedJournal = new IndexedJournal(journal, policies::indexedProperties, loop);
         QueuedMessageReader reader = state.newReader(journal);
         ProducerThrottle throttle = producerThrottle(settings);
-        MessageRemover removal = new MessageRemover(state.effects(), state.references(), state.memory());
+        MessageRemover removal = new MessageRemover(effects, state.references(), state.memory());
         DeliveryStatistics statistics = new DeliveryStatistics(new DeliveryTrace(journal, clock, policies));
         DeadLetterMover deadLetters = new DeadLetterMover(
                 journal, state.destinations(), state.router(), removal, throttle, statistics, reader);
-        ExpiredMessageHandler expiry = new ExpiredMessageHandler(deadLetters, removal, state.effects());
-        RedeliveryHandler redelivery = new RedeliveryHandler(deadLetters, expiry, removal, state.effects(), clock);
+        ExpiredMessageHandler expiry = new ExpiredMessageHandler(deadLetters, removal, effects);
+        RedeliveryHandler redelivery = new RedeliveryHandler(deadLetters, expiry, removal, effects, clock);
         this.deliveries = new DeliveryScheduler(
                 indexedJournal, clock, policies, removal, expiry, redelivery, statistics, reader, state.origins());
         this.access = new AccessControl(settings.users(), new LoginFailureBackoff(clock));
@@ -162,6 +172,23 @@ final class CoreComponents {
         this.dutyCycle = dutyCycle(deadlines, deadLetters, expiry, recorded);
     }
 
+    /** The tasks that start the background work, in order, when the broker begins to serve. */
+    List<Runnable> startupTasks() {
+        return List.of(
+                quarantine::begin,
+                catchUp::resume,
+                scheduler::begin,
+                () -> transactionChecks().begin(),
+                resolver::watch,
+                sweeper::begin,
+                state.destinations().temporaries()::awaitOwners,
+                () -> loop.schedule(settings.resumeGraceMs(), temporaryRequests::deleteAbandoned));
+    }
+
+    JournalCorruptionScanner newScrubber(long bytesPerSecond) {
+        return new JournalCorruptionScanner(journal, state.corruption(), loop, clock, bytesPerSecond);
+    }
+
     private DutyCycle dutyCycle(
             DeadlineHeap<QueueEntryChunk> deadlines,
             DeadLetterMover deadLetters,
@@ -169,12 +196,12 @@ final class CoreComponents {
             List<JournaledState> recorded) {
         BacklogIndexRegistry backlogs = state.destinations().sendDestinations().backlogs();
         QueueOverflowEvictor overflow =
-                new QueueOverflowEvictor(backlogs, deadLetters, deliveries, state.effects(), journal, loop, clock);
+                new QueueOverflowEvictor(backlogs, deadLetters, deliveries, effects, journal, loop, clock);
         BacklogIndexUpdater backlogIndexer = new BacklogIndexUpdater(
                 backlogs,
                 deliveries,
                 state.router(),
-                state.effects(),
+                effects,
                 flow.throttle().heap(),
                 clock);
         MessageDeadlineTimer dueMessages =
@@ -196,7 +223,7 @@ final class CoreComponents {
     }
 
     private ProducerThrottle producerThrottle(CoreSettings coreSettings) {
-        return new ProducerThrottle(loop, journal, state.memory(), coreSettings, clock, state.numbers()::refine);
+        return new ProducerThrottle(loop, journal, state.memory(), coreSettings, clock, numbers::refine);
     }
 
     private void finishRecovery(BrokerRecovery recovery) {
@@ -210,7 +237,7 @@ final class CoreComponents {
     private QueueMemoryControl queueMemoryControl() {
         HeapBudget heap = flow.throttle().heap();
         QueueMemoryControl control = new QueueMemoryControl(
-                state.destinations().queueMemory(), heap, new HeapUsageCounter(state, connections), loop);
+                queueMemory, heap, new HeapUsageCounter(state, connections), loop);
         heap.setCensus(control);
         return control;
     }
@@ -219,10 +246,10 @@ final class CoreComponents {
         return new SubscriptionCatchUpCoordinator(
                 loop,
                 state.destinations(),
-                state.numbers(),
-                new HistoryMessageInserter(state.effects(), state.references(), state.bodies(), state.numbers()),
+                numbers,
+                new HistoryMessageInserter(effects, state.references(), state.bodies(), numbers),
                 state.history(),
-                state.effects(),
+                effects,
                 state.duplicateDetector(),
                 deliveries,
                 throttle,
@@ -242,10 +269,10 @@ final class CoreComponents {
         DestinationRetention retention = new DestinationRetention(
                 state.destinations(),
                 state.router(),
-                state.numbers(),
+                numbers,
                 state.ages(),
                 state.history(),
-                state.effects(),
+                effects,
                 indexedJournal,
                 loop,
                 clock);
@@ -261,19 +288,19 @@ final class CoreComponents {
                 compactor,
                 checkpoints,
                 gracePeriod,
-                state.effects().reserve());
+                effects.reserve());
     }
 
     /** Builds the handlers for all client and administrator requests. */
     private ClientRequestDecoder requests(DestinationPolicyResolver policies) {
-        ResponseSender responses = new ResponseSender(frames, awaitingDurability, state.effects());
+        ResponseSender responses = new ResponseSender(frames, awaitingDurability, effects);
         DestinationCheckHandler checks = new DestinationCheckHandler(state.destinations(), connections, responses);
         state.destinations().addListener(checks);
 
         return new ClientRequestDecoder(
                 new ConsumerRequestHandler(
                         state.destinations(), deliveries, catchUp, branches, flow.backpressure(), responses, clock),
-                new QueueBrowseHandler(state.destinations(), state.numbers(), deliveries, loop, responses),
+                new QueueBrowseHandler(state.destinations(), numbers, deliveries, loop, responses),
                 temporaryRequests,
                 responses,
                 new GatewayRequestDecoder(checks),
@@ -300,7 +327,7 @@ final class CoreComponents {
                 clock);
         ShardConnections shardConnections = shardConnections();
         ShardMapHandler shardMaps =
-                new ShardMapHandler(state.destinations(), state.effects().versions(), shardConnections, isDurable);
+                new ShardMapHandler(state.destinations(), effects.versions(), shardConnections, isDurable);
         reports.with(ReportType.SHARD, new ShardReport(state, shardMaps, shardConnections, access))
                 .with(ReportType.SHARD_BACKLOG, new ShardBacklogReport(state, shardConnections));
         return new AdminRequestDecoder(
@@ -311,7 +338,7 @@ final class CoreComponents {
                         deleter,
                         flow.throttle().heap(),
                         state.router().duplicates(),
-                        state.effects().versions()),
+                        effects.versions()),
                 bulkOperations,
                 new SubscriptionAdminHandler(state.destinations(), catchUp, bulkOperations, deleter),
                 new ReplayRequestHandler(state, flow.throttle(), loop, indexedJournal, isDurable, clock),
@@ -319,11 +346,11 @@ final class CoreComponents {
                 new ScheduleRequestHandler(state, scheduler),
                 reports.with(ReportType.METRICS_HISTORY, new MetricsHistoryReport(metrics)),
                 new BrokerControlHandler(access, connections, leadership, loop),
-                new BackupRequestHandler(indexedJournal, policies.shards(), state.effects(), isDurable, loop, clock),
+                new BackupRequestHandler(indexedJournal, policies.shards(), effects, isDurable, loop, clock),
                 shardMaps);
     }
 
-    TransactionStatusCheckSender transactionChecks() {
+    private TransactionStatusCheckSender transactionChecks() {
         return new TransactionStatusCheckSender(
                 loop,
                 flow.throttle(),
@@ -332,7 +359,7 @@ final class CoreComponents {
                 state.destinations(),
                 state.router(),
                 state.duplicateDetector(),
-                state.effects());
+                effects);
     }
 
     private CronScheduler scheduler() {
@@ -344,14 +371,14 @@ final class CoreComponents {
                 state.duplicateDetector(),
                 state.destinations(),
                 state.router(),
-                state.effects());
+                effects);
     }
 
     private XaBranchAssociations branchAssociations() {
-        XaReplayWindows windows = new XaReplayWindows(state.duplicateDetector(), state.effects());
+        XaReplayWindows windows = new XaReplayWindows(state.duplicateDetector(), effects);
         return new XaBranchAssociations(
                 settings,
-                state.effects(),
+                effects,
                 flow.throttle().heap(),
                 state.branches(),
                 windows,
@@ -361,7 +388,7 @@ final class CoreComponents {
 
     private LargeTransactionCommitter largeCommitter(QueuedMessageReader reader) {
         return new LargeTransactionCommitter(
-                state.large(), state.router(), reader, state.effects(), state.references());
+                state.large(), state.router(), reader, effects, state.references());
     }
 
     private XaBranchCompleter branchCompleter() {
@@ -369,7 +396,7 @@ final class CoreComponents {
                 state.destinations(), state.router(), deliveries.reader(), state.corruption());
         return new XaBranchCompleter(
                 branches,
-                state.effects(),
+                effects,
                 state.router(),
                 largeCommitter,
                 deadLetters,
@@ -389,10 +416,10 @@ final class CoreComponents {
                 state.branches(),
                 branchCompleter(),
                 state.destinations().shards(),
-                state.effects(),
+                effects,
                 loop,
                 message -> awaitingDurability.addTask(
-                        state.effects().lastPosition(), () -> shardConnections.relay(message)));
+                        effects.lastPosition(), () -> shardConnections.relay(message)));
     }
 
     private ConnectionRegistry connectionRegistry(ProducerThrottle throttle) {
@@ -414,7 +441,7 @@ final class CoreComponents {
                 clock,
                 frames,
                 throttle.heap(),
-                state.effects(),
+                effects,
                 state.destinations(),
                 temporaryRequests,
                 sessions);
@@ -427,13 +454,13 @@ final class CoreComponents {
                 loop,
                 clock,
                 frames,
-                state.effects(),
+                effects,
                 state.destinations().sendDestinations(),
                 deliveries.statistics(),
                 flow.throttle().heap(),
                 connections,
                 requests,
-                new LargeSendReceiver(settings, state.bodies(), state.effects().versions(), flow.throttle()));
+                new LargeSendReceiver(settings, state.bodies(), effects.versions(), flow.throttle()));
     }
 
     private void onWork(MessageQueue queue) {
