@@ -34,8 +34,6 @@ import java.util.function.UnaryOperator;
 public final class BrokerBuilder {
     private static final long DEFAULT_SCRUB_RATE = 4 * 1024 * 1024;
 
-    private static final int MAX_PORT = 65_535;
-
     /** Any other text would never match what a browser sends. */
     private static final String ORIGIN = "\\*|\\p{Alpha}[\\w+.-]*://[^\\s/?#@*,]+";
 
@@ -66,9 +64,6 @@ public final class BrokerBuilder {
     private CoreSettings.XaSettings xa = CoreSettings.XaSettings.DEFAULT;
     private long scrubRate = DEFAULT_SCRUB_RATE;
     private UnaryOperator<JournalConfig.Builder> journalSettings = UnaryOperator.identity();
-    private LeaderFollowerStateMachine stateMachine;
-    private FollowerAccessControl nodeUsers;
-    private ReloadingSslContext nodeTls;
 
     BrokerBuilder() {}
 
@@ -197,72 +192,25 @@ public final class BrokerBuilder {
      * @throws BrokerStartException if the broker cannot start; its resources have then been released
      */
     public EponaBroker start() throws BrokerStartException {
-        boolean isBare = NettyThreadLocalCleaner.areNone();
-        try {
-            return startChecked();
-        } finally {
-            NettyThreadLocalCleaner.clear(isBare);
-        }
+        return EponaBroker.start(config(), null);
     }
 
-    private EponaBroker startChecked() throws BrokerStartException {
-        if (isInMemory == (directory != null)) {
-            throw invalid("choose either a data directory or inMemory: dataDirectory=" + directory);
-        }
-        if (isInMemory && stateMachine != null) {
-            throw invalid("a node of a cluster needs a data directory");
-        }
-        checkPort(port);
-        if (tlsPort != null) {
-            checkPort(tlsPort);
-        }
-        checkGateways();
-        if (resumeGraceMs < 0) {
-            throw invalid("resume grace must not be negative: resumeGraceMs=" + resumeGraceMs);
-        }
-        if (busyPollUs < 0 || busyPollUs > Protocol.MAX_BUSY_POLL_US) {
-            throw invalid("value not allowed: busyPollUs=" + busyPollUs + " allowed=0.." + Protocol.MAX_BUSY_POLL_US);
-        }
-        if (xa.timeoutMs() <= 0 || xa.outcomeRetentionMs() <= 0) {
-            throw invalid("transaction timeout and outcome retention must be positive: timeoutMs=" + xa.timeoutMs()
-                    + " outcomeRetentionMs=" + xa.outcomeRetentionMs());
-        }
-        if (!usesTcp && vmName == null) {
-            throw invalid("a broker without TCP needs a vmName");
-        }
-        if (!hasPorts() && tls != null) {
-            throw invalid("TLS requires TCP");
-        }
-        checkMemory();
-        if (!isInMemory) {
-            try {
-                journalConfig();
-            } catch (IllegalArgumentException e) {
-                throw new BrokerStartException(Reason.INVALID_SETTING, e.getMessage(), e);
-            }
-        }
-        return EponaBroker.start(this);
-    }
-
-    private static void checkPort(int portNumber) throws BrokerStartException {
-        if (portNumber < 0 || portNumber > MAX_PORT) {
-            throw invalid("port not allowed: port=" + portNumber + " allowed=0.." + MAX_PORT);
-        }
-    }
-
-    void checkGateways() throws BrokerStartException {
-        for (Map.Entry<String, Integer> gateway : gatewayPorts.entrySet()) {
-            checkPort(gateway.getValue());
-            BrokerGateways.provider(gateway.getKey());
-        }
-    }
-
-    void checkMemory() throws BrokerStartException {
-        MessageMemoryCheck.require(limits.messageSize(), budgets(), isInMemory, gatewayPorts.size());
-    }
-
-    private static BrokerStartException invalid(String message) {
-        return new BrokerStartException(Reason.INVALID_SETTING, message);
+    /** Copies the current settings, so that later calls on this builder do not affect a running broker. */
+    BrokerConfig config() {
+        ListenerConfig.Gateways gateways = new ListenerConfig.Gateways(
+                new TreeMap<>(gatewayPorts), Map.copyOf(idleTimeoutsMs), gatewayKeepAliveMs, stompOrigins);
+        return new BrokerConfig(
+                new BrokerConfig.Storage(directory, isInMemory, durability, scrubRate, journalSettings),
+                new ListenerConfig(host, port, usesTcp, tls, tlsPort, vmName, gateways),
+                new BrokerConfig.Access(users, rights, isAnonymousAllowed, directoryLogins),
+                destinations,
+                limits,
+                budgets,
+                queueCache,
+                resumeGraceMs,
+                busyPollUs,
+                xa,
+                List.copyOf(reloadChecks));
     }
 
     /**
@@ -295,17 +243,6 @@ public final class BrokerBuilder {
         return this;
     }
 
-    /** By default the heap budget grows by what {@link Limits#memory()} exceeds its own default. */
-    Budgets budgets() {
-        if (budgets != null) {
-            return budgets;
-        }
-        Budgets process = Budgets.ofProcess();
-        long memory = Math.min(limits.memory(), Runtime.getRuntime().maxMemory());
-        return process.withHeap(
-                process.heap() + Math.max(0, memory - Limits.defaults().memory()));
-    }
-
     /**
      * Sets the heap for the entries of queues and subscriptions, beyond which they are paged to the data directory. The
      * default, 0, is an eighth of the heap budget. Less than 1 MiB counts as that. The whole heap budget or more disables paging.
@@ -318,10 +255,6 @@ public final class BrokerBuilder {
         }
         queueCache = bytes;
         return this;
-    }
-
-    long queueCache() {
-        return queueCache;
     }
 
     /** Sets how long the unacknowledged messages of a lost connection stay reserved for it. The default is 5,000 ms. */
@@ -337,18 +270,6 @@ public final class BrokerBuilder {
     public BrokerBuilder busyPollUs(int durationUs) {
         busyPollUs = durationUs;
         return this;
-    }
-
-    int busyPollUs() {
-        return busyPollUs;
-    }
-
-    Limits limits() {
-        return limits;
-    }
-
-    int resumeGraceMs() {
-        return resumeGraceMs;
     }
 
     /**
@@ -387,26 +308,6 @@ public final class BrokerBuilder {
         return this;
     }
 
-    Optional<Path> users() {
-        return Optional.ofNullable(users);
-    }
-
-    /** @throws IllegalArgumentException if the settings for users and permissions contradict each other */
-    Optional<UserAndPermissionFiles> accessFiles() {
-        if (directoryLogins != null && hasPorts() && tls == null) {
-            throw new IllegalArgumentException("directory logins require TLS, and the broker has no certificate");
-        }
-        return UserAndPermissionFiles.of(users(), rights().orElse(null), anonymous(), directoryLogins);
-    }
-
-    Optional<Path> rights() {
-        return Optional.ofNullable(rights);
-    }
-
-    Optional<Boolean> anonymous() {
-        return Optional.ofNullable(isAnonymousAllowed);
-    }
-
     /**
      * Sets the default timeout of an XA branch, which is rolled back if it is not prepared in time. A client may
      * request another timeout. The default is five minutes.
@@ -425,18 +326,6 @@ public final class BrokerBuilder {
         return this;
     }
 
-    CoreSettings.XaSettings xa() {
-        return xa;
-    }
-
-    DestinationSettings destinations() {
-        return destinations;
-    }
-
-    Durability durability() {
-        return durability;
-    }
-
     /** Sets the maximum rate of the daily journal scrub, in bytes per second; 0 disables it. The default is 4 MiB. */
     public BrokerBuilder scrubRate(long bytesPerSecond) {
         if (bytesPerSecond < 0) {
@@ -444,10 +333,6 @@ public final class BrokerBuilder {
         }
         scrubRate = bytesPerSecond;
         return this;
-    }
-
-    long scrubRate() {
-        return scrubRate;
     }
 
     /**
@@ -460,79 +345,6 @@ public final class BrokerBuilder {
         return this;
     }
 
-    /** Makes the broker serve only while this node is the cluster's leader. Starting blocks until then. */
-    BrokerBuilder replica(LeaderFollowerStateMachine node, FollowerAccessControl users) {
-        stateMachine = node;
-        nodeUsers = users;
-        nodeTls = null;
-        return this;
-    }
-
-    /** The users of a node's last valid files; empty for a single broker. */
-    Optional<Users> nodeUsers() {
-        return Optional.ofNullable(nodeUsers).flatMap(FollowerAccessControl::current);
-    }
-
-    /** Null without TLS. The successive brokers of a node share one, so that it outlasts files that have become unusable. */
-    ReloadingSslContext tlsContext() throws TlsException {
-        ReloadingSslContext context = nodeTls != null || tls == null ? nodeTls : new ReloadingSslContext(tls);
-        nodeTls = stateMachine == null ? null : context;
-        return context;
-    }
-
-    /** Returns null for a single broker. */
-    LeaderFollowerStateMachine stateMachine() {
-        return stateMachine;
-    }
-
-    JournalConfig journalConfig() {
-        JournalConfig.Builder builder = journalSettings.apply(JournalConfig.builder(directory.resolve("journal"))
-                .level(durability == Durability.FSYNC ? DurabilityLevel.FSYNC : DurabilityLevel.OS));
-        JournalConfig wanted = builder.build();
-        long share = budgets().journalBuffers();
-        return builder.saturationLength((int) Math.min(wanted.saturationLength(), share))
-                .hotTailLength((int) Math.min(wanted.hotTailLength(), share))
-                .build();
-    }
-
-    boolean isDurable() {
-        return !isInMemory;
-    }
-
-    Path directory() {
-        return directory;
-    }
-
-    String host() {
-        return host;
-    }
-
-    int port() {
-        return port;
-    }
-
-    boolean usesTcp() {
-        return usesTcp;
-    }
-
-    /** Whether other processes can connect, to the main port or to a gateway. */
-    boolean hasPorts() {
-        return usesTcp || !gatewayPorts.isEmpty();
-    }
-
-    /** By protocol. */
-    Map<String, Integer> gatewayPorts() {
-        return gatewayPorts;
-    }
-
-    IdleTimeouts gatewayTimeouts(String protocol) {
-        return new IdleTimeouts(idleTimeoutsMs.getOrDefault(protocol, IdleTimeouts.BY_HEARTBEATS), gatewayKeepAliveMs);
-    }
-
-    List<String> stompOrigins() {
-        return stompOrigins;
-    }
-
     /**
      * Adds a check of a file that the application reloads. The broker runs it every second, outside its event loop, and
      * shows a result other than an empty string as a failed reload in {@code epona status}. It must be thread-safe, and not throw.
@@ -540,27 +352,5 @@ public final class BrokerBuilder {
     public BrokerBuilder reloadCheck(Supplier<String> check) {
         reloadChecks.add(check);
         return this;
-    }
-
-    /** @param context of the broker's certificate; null for none */
-    List<Supplier<String>> reloadChecks(ReloadingSslContext context) {
-        List<Supplier<String>> checks = new ArrayList<>(reloadChecks);
-        if (context != null) {
-            checks.add(context::reloadError);
-        }
-        return checks;
-    }
-
-    Optional<ServerTls> tls() {
-        return Optional.ofNullable(tls);
-    }
-
-    /** Empty if TLS has no port of its own. */
-    Optional<Integer> tlsPort() {
-        return Optional.ofNullable(tlsPort);
-    }
-
-    String vmName() {
-        return vmName;
     }
 }

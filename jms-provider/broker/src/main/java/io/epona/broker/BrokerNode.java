@@ -9,7 +9,7 @@ import io.epona.broker.security.reload.FollowerAccessControl;
 import io.epona.broker.security.reload.ReloadErrorMonitor;
 import io.epona.broker.users.Users;
 import io.epona.logging.AsyncLogger;
-import io.epona.protocol.tls.TlsException;
+import io.epona.protocol.tls.ReloadingSslContext;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
@@ -25,20 +25,23 @@ import java.util.function.Supplier;
 public final class BrokerNode implements AutoCloseable {
     private static final AsyncLogger LOGGER = AsyncLogger.of(BrokerNode.class);
 
-    private final BrokerBuilder builder;
+    private final BrokerConfig config;
     private final LeaderFollowerStateMachine stateMachine;
     private final FollowerAccessControl users = new FollowerAccessControl();
     private final Consumer<EponaBroker> onServing;
     private final CountDownLatch end = new CountDownLatch(1);
     private final Thread thread = new Thread(this::run, "epona-node");
+    /** Set before the thread starts. */
+    private ClusterReplica replica;
+
     private EponaBroker serving;
     private boolean isClosed;
     private volatile Throwable failure;
 
     private BrokerNode(
-            BrokerBuilder builder, LeaderFollowerStateMachine stateMachine, Consumer<EponaBroker> onServing) {
+            BrokerConfig config, LeaderFollowerStateMachine stateMachine, Consumer<EponaBroker> onServing) {
         this.stateMachine = stateMachine;
-        this.builder = builder.replica(stateMachine, users);
+        this.config = config;
         this.onServing = onServing;
     }
 
@@ -51,28 +54,31 @@ public final class BrokerNode implements AutoCloseable {
      * @param onServing receives the broker each time this node starts serving as leader
      */
     public static BrokerNode start(BrokerBuilder builder, Agreement agreement, Consumer<EponaBroker> onServing) {
-        BrokerNode node =
-                new BrokerNode(builder, new LeaderFollowerStateMachine(agreement, builder.scrubRate()), onServing);
+        BrokerConfig config = builder.config();
+        long scrubRate = config.storage().scrubRate();
+        BrokerNode node = new BrokerNode(config, new LeaderFollowerStateMachine(agreement, scrubRate), onServing);
         node.openFiles();
         node.thread.start();
         return node;
     }
 
-    /** On the caller's thread, so that it finds the failure before it announces the node. */
+    /** Runs on the caller's thread, so that the caller sees a failure before it reports the node as started. */
     private void openFiles() {
         try {
-            builder.checkMemory();
-            builder.checkGateways();
-            List<Supplier<String>> checks = builder.reloadChecks(builder.tlsContext());
-            users.start(builder.accessFiles());
+            config.checkMemory();
+            config.listeners().gateways().check();
+            ReloadingSslContext tls = config.listeners().newTlsContext();
+            replica = new ClusterReplica(stateMachine, users, tls);
+            List<Supplier<String>> checks = config.reloadChecks(tls);
+            users.start(config.accessFiles());
             stateMachine
                     .consensus()
                     .reportReloadErrors(() -> ReloadErrorMonitor.join(
                             users.error(), checks.stream().map(Supplier::get).toList()));
         } catch (BrokerStartException e) {
             fail(e);
-        } catch (TlsException | IllegalArgumentException e) {
-            fail(new BrokerStartException(BrokerStartException.Reason.INVALID_SETTING, e.getMessage(), e));
+        } catch (IllegalArgumentException e) {
+            fail(BrokerStartException.invalidSetting(e));
         }
     }
 
@@ -105,7 +111,7 @@ public final class BrokerNode implements AutoCloseable {
         int lossCount = stateMachine.lossCount();
         EponaBroker broker;
         try {
-            broker = builder.start();
+            broker = EponaBroker.start(config, replica);
         } catch (BrokerStartException | RuntimeException e) {
             if (stateMachine.resyncAfter(e) || stateMachine.lossCount() > lossCount) {
                 // The node's files are damaged, or it lost leadership before it could serve.

@@ -34,4 +34,12 @@ public final class BrokerStartException extends Exception {
     public Reason reason() {
         return reason;
     }
+
+    static BrokerStartException invalidSetting(String message) {
+        return new BrokerStartException(Reason.INVALID_SETTING, message);
+    }
+
+    static BrokerStartException invalidSetting(Exception cause) {
+        return new BrokerStartException(Reason.INVALID_SETTING, cause.getMessage(), cause);
+    }
 }

@@ -60,7 +60,11 @@ public final class EponaBroker implements AutoCloseable {
     private static final String REPAIR_ADVICE =
             "; see what is damaged with epona journal verify, and copy the rest with epona journal repair";
 
-    private final BrokerBuilder brokerBuilder;
+    private final BrokerConfig config;
+    private final ListenerConfig listeners;
+    /** Null for a single broker. */
+    private final ClusterReplica replica;
+
     private final AtomicBoolean isClosed = new AtomicBoolean();
     private final AtomicReference<Throwable> failure = new AtomicReference<>();
     private final CountDownLatch end = new CountDownLatch(1);
@@ -80,16 +84,18 @@ public final class EponaBroker implements AutoCloseable {
     /** Equal to the main port if TLS has no port of its own; 0 without TLS. */
     private int tlsPort;
 
-    private EponaBroker(BrokerBuilder brokerBuilder) {
-        this.brokerBuilder = brokerBuilder;
+    private EponaBroker(BrokerConfig config, ClusterReplica replica) {
+        this.config = config;
+        this.listeners = config.listeners();
+        this.replica = replica;
         this.shares = GatewayShares.of(
-                brokerBuilder.budgets(),
-                brokerBuilder.limits().messageSize(),
-                brokerBuilder.gatewayPorts().size(),
-                brokerBuilder.tls().isPresent());
-        this.pageFile = brokerBuilder.isDurable() ? new TemporaryScratchFile(brokerBuilder.directory()) : null;
+                config.budgets(),
+                config.limits().messageSize(),
+                listeners.gateways().ports().size(),
+                listeners.tls() != null);
+        this.pageFile = config.isDurable() ? new TemporaryScratchFile(config.directory()) : null;
         this.transport = new BrokerTransport(
-                shares.core(), brokerBuilder.tls().isPresent(), brokerBuilder.busyPollUs(), this::onFailed);
+                shares.core(), listeners.tls() != null, config.busyPollUs(), this::onFailed);
         this.gateways = new BrokerGateways(GatewayPlatform.SYSTEM, transport::endpoint, this::users);
         transport.reportGateways(gateways::usage);
     }
@@ -102,8 +108,18 @@ public final class EponaBroker implements AutoCloseable {
         return new BrokerBuilder();
     }
 
-    static EponaBroker start(BrokerBuilder brokerBuilder) throws BrokerStartException {
-        EponaBroker broker = new EponaBroker(brokerBuilder);
+    /** @param replica null for a single broker; otherwise this blocks until the node is the leader */
+    static EponaBroker start(BrokerConfig config, ClusterReplica replica) throws BrokerStartException {
+        boolean isBare = NettyThreadLocalCleaner.areNone();
+        try {
+            config.check(replica != null);
+            return openOrRelease(new EponaBroker(config, replica));
+        } finally {
+            NettyThreadLocalCleaner.clear(isBare);
+        }
+    }
+
+    private static EponaBroker openOrRelease(EponaBroker broker) throws BrokerStartException {
         try {
             broker.open();
         } catch (BrokerStartException | RuntimeException e) {
@@ -116,25 +132,25 @@ public final class EponaBroker implements AutoCloseable {
     private void open() throws BrokerStartException {
         rejectNodeDirectory();
         rejectUnrestoredDirectory();
-        ReloadingSslContext tls = tlsContext();
-        reloadErrors.start(brokerBuilder.reloadChecks(tls));
-        if (brokerBuilder.isDurable() && brokerBuilder.durability() == Durability.MEMORY) {
+        ReloadingSslContext tls = replica == null ? listeners.newTlsContext() : replica.tls();
+        reloadErrors.start(config.reloadChecks(tls));
+        if (config.isDurable() && config.storage().durability() == Durability.MEMORY) {
             LOGGER.warn(
                     "confirmations do not wait for the disk, a crash can lose confirmed messages: directory={} durability={}",
-                    brokerBuilder.directory(),
-                    brokerBuilder.durability().label());
+                    config.directory(),
+                    config.storage().durability().label());
         }
         reloader = openAccess();
         CoreSettings coreSettings = coreSettings();
         try {
             BrokerCore core = new BrokerCore(coreSettings, this::openJournal, transport, clock());
-            if (brokerBuilder.isDurable()) {
-                core.openIndexes(brokerBuilder.journalConfig().directory());
+            if (config.isDurable()) {
+                core.openIndexes(config.journalConfig().directory());
             }
-            if (brokerBuilder.stateMachine() != null) {
-                core.limitFormatTo(brokerBuilder.stateMachine()::commonEffectsVersion);
-                core.resumeNumbersAfter(brokerBuilder.stateMachine().formerLeaderMs());
-                core.attach(brokerBuilder.stateMachine().consensus());
+            if (replica != null) {
+                core.limitFormatTo(replica.stateMachine()::commonEffectsVersion);
+                core.resumeNumbersAfter(replica.stateMachine().formerLeaderMs());
+                core.attach(replica.stateMachine().consensus());
             }
             if (reloader != null) {
                 core.setReloader(reloader::reloadOnRequest);
@@ -142,7 +158,7 @@ public final class EponaBroker implements AutoCloseable {
             }
             core.setReloadErrors(() -> reloadErrors.errors(reloader == null ? "" : reloader.error()));
             transport.start(core);
-            core.startScrubber(brokerBuilder.scrubRate());
+            core.startScrubber(config.storage().scrubRate());
             if (reloader != null) {
                 reloader.catchUp();
             }
@@ -154,33 +170,33 @@ public final class EponaBroker implements AutoCloseable {
             throw new BrokerStartException(Reason.DIRECTORY_NOT_USABLE, e.getMessage(), e);
         } catch (UnsupportedJournalFormatException e) {
             throw new BrokerStartException(
-                    Reason.DIRECTORY_NOT_USABLE, e.getMessage() + " directory=" + brokerBuilder.directory(), e);
+                    Reason.DIRECTORY_NOT_USABLE, e.getMessage() + " directory=" + config.directory(), e);
         } catch (IllegalStateException | IllegalArgumentException | IndexOutOfBoundsException e) {
             throw new BrokerStartException(
                     Reason.JOURNAL_DAMAGED,
-                    "broker cannot recover from its journal: directory=" + brokerBuilder.directory() + " cause="
+                    "broker cannot recover from its journal: directory=" + config.directory() + " cause="
                             + e.getMessage(),
                     e);
         }
-        if (isUnintentionallyOpen(brokerBuilder)) {
+        if (config.isUnintentionallyOpen()) {
             LOGGER.warn(
                     "authentication is disabled, any client that reaches this address has all permissions: host={}."
                             + " Configure users, or set anonymous=true if this is intended",
-                    brokerBuilder.host());
+                    listeners.host());
         }
         listen(tls);
     }
 
     private CoreSettings coreSettings() {
         return new CoreSettings(
-                brokerBuilder.limits(),
-                brokerBuilder.resumeGraceMs(),
-                brokerBuilder.isDurable(),
-                brokerBuilder.durability(),
-                brokerBuilder.destinations(),
+                config.limits(),
+                config.resumeGraceMs(),
+                config.isDurable(),
+                config.storage().durability(),
+                config.destinations(),
                 users(),
-                brokerBuilder.xa(),
-                brokerBuilder.stateMachine() == null
+                config.xa(),
+                replica == null
                         ? CoreSettings.MAX_HEARTBEAT_MS
                         : CoreSettings.CLUSTER_HEARTBEAT_MS,
                 shares.core().heap(),
@@ -188,15 +204,15 @@ public final class EponaBroker implements AutoCloseable {
                 pageFile == null
                         ? QueueMemorySettings.UNPAGED
                         : QueueMemorySettings.of(
-                                brokerBuilder.queueCache(), shares.core().heap(), pageFile),
+                                config.queueCache(), shares.core().heap(), pageFile),
                 Protocol.MAX_FRAME_LENGTH);
     }
 
     /** A single broker would deliver messages that the cluster delivers too, and make this replica diverge. */
     private void rejectNodeDirectory() throws BrokerStartException {
-        Path directory = brokerBuilder.directory();
-        if (brokerBuilder.isDurable()
-                && brokerBuilder.stateMachine() == null
+        Path directory = config.directory();
+        if (config.isDurable()
+                && replica == null
                 && ResyncJournalFile.isOfClusterNode(directory)) {
             throw new BrokerStartException(
                     Reason.DIRECTORY_NOT_USABLE,
@@ -207,65 +223,46 @@ public final class EponaBroker implements AutoCloseable {
 
     /** A broker would start there without any message, as if that were the restored state. */
     private void rejectUnrestoredDirectory() throws BrokerStartException {
-        Optional<String> problem = brokerBuilder.isDurable()
-                ? DataDirectoryLayout.whyUnusable(brokerBuilder.directory())
+        Optional<String> problem = config.isDurable()
+                ? DataDirectoryLayout.whyUnusable(config.directory())
                 : Optional.empty();
         if (problem.isPresent()) {
             throw new BrokerStartException(Reason.DIRECTORY_NOT_USABLE, problem.get());
         }
     }
 
-    private ReloadingSslContext tlsContext() throws BrokerStartException {
-        try {
-            return brokerBuilder.tlsContext();
-        } catch (TlsException e) {
-            throw new BrokerStartException(Reason.INVALID_SETTING, e.getMessage(), e);
-        }
-    }
-
-    /** Whether the broker is unauthenticated and reachable from other machines without the operator having opted in. */
-    static boolean isUnintentionallyOpen(BrokerBuilder brokerBuilder) {
-        InetSocketAddress address = new InetSocketAddress(brokerBuilder.host(), 0);
-        boolean wantsCertificates = brokerBuilder.tlsPort().isEmpty()
-                && brokerBuilder
-                        .tls()
-                        .filter(tls -> tls.clients() == ServerTls.ClientCertificates.REQUIRED)
-                        .isPresent();
-        return brokerBuilder.hasPorts()
-                && !wantsCertificates
-                && brokerBuilder.users().isEmpty()
-                && brokerBuilder.anonymous().isEmpty()
-                && !address.isUnresolved()
-                && !address.getAddress().isLoopbackAddress();
-    }
-
     private UsersAndPermissionsReloader openAccess() throws BrokerStartException {
         try {
-            return brokerBuilder
+            return config
                     .accessFiles()
-                    .map(files -> new UsersAndPermissionsReloader(files, brokerBuilder::nodeUsers, transport))
+                    .map(files -> new UsersAndPermissionsReloader(files, this::lastValidUsers, transport))
                     .orElse(null);
         } catch (IllegalArgumentException e) {
-            throw new BrokerStartException(Reason.INVALID_SETTING, e.getMessage(), e);
+            throw BrokerStartException.invalidSetting(e);
         }
+    }
+
+    /** The users of a node's last valid files; empty for a single broker. */
+    private Optional<Users> lastValidUsers() {
+        return replica == null ? Optional.empty() : replica.users().current();
     }
 
     private EpochClock clock() {
-        return brokerBuilder.stateMachine() == null
+        return replica == null
                 ? SystemEpochClock.INSTANCE
-                : brokerBuilder.stateMachine().clock();
+                : replica.stateMachine().clock();
     }
 
     private Journal openJournal(JournalRecoveryHandler onRecovered) throws JournalOpenException {
-        if (brokerBuilder.stateMachine() != null) {
-            journal = brokerBuilder.stateMachine().open(brokerBuilder.journalConfig(), onRecovered, transport);
+        if (replica != null) {
+            journal = replica.stateMachine().open(config.journalConfig(), onRecovered, transport);
             if (isClosed.get()) {
                 // 1. The node lost leadership right after its election. 2. The thread that stopped the broker found no
                 // journal to close.
                 closeJournal();
             }
-        } else if (brokerBuilder.isDurable()) {
-            journal = SegmentJournal.open(brokerBuilder.journalConfig(), onRecovered, transport);
+        } else if (config.isDurable()) {
+            journal = SegmentJournal.open(config.journalConfig(), onRecovered, transport);
         } else {
             journal = new VolatileJournal(transport);
         }
@@ -274,36 +271,36 @@ public final class EponaBroker implements AutoCloseable {
 
     /** @param tls null for none */
     private void listen(SSLContext tls) throws BrokerStartException {
-        if (brokerBuilder.vmName() != null && !transport.listenInVm(brokerBuilder.vmName())) {
+        if (listeners.vmName() != null && !transport.listenInVm(listeners.vmName())) {
             throw new BrokerStartException(
-                    Reason.ADDRESS_NOT_AVAILABLE, "name in use in this JVM: vmName=" + brokerBuilder.vmName());
+                    Reason.ADDRESS_NOT_AVAILABLE, "name in use in this JVM: vmName=" + listeners.vmName());
         }
-        boolean isPlain = tls == null || brokerBuilder.tlsPort().isPresent();
-        if (brokerBuilder.usesTcp()) {
-            port = listen(brokerBuilder.port(), isPlain ? null : tls);
+        boolean isPlain = tls == null || listeners.tlsPort() != null;
+        if (listeners.usesTcp()) {
+            port = listen(listeners.port(), isPlain ? null : tls);
             if (tls != null) {
-                tlsPort = isPlain ? listen(brokerBuilder.tlsPort().get(), tls) : port;
+                tlsPort = isPlain ? listen(listeners.tlsPort(), tls) : port;
             }
         }
-        for (Map.Entry<String, Integer> gateway : brokerBuilder.gatewayPorts().entrySet()) {
+        for (Map.Entry<String, Integer> gateway : listeners.gateways().ports().entrySet()) {
             GatewaySettings settings = new GatewaySettings(
                     address(gateway.getValue()),
                     tls,
                     !isPlain,
                     shares.socketLimit(),
                     shares.bufferBytes(),
-                    brokerBuilder.limits().messageSize(),
-                    brokerBuilder.stompOrigins(),
-                    brokerBuilder.gatewayTimeouts(gateway.getKey()));
+                    config.limits().messageSize(),
+                    listeners.gateways().stompOrigins(),
+                    listeners.gateways().timeouts(gateway.getKey()));
             gateways.start(gateway.getKey(), settings);
         }
     }
 
     private InetSocketAddress address(int wantedPort) throws BrokerStartException {
-        InetSocketAddress address = new InetSocketAddress(brokerBuilder.host(), wantedPort);
+        InetSocketAddress address = new InetSocketAddress(listeners.host(), wantedPort);
         if (address.isUnresolved()) {
             throw new BrokerStartException(
-                    Reason.ADDRESS_NOT_AVAILABLE, "host name not known: host=" + brokerBuilder.host());
+                    Reason.ADDRESS_NOT_AVAILABLE, "host name not known: host=" + listeners.host());
         }
         return address;
     }
@@ -313,7 +310,7 @@ public final class EponaBroker implements AutoCloseable {
         try {
             return tls == null ? transport.listen(address) : transport.listen(address, tls);
         } catch (IOException e) {
-            String where = "host=" + brokerBuilder.host() + " port=" + wantedPort;
+            String where = "host=" + listeners.host() + " port=" + wantedPort;
             throw new BrokerStartException(
                     Reason.ADDRESS_NOT_AVAILABLE, "cannot listen: " + where + " cause=" + e.getMessage(), e);
         }
@@ -321,7 +318,7 @@ public final class EponaBroker implements AutoCloseable {
 
     /** Returns the URI for clients in other processes, or the in-JVM URI if TCP is disabled. */
     public String uri() {
-        return brokerBuilder.usesTcp() ? uri(port) : vmUri();
+        return listeners.usesTcp() ? uri(port) : vmUri();
     }
 
     /**
@@ -332,7 +329,7 @@ public final class EponaBroker implements AutoCloseable {
     }
 
     private String uri(int ofPort) {
-        String host = brokerBuilder.host().indexOf(':') >= 0 ? "[" + brokerBuilder.host() + "]" : brokerBuilder.host();
+        String host = listeners.host().indexOf(':') >= 0 ? "[" + listeners.host() + "]" : listeners.host();
         return (ofPort == tlsPort ? "epona+tls://" : "epona://") + host + ":" + ofPort;
     }
 
@@ -342,10 +339,10 @@ public final class EponaBroker implements AutoCloseable {
      * @throws IllegalStateException if the broker has no {@code vmName}
      */
     public String vmUri() {
-        if (brokerBuilder.vmName() == null) {
+        if (listeners.vmName() == null) {
             throw new IllegalStateException("broker has no vmName");
         }
-        return "vm://" + brokerBuilder.vmName();
+        return "vm://" + listeners.vmName();
     }
 
     /**
@@ -412,7 +409,7 @@ public final class EponaBroker implements AutoCloseable {
 
     /** Returns the data directory; empty for an in-memory broker. */
     public Optional<Path> dataDirectory() {
-        return Optional.ofNullable(brokerBuilder.directory());
+        return Optional.ofNullable(config.directory());
     }
 
     /** Whether the broker was closed, or has failed and is closing itself. */

@@ -13,20 +13,24 @@ class UnauthenticatedBrokerTest {
     @ParameterizedTest
     @ValueSource(strings = {"0.0.0.0", "::", "192.0.2.1"})
     void shouldRequireOptInOnAReachableAddress(String host) {
-        assertTrue(EponaBroker.isUnintentionallyOpen(EponaBroker.builder().host(host)));
-        assertFalse(EponaBroker.isUnintentionallyOpen(
+        assertTrue(isUnintentionallyOpen(EponaBroker.builder().host(host)));
+        assertFalse(isUnintentionallyOpen(
                 EponaBroker.builder().host(host).anonymous(true)));
-        assertFalse(EponaBroker.isUnintentionallyOpen(
+        assertFalse(isUnintentionallyOpen(
                 EponaBroker.builder().host(host).users(Path.of("users.txt"))));
-        assertFalse(EponaBroker.isUnintentionallyOpen(
+        assertFalse(isUnintentionallyOpen(
                 EponaBroker.builder().host(host).withoutTcp()));
-        assertTrue(EponaBroker.isUnintentionallyOpen(
+        assertTrue(isUnintentionallyOpen(
                 EponaBroker.builder().host(host).withoutTcp().amqpPort(0)));
     }
 
     @Test
     void shouldRequireNoOptInOnLoopback() {
-        assertFalse(EponaBroker.isUnintentionallyOpen(EponaBroker.builder()));
-        assertFalse(EponaBroker.isUnintentionallyOpen(EponaBroker.builder().host("::1")));
+        assertFalse(isUnintentionallyOpen(EponaBroker.builder()));
+        assertFalse(isUnintentionallyOpen(EponaBroker.builder().host("::1")));
+    }
+
+    private static boolean isUnintentionallyOpen(BrokerBuilder builder) {
+        return builder.config().isUnintentionallyOpen();
     }
 }

@@ -1,0 +1,157 @@
+package io.epona.broker;
+
+import io.epona.broker.runtime.CoreSettings;
+import io.epona.broker.security.reload.UserAndPermissionFiles;
+import io.epona.broker.settings.Budgets;
+import io.epona.broker.settings.DestinationSettings;
+import io.epona.broker.settings.Limits;
+import io.epona.broker.users.DirectoryAuthenticator;
+import io.epona.journal.DurabilityLevel;
+import io.epona.journal.JournalConfig;
+import io.epona.protocol.Durability;
+import io.epona.protocol.Protocol;
+import io.epona.protocol.tls.ReloadingSslContext;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+
+/**
+ * The settings that a {@link BrokerBuilder} had when its broker or node was started. Checks them, and derives the settings of
+ * the broker's parts.
+ *
+ * @param explicitBudgets null for the default: see {@link #budgets}
+ */
+record BrokerConfig(
+        Storage storage,
+        ListenerConfig listeners,
+        Access access,
+        DestinationSettings destinations,
+        Limits limits,
+        Budgets explicitBudgets,
+        long queueCache,
+        int resumeGraceMs,
+        int busyPollUs,
+        CoreSettings.XaSettings xa,
+        List<Supplier<String>> applicationReloadChecks) {
+
+    /** @param directory null if none was set */
+    record Storage(
+            Path directory,
+            boolean isInMemory,
+            Durability durability,
+            long scrubRate,
+            UnaryOperator<JournalConfig.Builder> journalSettings) {}
+
+    /** Authentication and authorization. A component is null if it was not set. */
+    record Access(Path users, Path rights, Boolean isAnonymousAllowed, DirectoryAuthenticator directoryLogins) {}
+
+    boolean isDurable() {
+        return !storage.isInMemory();
+    }
+
+    /** Null for an in-memory broker. */
+    Path directory() {
+        return storage.directory();
+    }
+
+    /** By default the heap budget grows by what {@link Limits#memory()} exceeds its own default. */
+    Budgets budgets() {
+        if (explicitBudgets != null) {
+            return explicitBudgets;
+        }
+        Budgets process = Budgets.ofProcess();
+        long memory = Math.min(limits.memory(), Runtime.getRuntime().maxMemory());
+        return process.withHeap(
+                process.heap() + Math.max(0, memory - Limits.defaults().memory()));
+    }
+
+    JournalConfig journalConfig() {
+        DurabilityLevel level = storage.durability() == Durability.FSYNC ? DurabilityLevel.FSYNC : DurabilityLevel.OS;
+        JournalConfig.Builder defaults =
+                JournalConfig.builder(directory().resolve("journal")).level(level);
+        JournalConfig.Builder builder = storage.journalSettings().apply(defaults);
+        JournalConfig wanted = builder.build();
+        long share = budgets().journalBuffers();
+        return builder.saturationLength((int) Math.min(wanted.saturationLength(), share))
+                .hotTailLength((int) Math.min(wanted.hotTailLength(), share))
+                .build();
+    }
+
+    /** @throws IllegalArgumentException if the settings for users and permissions contradict each other */
+    Optional<UserAndPermissionFiles> accessFiles() {
+        if (access.directoryLogins() != null && listeners.hasPorts() && listeners.tls() == null) {
+            throw new IllegalArgumentException("directory logins require TLS, and the broker has no certificate");
+        }
+        return UserAndPermissionFiles.of(
+                Optional.ofNullable(access.users()),
+                access.rights(),
+                Optional.ofNullable(access.isAnonymousAllowed()),
+                access.directoryLogins());
+    }
+
+    /** Whether the broker is unauthenticated and reachable from other machines without the operator having opted in. */
+    boolean isUnintentionallyOpen() {
+        InetSocketAddress address = new InetSocketAddress(listeners.host(), 0);
+        return listeners.hasPorts()
+                && !listeners.requiresClientCertificates()
+                && access.users() == null
+                && access.isAnonymousAllowed() == null
+                && !address.isUnresolved()
+                && !address.getAddress().isLoopbackAddress();
+    }
+
+    /** @param context of the broker's certificate; null for none */
+    List<Supplier<String>> reloadChecks(ReloadingSslContext context) {
+        List<Supplier<String>> checks = new ArrayList<>(applicationReloadChecks);
+        if (context != null) {
+            checks.add(context::reloadError);
+        }
+        return checks;
+    }
+
+    /** Rejects settings that are out of range or contradict each other. */
+    void check(boolean isClusterNode) throws BrokerStartException {
+        if (storage.isInMemory() == (directory() != null)) {
+            throw BrokerStartException.invalidSetting(
+                    "choose either a data directory or inMemory: dataDirectory=" + directory());
+        }
+        if (storage.isInMemory() && isClusterNode) {
+            throw BrokerStartException.invalidSetting("a node of a cluster needs a data directory");
+        }
+        listeners.check();
+        checkDurations();
+        checkMemory();
+        if (isDurable()) {
+            try {
+                journalConfig();
+            } catch (IllegalArgumentException e) {
+                throw BrokerStartException.invalidSetting(e);
+            }
+        }
+    }
+
+    private void checkDurations() throws BrokerStartException {
+        if (resumeGraceMs < 0) {
+            throw BrokerStartException.invalidSetting(
+                    "resume grace must not be negative: resumeGraceMs=" + resumeGraceMs);
+        }
+        if (busyPollUs < 0 || busyPollUs > Protocol.MAX_BUSY_POLL_US) {
+            throw BrokerStartException.invalidSetting(
+                    "value not allowed: busyPollUs=" + busyPollUs + " allowed=0.." + Protocol.MAX_BUSY_POLL_US);
+        }
+        if (xa.timeoutMs() <= 0 || xa.outcomeRetentionMs() <= 0) {
+            throw BrokerStartException.invalidSetting(
+                    "transaction timeout and outcome retention must be positive: timeoutMs=" + xa.timeoutMs()
+                            + " outcomeRetentionMs=" + xa.outcomeRetentionMs());
+        }
+    }
+
+    void checkMemory() throws BrokerStartException {
+        int gatewayCount = listeners.gateways().ports().size();
+        MessageMemoryCheck.require(limits.messageSize(), budgets(), storage.isInMemory(), gatewayCount);
+    }
+}

@@ -1,0 +1,75 @@
+package io.epona.broker;
+
+import io.epona.protocol.gateway.IdleTimeouts;
+import io.epona.protocol.tls.ReloadingSslContext;
+import io.epona.protocol.tls.ServerTls;
+import io.epona.protocol.tls.TlsException;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The addresses at which a broker accepts clients.
+ *
+ * @param tls null without TLS
+ * @param tlsPort null if TLS has no port of its own
+ * @param vmName null for none
+ */
+record ListenerConfig(
+        String host, int port, boolean usesTcp, ServerTls tls, Integer tlsPort, String vmName, Gateways gateways) {
+    private static final int MAX_PORT = 65_535;
+
+    /** The settings of the AMQP and STOMP gateways. The keys of the maps are protocols. */
+    record Gateways(
+            Map<String, Integer> ports, Map<String, Long> idleTimeoutsMs, long keepAliveMs, List<String> stompOrigins) {
+        IdleTimeouts timeouts(String protocol) {
+            return new IdleTimeouts(idleTimeoutsMs.getOrDefault(protocol, IdleTimeouts.BY_HEARTBEATS), keepAliveMs);
+        }
+
+        /** Checks that each gateway has a valid port and is installed. */
+        void check() throws BrokerStartException {
+            for (Map.Entry<String, Integer> gateway : ports.entrySet()) {
+                checkPort(gateway.getValue());
+                BrokerGateways.provider(gateway.getKey());
+            }
+        }
+    }
+
+    /** Whether other processes can connect, to the main port or to a gateway. */
+    boolean hasPorts() {
+        return usesTcp || !gateways.ports().isEmpty();
+    }
+
+    /** Whether every port demands a client certificate. */
+    boolean requiresClientCertificates() {
+        return tlsPort == null && tls != null && tls.clients() == ServerTls.ClientCertificates.REQUIRED;
+    }
+
+    /** Reads the certificate. Returns null without TLS. */
+    ReloadingSslContext newTlsContext() throws BrokerStartException {
+        try {
+            return tls == null ? null : new ReloadingSslContext(tls);
+        } catch (TlsException e) {
+            throw BrokerStartException.invalidSetting(e);
+        }
+    }
+
+    void check() throws BrokerStartException {
+        checkPort(port);
+        if (tlsPort != null) {
+            checkPort(tlsPort);
+        }
+        gateways.check();
+        if (!usesTcp && vmName == null) {
+            throw BrokerStartException.invalidSetting("a broker without TCP needs a vmName");
+        }
+        if (!hasPorts() && tls != null) {
+            throw BrokerStartException.invalidSetting("TLS requires TCP");
+        }
+    }
+
+    private static void checkPort(int number) throws BrokerStartException {
+        if (number < 0 || number > MAX_PORT) {
+            throw BrokerStartException.invalidSetting("port not allowed: port=" + number + " allowed=0.." + MAX_PORT);
+        }
+    }
+}
