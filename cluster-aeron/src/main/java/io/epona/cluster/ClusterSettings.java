@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The members of a cluster, and this node's place and settings in it.
+ * The members of a cluster, and this node's number and settings in it.
  *
  * @param node this node's index among the members, from 0
  * @param members identical on all nodes, in the same order

@@ -16,7 +16,7 @@ public final class NodeToStandaloneConverter {
     private NodeToStandaloneConverter() {}
 
     /**
-     * What was done.
+     * The result of a conversion.
      *
      * @param appliedBatches that the Raft log had and the journal lacked
      * @param problem why the Raft log could not be applied to its end; empty if it could

@@ -1,6 +1,6 @@
 package io.epona.journal;
 
-/** What a journal waits for before it considers a record durable. */
+/** The point at which a journal considers a record durable. */
 public enum DurabilityLevel {
     /** Synced to the disk: survives a power loss. */
     FSYNC,

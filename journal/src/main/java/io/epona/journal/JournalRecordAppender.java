@@ -18,7 +18,10 @@ import org.agrona.MutableDirectBuffer;
  * segment gets a segment that fits it. A segment has oversized records only if it starts with one, which gives it another version.
  */
 final class JournalRecordAppender {
-    /** Without room behind an oversized record, the next acknowledgement would take a whole segment. */
+    /**
+     * The space left after an oversized record in its segment. Without it, the next acknowledgement would take a whole
+     * new segment.
+     */
     private static final int ROOM_AFTER_OVERSIZED = 1024 * 1024;
 
     private final JournalTailCache hotTail;

@@ -160,7 +160,7 @@ final class JournalRecordScanner {
     }
 
     /**
-     * What was found after the end of the log.
+     * The result of a scan beyond the end of the log.
      *
      * @param highestSynced the highest synced position in a valid batch record, or {@link #NO_CLAIM}
      * @param contentEnd the end of the last non-zero word

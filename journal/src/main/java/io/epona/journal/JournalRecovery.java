@@ -188,7 +188,7 @@ final class JournalRecovery {
         try {
             clearTail(file, last, scan);
             fill(file, file.length(), last.segmentLength());
-            // What the previous process wrote but did not sync is about to be reported as durable.
+            // Records that the previous process wrote but did not sync are about to be reported as durable.
             file.force();
         } catch (IOException e) {
             file.close();
@@ -243,7 +243,8 @@ final class JournalRecovery {
                     length,
                     copy);
         } catch (OutOfSpaceException e) {
-            // It was never confirmed, and only a running broker can be drained.
+            // Start without saving the torn tail: it was never confirmed, and only a running broker can be drained to
+            // free the disk.
             LOGGER.warn(
                     "torn tail discarded, the disk is full: directory={} segment={} offset={} length={}",
                     directory,

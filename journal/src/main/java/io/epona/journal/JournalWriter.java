@@ -39,7 +39,7 @@ final class JournalWriter implements Runnable {
     /** An fsync up to this duration is done inline rather than by waking the writer thread. */
     private static final long QUICK_NS = 300_000;
 
-    /** An fsync of more than a segment divided by this takes long. */
+    /** An fsync is expected to be slow once more than one part in this many of a segment is unsynced. */
     private static final int LONG_SYNC_DIVISOR = 16;
 
     private static final long TYPICAL_STEP_NS = 10_000;

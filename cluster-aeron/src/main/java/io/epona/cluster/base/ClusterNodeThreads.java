@@ -10,7 +10,10 @@ public final class ClusterNodeThreads {
         return thread;
     }
 
-    /** Waits despite an interrupt, since the thread's files are the next owner's afterwards. */
+    /**
+     * Waits for a thread to end, even if the caller is interrupted: the caller may pass the thread's files to a new
+     * owner next.
+     */
     public static void join(Thread thread) {
         boolean wasInterrupted = false;
         while (thread.isAlive() && thread != Thread.currentThread()) {

@@ -6,7 +6,7 @@ import java.net.InetSocketAddress;
 import java.util.stream.IntStream;
 
 /**
- * What a member uses each of its ports for.
+ * The endpoints of a member, one for each of its ports.
  *
  * @param port the first of {@link #PORTS} consecutive ports
  */

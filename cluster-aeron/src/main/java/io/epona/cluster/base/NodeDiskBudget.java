@@ -25,7 +25,10 @@ public record NodeDiskBudget(long logLength, int segmentLength) {
     /** Four of the longest files that an existing Raft log may have. */
     private static final long MAX_LOG_RESERVE = 256L << 20;
 
-    /** Two for the leader's compaction, and one because a follower drops its segments later. */
+    /**
+     * The journal segments reserved for draining a full disk: two for the leader's compaction, and one because a
+     * follower drops its segments later than the leader.
+     */
     private static final int DRAIN_SEGMENTS = 3;
 
     /** The segment files of a follower's journal without messages, the prepared one included. */

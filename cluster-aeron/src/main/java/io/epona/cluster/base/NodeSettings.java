@@ -29,7 +29,10 @@ public record NodeSettings(
     public static final int LOG_TERM_LENGTH = 16 << 20;
     public static final int SOCKET_BUFFER_LENGTH = 2 << 20;
 
-    /** The shortest that Aeron allows, since the log is purged in whole files. An existing log keeps its own length. */
+    /**
+     * The length of a Raft log file: the shortest that Aeron allows, since the log is purged in whole files. An
+     * existing log keeps its own length.
+     */
     public static final int LOG_FILE_LENGTH = LOG_TERM_LENGTH;
 
     /** The limit for all streams but the log, whose term buffers are too short for more. */

@@ -224,7 +224,10 @@ public final class NodeDataDirectories {
         }
     }
 
-    /** The files must be replaced, also after a restart. The gravest reason counts. */
+    /**
+     * Records durably that the node's files must be replaced by a resync. Of several reasons, the most severe one is
+     * kept.
+     */
     public synchronized void requireResync(NodeResyncRequiredException cause) {
         if (reason != null && reason.compareTo(cause.reason()) >= 0) {
             return;

@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What a node knows durably of its cluster's member list.
+ * A node's durable record of its cluster's member list.
  *
  * @param history every list that the cluster has had, the current one last
  * @param floor the most recent log when the current list was adopted; one as recent has all that earlier lists have committed
@@ -25,13 +25,13 @@ public record RecordedMembers(
     private static final Pattern TEXT =
             Pattern.compile("history=(\\S+)\nfloor=(-?\\d+)/(\\d+)\nterm=(-?\\d+)\nstanding=(\\w+)\npledge=(\\S+)\n");
 
-    /** A node's place in the current list. */
+    /** A node's status in the current list. */
     public enum Standing {
         /** It may vote. */
         ADMITTED,
         /** It is a member, but must not vote before its log was compared with the floor. */
         PENDING,
-        /** It has learnt of the list, which has its number at another address or not at all. */
+        /** The node is not a member: the current list has its number at another address, or not at all. */
         OUTSIDE
     }
 

@@ -24,7 +24,7 @@ public record ResyncedNodeFile(String name, long length, Source source) {
         return new ResyncedNodeFile(directory + "/" + file.getFileName(), length, () -> Files.newInputStream(file));
     }
 
-    /** A short one that is changed in place: as it is at this moment. */
+    /** Reads a short file into memory, so that later changes to the file do not affect the copy. */
     public static ResyncedNodeFile copy(String directory, Path file) throws IOException {
         byte[] bytes = Files.readAllBytes(file);
         return new ResyncedNodeFile(

@@ -40,7 +40,8 @@ final class CompactionAllowance {
             // A node that is starting does not know its log yet.
             long reported = disk.log().end() > 0 ? disk.log().end() : logEnds[node];
             if (disk.role() == Role.DISK_FULL) {
-                // No log is kept for it, and it may need the compaction to return.
+                // Do not wait for a member whose disk is full: no Raft log is kept for it, and it may need this
+                // compaction in order to rejoin.
                 followedNs[node] = nowNs - GRACE_NS;
             } else if (reported > logEnds[node] || end - reported < maxLag / 2) {
                 followedNs[node] = nowNs;

@@ -5,7 +5,7 @@ import io.epona.cluster.log.RaftLogExtent;
 import io.epona.cluster.peer.NodeStatusReport;
 
 /**
- * What a member has reported about its disk.
+ * A member's report about its disk.
  *
  * @param usage the size of its journal and Raft log; reported only if it is full or does not take part, otherwise 0
  */

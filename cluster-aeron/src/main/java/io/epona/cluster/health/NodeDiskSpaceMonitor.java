@@ -72,7 +72,10 @@ public final class NodeDiskSpaceMonitor {
         return allowance.journalCapacity();
     }
 
-    /** Whether all members would still find their place in a short Raft log after more copies, or were awaited long enough. */
+    /**
+     * Whether compaction may write more without purging the part of the Raft log that a member still needs, or has
+     * waited long enough for that member.
+     */
     public boolean hasLogRoomForCopies() {
         return compaction.permits(proposed.get(), System.nanoTime());
     }
@@ -89,7 +92,8 @@ public final class NodeDiskSpaceMonitor {
         proposedAtRoundBefore = proposedAtRound;
         proposedAtRound = proposed.get();
         long free = directory.usableSpace();
-        // Space that the journal cannot use must not keep the node in, but a resync could use it.
+        // If the journal cannot write, report no usable space, so that the node counts as full. A resync could still
+        // use the free space, so it is added to the usage below.
         long usable = membership.filter(ClusterMembershipRunner::isOutOfSpace).isPresent() ? 0 : free;
         isFull = usable < (isFull ? budget.roomAgain() : budget.reserve());
         boolean isOut =
@@ -120,7 +124,8 @@ public final class NodeDiskSpaceMonitor {
         allow(SendAllowance.of(rule, absentFull(rule), proposedAtRoundBefore, this::host), own);
         RaftLogRoom room = rule.logRoom(own, directory::journalUsage);
         membership.limitLog(room);
-        // The other half is for what clients write meanwhile.
+        // Compaction may use half of the Raft log that is kept for lagging members. The other half is for the clients'
+        // writes.
         compaction.update(own, disks, room.catchUpLength() / 2, proposedAtRound, System.nanoTime());
         long leaderUsage = PeerStatusPoller.leader(reports)
                 .map(leader -> leader.details().diskUsage())
@@ -151,7 +156,7 @@ public final class NodeDiskSpaceMonitor {
         return absent;
     }
 
-    /** Followers keep it up to date as well, for the moment of their election. */
+    /** Updates the send allowance. Followers do so too, so that it is current when they are elected. */
     private void allow(SendAllowance next, NodeDisk own) {
         allowance = next;
         boolean wasRejecting = isRejecting;

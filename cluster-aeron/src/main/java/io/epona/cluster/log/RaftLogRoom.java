@@ -1,7 +1,7 @@
 package io.epona.cluster.log;
 
 /**
- * What the members' disks allow for the Raft log, whatever {@code cluster.logLength} is.
+ * The limits that the members' disks set for the Raft log, regardless of {@code cluster.logLength}.
  *
  * @param clusterLength the bytes that fit on every member
  * @param ownLength the bytes that this node may keep

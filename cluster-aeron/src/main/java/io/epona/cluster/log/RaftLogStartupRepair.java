@@ -46,7 +46,7 @@ public final class RaftLogStartupRepair {
     private final AeronArchiveRecording log;
 
     /**
-     * What Aeron starts from.
+     * The state from which Aeron starts.
      *
      * @param snapshots the positions of those that can be loaded, in ascending order
      * @param mtu that the log was created with, 0 if there is no log yet

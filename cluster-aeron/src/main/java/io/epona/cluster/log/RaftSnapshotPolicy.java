@@ -57,7 +57,8 @@ public final class RaftSnapshotPolicy {
     /** The snapshot up to which the log must be purged to fit its room; -1 if there is none. */
     public long wantedForSpace(long logPosition) {
         long needed = Math.min(room.catchUpLength(), Math.max(0, logPosition - room.neededFrom()));
-        // Snapshots are then a little more than a file apart, so one lies before what is needed.
+        // On a short log, snapshots are a little more than a file apart. Allowing 1.5 more files leaves one before the
+        // part that the slowest member needs.
         long allowed = Math.max(room.ownLength(), needed + fileLength + fileLength / 2);
         if (logPosition <= allowed || snapshots.isEmpty()) {
             return -1;

@@ -67,7 +67,8 @@ public final class ClusterJoinCoordinator {
         resync = new Resync(settings, budget, directory, peers, counters, isClosed);
         memberList = new MemberListGuard(settings, directory, peers);
         phase = directory.isMember() ? Phase.FOLLOWS : Phase.NEW;
-        // Before the others can ask, or they would start a new cluster without this journal.
+        // Read the journal's id before any peer can ask for this node's state. Otherwise the peers would start a new
+        // cluster without this journal.
         journalId =
                 directory.isMember() ? ResyncJournalFile.NO_JOURNAL : ResyncJournalFile.journalId(directory.journal());
     }

@@ -165,7 +165,10 @@ public final class ClusterMembershipRunner implements AutoCloseable {
         }
     }
 
-    /** The journal first, so that the Raft log reaches at least as far. */
+    /**
+     * Pins the node's files for a resync. The journal is pinned first, so that the pinned Raft log reaches at least as
+     * far.
+     */
     public ResyncPinnedFiles pin() throws IOException {
         AeronNodeLifecycle current = node;
         if (current == null) {
@@ -431,7 +434,7 @@ public final class ClusterMembershipRunner implements AutoCloseable {
     }
 
     private void onSnapshot(AeronNodeLifecycle current, long snapshot) {
-        // First, since the sync that onSnapshot asks for takes a while.
+        // Read the synced position before calling onSnapshot, which starts another fsync that takes a while.
         syncedLogPosition = Math.max(syncedLogPosition, member.syncedLogPosition());
         member.onSnapshot(snapshot);
         snapshotPolicy.onSnapshot(snapshot);

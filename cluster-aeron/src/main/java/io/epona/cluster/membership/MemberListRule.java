@@ -40,7 +40,7 @@ final class MemberListRule {
     private final RecordedMembers recorded;
     private final MemberList configured;
 
-    /** By the address at which they respond, with this node. */
+    /** The members' reports, including this node's own, by the address at which they respond. */
     private final Map<MemberEndpoints, MemberListReport> reports = new HashMap<>();
 
     sealed interface Step {}
@@ -158,7 +158,7 @@ final class MemberListRule {
                         .allMatch(other -> configured.equals(other.recorded().pledge()))) {
             return new Wait("the other members have not agreed yet; their logs say why");
         }
-        // A quorum has voted for every leader, so one of these has.
+        // Every earlier leader had the votes of a quorum, so at least one of these members has voted in its term.
         long lastTerm = witnesses.stream()
                 .mapToLong(other -> Math.max(other.vote(), other.log().lastTerm()))
                 .reduce(recorded.term(), Math::max);
@@ -172,7 +172,8 @@ final class MemberListRule {
                         && (other.raftState() == RaftState.EMPTY
                                 || hasSameGeneration(other)
                                         && (other.log() != null || other.raftState() == RaftState.LOST)
-                                // It was removed from this very list, and returns as that change is undone.
+                                // The member was removed from the configured list earlier, and rejoins because that
+                                // change is being undone.
                                 || other.recorded() != null && other.recorded().admits(configured)))
                 .orElseGet(() -> !recorded.hasHad(node, configured.address(node)));
     }

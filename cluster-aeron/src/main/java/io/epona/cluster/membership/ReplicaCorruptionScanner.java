@@ -115,7 +115,8 @@ public final class ReplicaCorruptionScanner implements AutoCloseable {
         } catch (NodeResyncRequiredException e) {
             throw new NodeResyncRequiredException(NodeResyncReason.RAFT_LOG_DAMAGED, e.getMessage(), e);
         }
-        // What was purged meanwhile reads as missing. The status may not have that purge yet, but the catalog has.
+        // A part that was purged during the scan reads as missing. The status may not show that purge yet, but the
+        // catalog does.
         if (end < limit && end >= new RaftLogStartupRepair(settings.directory()).start()) {
             throw new NodeResyncRequiredException(
                     NodeResyncReason.RAFT_LOG_DAMAGED, "Raft log is damaged: position=" + end);

@@ -140,7 +140,7 @@ final class Resync {
         return source.isPresent() && copy(source.get(), this::acceptIfRecent);
     }
 
-    /** Followers before the leader, and those whose copies have failed last. */
+    /** Picks the source with the fewest failed copies, and among equals prefers a follower to the leader. */
     private Optional<NodeStatusReport> choose(Stream<NodeStatusReport> sources) {
         return sources.min(
                 Comparator.<NodeStatusReport, Integer>comparing(other -> failuresBySource.getOrDefault(other.node(), 0))
@@ -164,7 +164,7 @@ final class Resync {
         if (source.isEmpty()) {
             return false;
         }
-        // Beside the copy, which a later election need not spoil.
+        // Confirm the leader in parallel with the copy, so that an election during a long copy need not invalidate it.
         CompletableFuture<Boolean> isConfirmed = CompletableFuture.supplyAsync(
                 () -> isStillLeader(leader, askedNs),
                 task -> ClusterNodeThreads.daemon("epona-resync", task).start());

@@ -26,7 +26,7 @@ public final class ClusterDatagramCipher {
     /** The receiver of the log, which all followers get, and of replies, which name their stream themselves. */
     public static final int ANY_RECEIVER = -1;
 
-    /** What {@link #open} returns for a datagram that must be dropped. */
+    /** The result of {@link #open} for a datagram that must be dropped. */
     public static final int REJECTED = -1;
 
     static final int TAG_LENGTH = 16;

@@ -54,7 +54,8 @@ public final class InterNodeTls {
                 CertificateUsage.SERVER.require(own);
                 CertificateUsage.CLIENT.require(own);
             }
-            // The node's own CAs stand for those of its peers, unless each trusts only the others' certificates.
+            // If the node trusted its own issuer before, assume that its peers trust the same CAs, and check the new
+            // certificate against them. That does not hold if each node trusts only the others' certificates.
             if (former != null && isIssuerTrusted(former)) {
                 checkTrusted(read);
             }
@@ -67,7 +68,7 @@ public final class InterNodeTls {
                 || List.of(content.trust().getAcceptedIssuers()).contains(own);
     }
 
-    /** Also if the certificate in force has expired. */
+    /** Whether the trusted CAs include the issuer of the certificate, even if that certificate has expired. */
     private static boolean isIssuerTrusted(ReloadingSslContext.Content content) {
         return Stream.of(content.trust().getAcceptedIssuers())
                 .anyMatch(authority -> content.chain().stream()

@@ -9,7 +9,7 @@ import java.io.DataOutput;
 import java.io.IOException;
 
 /**
- * What a node reports to one that decides on a change of the member list.
+ * A node's report to a peer that decides on a change of the member list.
  *
  * @param clusterId 0 if it is not known
  * @param isParticipating whether Aeron runs there
@@ -26,7 +26,7 @@ public record MemberListReport(
         RaftState raftState,
         RaftLogExtent log,
         long vote) {
-    /** No node number, with which the response of an earlier release begins. */
+    /** Starts the response. It tells this format from that of an earlier release, which starts with a node number. */
     private static final int MARK = 0x4D454D42;
 
     /** How far a node's Raft log and vote can be trusted. */
@@ -76,7 +76,10 @@ public record MemberListReport(
         }
     }
 
-    /** Such a node takes part as soon as it has data, whatever its list. */
+    /**
+     * Builds the report for a node of an earlier release. It counts as participating if it has data, because it starts
+     * with any member list.
+     */
     public static MemberListReport ofEarlierRelease(NodeJoinState state) {
         boolean hasPast = state.phase().hasPast();
         return new MemberListReport(

@@ -19,7 +19,10 @@ public record NodeFormatVersions(int supported, int active) {
     public static final NodeFormatVersions BASELINE =
             new NodeFormatVersions(EffectsSchemaVersions.BASELINE, EffectsSchemaVersions.BASELINE);
 
-    /** Such a release responds with its state, which starts with a node number and never with this. */
+    /**
+     * Starts the response. A release that advertises no versions responds with its state instead, which starts with a
+     * node number.
+     */
     private static final int MARK = 0x464F524D;
 
     void write(DataOutput out) throws IOException {

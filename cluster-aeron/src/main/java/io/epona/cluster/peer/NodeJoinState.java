@@ -32,7 +32,10 @@ public record NodeJoinState(
         }
     }
 
-    /** This state with the end of a log, for a node without a leader, which does not know what is committed. */
+    /**
+     * Returns this state with the last term and end of the given log. A node without a leader reports those, because it
+     * does not know the commit position.
+     */
     public NodeJoinState at(RaftLogExtent log) {
         return new NodeJoinState(node, members, phase, journalId, log.lastTerm(), log.end(), logStart);
     }

@@ -26,7 +26,7 @@ public record NodeStatusReport(
         String alarm,
         Details details,
         ReplicationStatus replication) {
-    /** No node number, with which the response of an earlier release begins. */
+    /** Starts the response. It tells this format from that of an earlier release, which starts with a node number. */
     static final int MARK = 0x52455054;
 
     /**
@@ -40,7 +40,7 @@ public record NodeStatusReport(
     }
 
     /**
-     * The answers to a {@link Query}.
+     * The results of a {@link Query}.
      *
      * @param termEnd where the entries of that term end in this node's log, {@link Long#MAX_VALUE} if that is open
      * @param diskUsage the size of the files that a resync copies, 0 unless it was asked for, or the node is full or

@@ -60,7 +60,10 @@ public final class PeerRequestServer implements AutoCloseable {
     /** The response is a {@link MemberListReport}. It exchanges no keys, since the caller may be no member any more. */
     static final int ASK_MEMBER_LIST = 9;
 
-    /** No node number, with which the response of an earlier release begins. */
+    /**
+     * Starts the clock response. It tells this format from the response of an earlier release, which starts with a node
+     * number.
+     */
     static final int CLOCK_MARK = 0x434C434B;
 
     private static final Logger LOGGER = LoggerFactory.getLogger(PeerRequestServer.class);

@@ -41,7 +41,7 @@ public final class PeerStatusPoller implements AutoCloseable {
     private volatile List<NodeStatusReport> latest = List.of();
     private volatile boolean isClosed;
 
-    /** What is known of a member; {@code report} is null before its first response. */
+    /** The last contact with a member; {@code report} is null before its first response. */
     private record Contact(NodeStatusReport report, boolean isCurrent, boolean isEncrypted, long respondedNs) {
         long silentMs() {
             return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - respondedNs);

@@ -12,13 +12,13 @@ import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 
 /**
- * What a node concludes from its {@link PeerProgress}, and reports to the others.
+ * The status that a node derives from its {@link PeerProgress}, and reports to the others.
  *
  * @param lagsMs the {@link ClusterView.Member#lagMs} of each member; empty unless the node leads
  * @param echoAgesMs see {@link ClusterView.Member#echoAgesMs}
  */
 public record ReplicationStatus(Map<Integer, Long> lagsMs, Map<Integer, Long> echoAgesMs) {
-    /** Of a node on which Aeron does not run, or of an earlier release. */
+    /** The status of a node on which Aeron is not running, or that runs an earlier release. */
     public static final ReplicationStatus NONE = new ReplicationStatus(Map.of(), Map.of());
 
     /** @param echoesProbes by member; the links to the others are assumed to work */

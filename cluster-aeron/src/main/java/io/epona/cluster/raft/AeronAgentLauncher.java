@@ -232,8 +232,8 @@ final class AeronAgentLauncher {
                 .errorHandler(errors));
         IntSupplier work = dutyCycle(service);
         loop.service.set(() -> {
-            // Started earlier, the service would wait for this counter within the consensus module that has yet to make
-            // it.
+            // Do not run the service before the recovery counter exists. It would block inside the duty cycle of the
+            // consensus module, which has yet to create that counter.
             boolean isDue = service.isStarted()
                     ? log.hasRoom()
                     : RecoveryState.findCounterId(client.countersReader(), CLUSTER_ID) >= 0;

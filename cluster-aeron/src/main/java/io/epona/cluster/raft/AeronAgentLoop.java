@@ -12,7 +12,7 @@ import org.agrona.concurrent.NanoClock;
  * Runs Aeron's driver, archive, consensus module and service in turn on one thread, which blocks in a selector when none has
  * work. With a polling thread for each, a commit took three times as long.
  *
- * <p>Some calls of Aeron block until another agent has answered. They are given this as their {@link IdleStrategy}, which runs the
+ * <p>Some calls of Aeron block until another agent has responded. They are given this as their {@link IdleStrategy}, which runs the
  * other agents meanwhile. Confined to the Raft thread, except for {@link #wake} and {@link #abortAfter}.
  */
 final class AeronAgentLoop implements IdleStrategy {

@@ -69,7 +69,7 @@ public final class AeronErrorLogger implements ErrorHandler {
         }
     }
 
-    /** What to log of an error, if anything. */
+    /** Returns the line to log for an error; empty for none. */
     synchronized Optional<String> line(String cause) {
         if (byKind.size() == MAX_KINDS) {
             byKind.clear();

@@ -141,7 +141,8 @@ public final class AeronNodeLifecycle implements AutoCloseable {
         tasks = new RaftTaskQueue(loop::wake);
         status = RaftStatus.starting(log.extent());
         int mtu = log.mtu() == 0 ? settings.mtu() : log.mtu();
-        // Loopback needs no proof, and its full-size probes would cost an idle node CPU time.
+        // On one machine, probe with small datagrams: loopback has no MTU problem to detect, and full-size probes would
+        // cost an idle node CPU time.
         datagramLength = clusterSocketFactory.datagramLength(
                 settings.isOnOneMachine() ? Math.min(mtu, NodeSettings.MAX_CONTROL_MTU) : mtu);
     }

@@ -188,7 +188,7 @@ final class RaftLogArchive {
                 long base = Long.parseLong(parts[1]);
                 long length =
                         id == log ? Math.min(Files.size(file), recorded - base) : snapshotLengths.getOrDefault(id, 0L);
-                // What was purged may still be waiting for its deletion.
+                // Leave out purged files that are still waiting for their deletion.
                 if (length > 0 && (id != log || base >= start)) {
                     files.add(ResyncedNodeFile.of("archive", file, length));
                 }

@@ -47,7 +47,7 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter implements Proto
         Symbol.valueOf("SHARED-SUBS")
     };
 
-    /** What the client has to send next. */
+    /** The next input that is expected from the client. */
     private enum Phase {
         FIRST_HEADER,
         SASL,

@@ -5,7 +5,7 @@ import io.epona.bridge.flow.FlowEnds;
 import java.util.Optional;
 
 /**
- * What a migration has done with the messages of one queue.
+ * The result of migrating the messages of one queue.
  *
  * @param atStart the source's messages before any was moved; empty if they were not counted
  * @param left those that it has now; empty if it did not tell

@@ -17,7 +17,7 @@ record GatewayShares(Budgets core, int socketLimit, long bufferBytes) {
     private static final int TLS_SOCKET_BYTES = SOCKET_BYTES + 16 * 1024;
     private static final int MIN_SOCKETS = 16;
 
-    /** The least share, beside a message of the maximum size. */
+    /** A gateway's buffers hold at least a message of the maximum size plus this many bytes. */
     private static final int SPARE_BUFFER_BYTES = 2 * 1024 * 1024;
 
     static GatewayShares of(Budgets all, int messageSize, int gatewayCount, boolean hasTls) {

@@ -30,7 +30,10 @@ final class OutageTimer {
         }
     }
 
-    /** What was sent before may have been prefetched before, so it proves nothing. */
+    /**
+     * A message sent before the outage may have been prefetched before it, so its delivery does not show that the
+     * outage is over.
+     */
     void delivered(long sentNs, long nowNs) {
         if (firstDeliveryNs.get() == 0 && isAfterRestart(sentNs)) {
             firstDeliveryNs.compareAndSet(0, nowNs);

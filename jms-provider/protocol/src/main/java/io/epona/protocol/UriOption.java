@@ -123,7 +123,7 @@ public enum UriOption {
         return min + ".." + max;
     }
 
-    /** What the option does, with its unit. */
+    /** The description of the option, with its unit. */
     public String meaning() {
         return meaning;
     }

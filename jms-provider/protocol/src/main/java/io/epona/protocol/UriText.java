@@ -49,7 +49,7 @@ public enum UriText {
         return key;
     }
 
-    /** What the option does. */
+    /** The description of the option. */
     public String meaning() {
         return meaning;
     }

@@ -7,7 +7,7 @@ import io.epona.stomp.frame.Frame;
 import io.epona.stomp.frame.StompException;
 
 /**
- * What a {@code CONNECT} frame asks for. Absent texts are empty.
+ * The content of a {@code CONNECT} frame. Absent texts are empty.
  *
  * @param sendIntervalMs how often the broker sends heartbeats; 0 for never
  * @param receiveIntervalMs how often the client does; 0 for never

@@ -10,7 +10,7 @@ import io.epona.stomp.frame.StompException;
 import io.epona.stomp.message.StompDestination;
 
 /**
- * What a {@code SUBSCRIBE} frame asks for, in the headers of STOMP, Artemis, ActiveMQ Classic or RabbitMQ.
+ * The request of a {@code SUBSCRIBE} frame, from the headers of STOMP, Artemis, ActiveMQ Classic or RabbitMQ.
  *
  * @param destination as the client has written it
  * @param prefetch how many messages may be unacknowledged

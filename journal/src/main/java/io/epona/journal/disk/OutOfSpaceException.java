@@ -7,7 +7,10 @@ import java.util.Locale;
 public final class OutOfSpaceException extends IOException {
     private static final long serialVersionUID = 1L;
 
-    /** A write that finds no space has taken nearly all that there was. */
+    /**
+     * A failed write counts as out of space if less than this is free: such a write first fills nearly all that is
+     * left.
+     */
     private static final long NO_SPACE = 16 * 1024;
 
     public OutOfSpaceException(String message, Throwable cause) {

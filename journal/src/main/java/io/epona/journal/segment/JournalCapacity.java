@@ -43,7 +43,8 @@ public final class JournalCapacity {
     public void onSegmentsChanged(JournalSegmentCatalog catalog) {
         long unused = Math.min(segmentLength, catalog.largestUnusedLength());
         long largest = catalog.largestLength();
-        // The copy of an oversized record has no use for spares, and competes with their replacement.
+        // Reserve room to copy an oversized record. Its copy cannot use a spare segment, and needs free space while
+        // another spare is being created.
         oversize = (largest > segmentLength ? largest + segmentLength : 0)
                 + Math.max(0, unused - segmentLength / UNUSED_FRACTION);
         newestEnd = catalog.newestBase() + catalog.newestLength();

@@ -57,7 +57,7 @@ public final class JournalTailCache {
         return buffer;
     }
 
-    /** Has the evicted buffers of very long records; cursors add theirs. */
+    /** The evicted buffers of very long records; cursors add theirs. */
     public TransientRecordBuffers transients() {
         return transients;
     }

@@ -23,7 +23,7 @@ public final class JournalWriteBuffer {
 
     JournalWriteBuffer(int capacity) {
         bytes = ByteBuffer.allocateDirect(capacity).order(ByteOrder.LITTLE_ENDIAN);
-        // A duplicate, since the writer moves the limit of the other one.
+        // Wrap a duplicate, since the writer changes the limit of the original buffer.
         view.wrap(bytes.duplicate());
     }
 

@@ -30,7 +30,7 @@ final class AmqpBenchmarkCommand implements Callable<Integer> {
     private static final String RABBITMQ = "rabbitmq-amqp";
     private static final List<String> PROVIDERS = List.of(EPONA, "artemis-amqp", RABBITMQ);
 
-    /** What a broker that is started with the default settings admits. */
+    /** The number of connections that a broker with the default settings admits. */
     private static final int DEFAULT_CONNECTION_LIMIT = 10_000;
 
     private static final int MAX_CONNECTIONS = 500_000;

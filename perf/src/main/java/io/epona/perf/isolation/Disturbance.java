@@ -19,6 +19,6 @@ interface Disturbance {
     /** Called on a thread of its own when the disturbed phase starts. The thread is interrupted at the end. */
     default void run() throws JMSException {}
 
-    /** What the disturbance has done so far, by names that include the unit. Called on any thread. */
+    /** The figures of the disturbance so far, by names that include the unit. Called on any thread. */
     Map<String, Long> figures();
 }

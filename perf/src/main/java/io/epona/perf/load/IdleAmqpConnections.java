@@ -47,7 +47,7 @@ public final class IdleAmqpConnections implements AutoCloseable {
     private final List<Socket> sockets = new ArrayList<>();
     private long heartbeatNs = System.nanoTime();
 
-    /** Has no connection yet. */
+    /** Creates an instance without connections. */
     public IdleAmqpConnections(int port) {
         address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
     }

@@ -15,7 +15,7 @@ public interface ProviderPreset {
     /** A one-line description of the provider and its settings. */
     String description();
 
-    /** What the broker has made durable when it confirms a persistent message, in a few words. */
+    /** The durability of a persistent message when the broker confirms it, in a few words. */
     default String durability() {
         return "fsync";
     }

@@ -55,7 +55,7 @@ public record BenchmarkResult(
         return throughput.isMissed() ? "MISSED RATE" : "";
     }
 
-    /** What the provider had made durable when it confirmed a send. */
+    /** The durability of a send when the provider confirmed it. */
     public String durability() {
         return Boolean.FALSE.equals(workload.get("persistent"))
                 ? "nothing: non-persistent"

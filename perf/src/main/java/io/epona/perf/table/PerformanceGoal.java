@@ -11,7 +11,7 @@ import java.util.Locale;
  * @param bound the limit on the ratio or, for {@link Kind#AT_MOST}, on the figure itself
  */
 record PerformanceGoal(String figure, Kind kind, double bound) {
-    /** What a figure is compared to. */
+    /** The reference to which a figure is compared. */
     enum Kind {
         /** At most a multiple of the peer's figure. */
         RATIO_AT_MOST,

@@ -20,7 +20,7 @@ public record MessageSettings(
         int hotPercent,
         int customers,
         BodyContent body) {
-    /** What a body is filled with after its header. */
+    /** The content of a body after its header. */
     public enum BodyContent {
         /** Random bytes, which do not compress. */
         RANDOM,

@@ -13,7 +13,7 @@ public interface GatewayDriver {
     /** Opens a consumer in this session, with the subscription names of the client that the spec names. */
     BrokerResponse open(ModelConsumerSpec consumer, ModelSessionId session);
 
-    /** Has one client delete a durable subscription of the owner's client id. */
+    /** Makes one client delete a durable subscription of the owner's client id. */
     BrokerResponse unsubscribe(int client, int owner, String subscription);
 
     /** Asks whether a name stands for a topic. */

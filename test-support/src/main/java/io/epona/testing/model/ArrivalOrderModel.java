@@ -24,7 +24,10 @@ final class ArrivalOrderModel {
 
     private final DestinationTopologyModel topology;
 
-    /** What this step's sends outside of transactions have added, except the first, which precedes all that the broker does. */
+    /**
+     * The copies that this step's sends outside of transactions have added, except the first, which precedes all that
+     * the broker does.
+     */
     private final List<ModelMessageCopy> laterSends = new ArrayList<>();
 
     private boolean hasSent;

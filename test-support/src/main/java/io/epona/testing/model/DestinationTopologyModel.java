@@ -21,7 +21,9 @@ public final class DestinationTopologyModel {
     /** Longer than any run. */
     public static final long FOREVER_MS = 31_536_000_000L;
 
-    /** What the broker adds to a body, roughly. Byte limits are chosen so that the difference does not matter. */
+    /**
+     * Roughly the bytes that the broker adds to a body. Byte limits are chosen so that the difference does not matter.
+     */
     private static final int OVERHEAD = 200;
 
     final Map<ModelDestinationName, ModelDestination> destinations = new LinkedHashMap<>();
@@ -301,7 +303,7 @@ public final class DestinationTopologyModel {
         return copy;
     }
 
-    /** What the broker must list of the sources together. */
+    /** The combined state that the broker must list for the sources. */
     public static ObservedDestination stateOf(List<ModelQueue> sources, Map<String, String> properties) {
         long messages = 0;
         long inFlight = 0;

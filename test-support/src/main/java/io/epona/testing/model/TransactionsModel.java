@@ -79,7 +79,7 @@ public final class TransactionsModel {
         return open.computeIfAbsent(session, key -> new ArrayList<>());
     }
 
-    /** What the session's transaction has sent. */
+    /** The messages that the session's transaction has sent. */
     public List<ModelMessage> pending(ModelSessionId session) {
         return copies(session).map(Copy::message).toList();
     }
@@ -224,7 +224,7 @@ public final class TransactionsModel {
         return !prepared.get(id).consumed().isEmpty();
     }
 
-    /** What the branch has sent. */
+    /** The messages that the branch has sent. */
     public List<ModelMessage> sent(String id) {
         return prepared.get(id).sent();
     }

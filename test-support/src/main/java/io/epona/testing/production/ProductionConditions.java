@@ -44,7 +44,7 @@ public final class ProductionConditions {
 
     private ProductionConditions() {}
 
-    /** Has every {@link Login}. */
+    /** A users file with every {@link Login}. */
     public static Path usersFile() {
         return USERS_FILE;
     }
@@ -53,7 +53,7 @@ public final class ProductionConditions {
         return PERMISSIONS_FILE;
     }
 
-    /** Has {@link Login#PASSWORD}. */
+    /** A file that contains {@link Login#PASSWORD}. */
     public static Path passwordFile() {
         return PASSWORD_FILE;
     }

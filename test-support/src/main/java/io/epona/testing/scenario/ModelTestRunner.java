@@ -45,7 +45,7 @@ public final class ModelTestRunner {
 
     /** @param cause null if the run has passed */
     private record Outcome(List<String> trace, int doneCount, Throwable cause) {
-        /** What failures have in common that are likely to be the same. */
+        /** A key that is equal for failures that probably have the same cause. */
         String kind() {
             return cause == null
                     ? ""

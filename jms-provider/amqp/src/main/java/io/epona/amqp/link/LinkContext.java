@@ -11,7 +11,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
-/** What the sessions and links of one open connection share. */
+/** The state that the sessions and links of one open connection share. */
 public final class LinkContext {
     private final GatewaySocket socket;
     private final FrameWriter writer;

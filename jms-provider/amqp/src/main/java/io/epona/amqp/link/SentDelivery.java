@@ -74,7 +74,7 @@ final class SentDelivery implements AmqpTransaction.Delivery {
         }
     }
 
-    /** What the client's outcome means to the core. */
+    /** Translates the client's outcome into a settlement for the core. */
     private Settlement settlement() {
         if (outcome instanceof Accepted) {
             return Settlement.ACKNOWLEDGE;

@@ -27,7 +27,9 @@ import org.apache.qpid.protonj2.types.messaging.TerminusDurability;
 import org.apache.qpid.protonj2.types.messaging.TerminusExpiryPolicy;
 import org.apache.qpid.protonj2.types.transport.Attach;
 
-/** What a receiver's {@code attach} asks for: a queue, a topic, a subscription or a temporary destination, and filters. */
+/**
+ * The source in a receiver's {@code attach}: a queue, a topic, a subscription or a temporary destination, and filters.
+ */
 final class SourceRequest {
     private static final Symbol SHARED = Symbol.valueOf("shared");
     private static final Symbol GLOBAL = Symbol.valueOf("global");

@@ -45,7 +45,7 @@ record AmqpBody(BodyKind kind, ByteBuffer content, List<ByteBuffer> shared) {
         } else {
             body = isTranslatable ? ofLists(in) : null;
         }
-        // What JMS cannot represent is a bytes message with the encoded sections.
+        // A body that JMS cannot represent becomes a bytes message with the encoded sections.
         return body != null ? body : sharing(BodyKind.BYTES, sections);
     }
 

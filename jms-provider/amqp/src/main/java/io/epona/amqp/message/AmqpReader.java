@@ -8,7 +8,7 @@ import org.apache.qpid.protonj2.types.UnsignedLong;
 
 /** A cursor over AMQP values in a heap buffer. They must have passed {@link AmqpValueCheck}: sizes are trusted. */
 final class AmqpReader {
-    /** What {@link #scalar} returns for a decimal, a list, a map, an array and a described value. */
+    /** The result of {@link #scalar} for a decimal, a list, a map, an array and a described value. */
     static final Object UNSUPPORTED = new Object();
 
     private final ByteBuffer in;

@@ -4,8 +4,8 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * What a stored message needs, beside its body, to become the AMQP message again that was sent. This is a stored format,
- * which the wire protocol's documentation describes.
+ * The data that is needed, besides the body, to restore the original AMQP message from a stored one. This is a stored
+ * format, which the wire protocol's documentation describes.
  *
  * @param priority as it was sent, up to 255
  * @param annotationCount the number of keys and values in {@code annotations}

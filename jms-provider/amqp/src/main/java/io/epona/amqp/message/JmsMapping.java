@@ -17,7 +17,7 @@ final class JmsMapping {
     /** The start of the properties that the broker adds. */
     static final String BROKER_PROPERTY = "JMS_Epona_";
 
-    /** What precedes the name of such a property in its annotation. A receiver may ignore only keys that start so. */
+    /** The prefix of such a property's name in its annotation. A receiver may ignore only keys with this prefix. */
     static final String OPTIONAL = "x-opt-";
 
     static final String USER_ID = "JMSXUserID";

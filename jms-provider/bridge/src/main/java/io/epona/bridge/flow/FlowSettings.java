@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What all flows between two brokers have in common.
+ * The settings that all flows between two brokers share.
  *
  * @param name identifies the bridge across its runs; null for one that is derived from the brokers' addresses
  * @param guarantee null for the best one that suits the brokers

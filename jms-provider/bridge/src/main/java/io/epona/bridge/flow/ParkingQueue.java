@@ -133,7 +133,7 @@ final class ParkingQueue {
         producer.send(message, DeliveryMode.PERSISTENT, MessageReader.priority(message), 0);
     }
 
-    /** Has the broker move the messages, and counts them. The flow must have no consumer. */
+    /** Asks the broker to move the messages, and counts them. The flow must have no consumer. */
     int park(UndeliverableMessageException undeliverable) throws MessageStaysException {
         String reason = undeliverable.getMessage();
         requireUsable(reason);

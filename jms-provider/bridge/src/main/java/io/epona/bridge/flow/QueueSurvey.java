@@ -8,7 +8,7 @@ import jakarta.jms.Message;
 import jakarta.jms.MessageFormatException;
 
 /**
- * What a flow would do with the messages that its source queue has now. Taking it changes neither broker.
+ * A forecast of what a flow would do with the messages now in its source queue. Taking it changes neither broker.
  *
  * @param firstParkReason null if none would be parked
  */

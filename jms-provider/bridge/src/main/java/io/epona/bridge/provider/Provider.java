@@ -71,7 +71,10 @@ public interface Provider {
         return List.of();
     }
 
-    /** Has the broker itself move messages to another queue, and counts them. The consumer that has met them must be closed. */
+    /**
+     * Asks the broker to move messages to another queue, and counts them. The consumer that has met them must be
+     * closed.
+     */
     default int parkUndeliverable(UndeliverableMessageException undeliverable, String queue) throws JMSException {
         throw new JMSException("this provider cannot move a message");
     }

@@ -108,8 +108,8 @@ public final class DestinationAdminHandler {
         boolean isNew = kind == DestinationKind.TOPIC
                 ? destinations.findTopic(name) == null
                 : destinations.findQueue(name) == null;
-        // Commands ask for a destination whether or not it exists. Its administrator can see that it does, and creates
-        // nothing.
+        // Commands request the creation even if the destination exists. That changes nothing, so the permission to
+        // administer it suffices.
         boolean isKnown = !isNew && request.authorizer().has(Permission.ADMINISTER, scope(kind, name));
         request.require(isKnown ? Permission.ADMINISTER : Permission.CREATE, scope(kind, name));
 

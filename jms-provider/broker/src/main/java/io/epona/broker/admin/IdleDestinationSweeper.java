@@ -194,7 +194,8 @@ public final class IdleDestinationSweeper implements DestinationListener {
         }
         DestinationProperties properties = destinations.properties(name.destination(), name.isTopic());
         if (!properties.isEmpty()) {
-            // The deletion would discard the properties, so one of them must ask for it.
+            // Deleting would discard the properties, so the destination is deleted only if its own properties enable
+            // auto-deletion.
             long ownMs = properties.over(AutoDeletion.DEFAULT).afterMs();
             return ownMs > 0 ? ownMs : NEVER;
         }
@@ -222,7 +223,10 @@ public final class IdleDestinationSweeper implements DestinationListener {
                 .afterMs();
     }
 
-    /** Above 0 until a second visit has found it unused; the highest long while it is in use. */
+    /**
+     * Returns how much longer a candidate must stay idle: more than 0 until a second visit has found it unused, and
+     * {@link Long#MAX_VALUE} while it is in use.
+     */
     private long remainingMs(Candidate candidate, long idleMs) {
         long activity = activityIfUnused(candidate.number);
         boolean isUnchanged = activity == candidate.activity;

@@ -87,7 +87,8 @@ public final class ShardMapHandler {
                 && map.moving() != null
                 && map.moving().phase() == MovePhase.FENCED
                 && !map.equals(current)) {
-            // Only where the move begins: a later rejection would leave it stuck.
+            // Check only on shard 0 and in the first phase of a move. A rejection at a later step would leave the move
+            // stuck.
             checkPartitionable(map);
         }
         return map;

@@ -198,7 +198,8 @@ final class DutyCycle {
             isWriteScheduled = false;
             long leftMs = LAZY_FLUSH_DELAY_MS - TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - deferredNs);
             if (isDeferring && flushedPosition != scheduledAtPosition && leftMs > 0) {
-                // The effects that set this timer went with another flush, and the present ones may do so too.
+                // Another flush has written the effects that set this timer. Newer ones are waiting, and get the rest
+                // of their own delay.
                 scheduleLazyFlush(leftMs);
             } else {
                 flush();

@@ -242,7 +242,7 @@ public final class DestinationRegistry {
         authorizer.checkCreation(name, isQueue);
     }
 
-    /** Rejects a missing destination that nobody's first use would create. */
+    /** Rejects the use of a missing destination if its name is invalid or auto-creation is disabled. */
     public void checkAutoCreation(String name, boolean isQueue) throws RequestRejectedException {
         DestinationNameValidator.check(name);
         if (!isAutoCreated) {
@@ -485,7 +485,8 @@ public final class DestinationRegistry {
     }
 
     public void restoreDestinationDeletion(int number) {
-        // Compaction may have dropped the creation record, but not yet those of the ids.
+        // Forget the duplicate ids even if the destination is unknown: compaction may have dropped its creation record
+        // before the records of its ids.
         duplicateIds.forget(number);
         MessageQueue queue = queuesByNumber.get(number);
         Topic topic = topicsByNumber.get(number);

@@ -106,7 +106,7 @@ public final class DestinationSendGate {
         return isRetired || !isPaused() && fullQueue() == null;
     }
 
-    /** The room that is certain: that of the fullest queue, as if it took all messages. */
+    /** Returns the guaranteed room: that of the fullest queue, assuming that it receives every message. */
     public Room room() {
         if (!hasRoom()) {
             return Room.NONE;

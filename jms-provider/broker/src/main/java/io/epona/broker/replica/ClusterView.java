@@ -26,13 +26,13 @@ public record ClusterView(
         FOLLOWER,
         /** Follows the leader, but lags by more than {@link ClusterView#MAX_LAG_MS}. */
         LAGGING,
-        /** Has no leader, or is catching up with one. */
+        /** The member has no leader, or is catching up with one. */
         ELECTING,
         /** Checks or opens its files, or waits for the other members. */
         STARTING,
         /** Copies the files of another member, or waits for one to copy from. */
         RESYNCING,
-        /** Has left the cluster until its disk has room. */
+        /** The member has left the cluster until its disk has room. */
         DISK_FULL,
         /** Does not respond to the node whose view this is. */
         UNREACHABLE;

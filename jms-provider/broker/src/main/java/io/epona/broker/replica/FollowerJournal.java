@@ -108,7 +108,7 @@ final class FollowerJournal {
         LastCommittedJournalBatch lastCommitted = follow(batchId, buffer, offset, length, logPosition);
         clock.onLeaderTime(batch.timeMs());
         while (batch.next()) {
-            // Before the record is stored, so that the journal stays one that this release opens.
+            // Check the version before storing the record, so that this release can still open the journal.
             UnsupportedJournalFormatException.check(batch.version());
             progress.onVersion(batch.version());
             if (batch.type() == ExpectedJournalStart.TYPE) {

@@ -8,7 +8,7 @@ package io.epona.broker.replica;
  * @param hash over the contents of all batches since then, in their order
  */
 public record LastCommittedJournalBatch(BatchId batchId, long logPosition, long clusterId, long hash) {
-    /** Of a journal that has no batch of its cluster yet. */
+    /** The value for a journal that has no batch of its cluster yet. */
     public static final LastCommittedJournalBatch START = new LastCommittedJournalBatch(BatchId.START, 0, 0, 0);
 
     /**

@@ -57,7 +57,7 @@ public final class LeaderFollowerStateMachine implements Agreement.Member, AutoC
 
     private long snapshotLogPosition;
     private long syncedLogPosition;
-    /** Of the journal that was opened last; null before the first. */
+    /** The progress of the journal that was opened last; null before the first. */
     private volatile ReplicationProgress progress;
 
     private volatile int commonEffectsVersion = EffectsSchemaVersions.BASELINE;
@@ -350,7 +350,8 @@ public final class LeaderFollowerStateMachine implements Agreement.Member, AutoC
 
     private void sync(long snapshot) {
         snapshotEnd = leaderJournal != null ? leaderJournal.sync() : follower.sync();
-        // Not the snapshot's own position, which a restart would not find in the journal.
+        // Use the Raft log position that the journal records. A restart replays from there, and would not find the
+        // snapshot's own position in the journal.
         snapshotLogPosition = leaderJournal != null ? leaderJournal.recordedLogPosition() : progress.logPosition();
         if (leaderJournal != null) {
             leaderJournal.onSnapshot(snapshot);

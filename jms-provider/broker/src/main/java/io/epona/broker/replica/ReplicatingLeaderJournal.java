@@ -30,7 +30,9 @@ final class ReplicatingLeaderJournal implements Journal {
     /** A leader that paused for less than this cannot have been replaced. */
     private static final long MAX_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
-    /** The fraction of a segment that the records may take which drop one without messages. */
+    /**
+     * One part in this many of a segment always counts as free, for the records that drop a segment without messages.
+     */
     private static final int DROP_ROOM_DIVISOR = 4;
 
     private final SegmentJournal journal;
@@ -150,7 +152,10 @@ final class ReplicatingLeaderJournal implements Journal {
         return journal.damage().firstDamage() != null;
     }
 
-    /** Damage that no reader has needed yet is not worth an outage, so it waits until the others are a quorum. */
+    /**
+     * Fails over because of damage that no reader has needed yet. That is not worth an outage, so it waits until the
+     * other nodes form a quorum.
+     */
     private void failOverIfSpared() {
         String latent = journal.damage().firstLatentDamage();
         if (latent != null
@@ -263,8 +268,8 @@ final class ReplicatingLeaderJournal implements Journal {
     }
 
     /**
-     * Has a batch follow a snapshot, be it an empty one. A node can purge its Raft log up to the snapshot only once its journal
-     * records a later position. On the thread of {@link #onCommitted}.
+     * Ensures that a batch follows a snapshot, even an empty one. A node can purge its Raft log up to the snapshot only
+     * once its journal records a later position. On the thread of {@link #onCommitted}.
      */
     void onSnapshot(long snapshot) {
         if (snapshot > snapshotLogPosition) {
@@ -449,8 +454,8 @@ final class ReplicatingLeaderJournal implements Journal {
     }
 
     /**
-     * That of the smallest full disk. If another program has taken its reserve, the node still has the two spare segments that it
-     * had when it became full.
+     * Returns the capacity of this journal, limited by that of the smallest full disk in the cluster. If another
+     * program has taken a node's reserve, the node still has the two spare segments that it had when it became full.
      */
     @Override
     public long capacity() {

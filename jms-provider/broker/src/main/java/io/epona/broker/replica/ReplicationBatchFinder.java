@@ -53,7 +53,7 @@ final class ReplicationBatchFinder {
         return end;
     }
 
-    /** The index has answered for this batch. */
+    /** Skips the batches up to this one, whose position the {@link ReplicationBatchIndex} has already supplied. */
     void skipUpTo(BatchId batchId) {
         searched = batchId.compareTo(searched) > 0 ? batchId : searched;
     }

@@ -13,7 +13,7 @@ import org.agrona.DirectBuffer;
  * batch, which the Raft log delivers again. Any others were written outside the cluster.
  */
 final class UncommittedJournalTail {
-    /** No batch has so many records, and their checksums still fit the heap. */
+    /** More records than any batch has, and few enough that their checksums fit into the heap. */
     private static final int MAX_RECORDS = 4_000_000;
 
     private final IntHashSet checksums = new IntHashSet();

@@ -235,7 +235,8 @@ public final class BrokerConnection implements SendingClient {
             throw new ProtocolViolationException(
                     ErrorCode.PROTOCOL_VIOLATION, "only a gateway may set the subscription scope");
         }
-        // A longer one is rejected when it is used, and must not take up memory.
+        // Truncate the id to bound its memory. It stays too long by one character, so it is still rejected when it is
+        // used.
         subscriptionScope = clientId.substring(0, Math.min(clientId.length(), Protocol.MAX_NAME_LENGTH + 1));
     }
 

@@ -62,7 +62,7 @@ public final class ConnectionAuthorizer implements DestinationAuthorizer, Report
         this.user = user;
     }
 
-    /** What the connection may use on this shard. */
+    /** The connection's restrictions on this shard. */
     public ShardAccess shards() {
         return shards;
     }
@@ -232,7 +232,7 @@ public final class ConnectionAuthorizer implements DestinationAuthorizer, Report
             if (known.size() >= CACHE_LIMIT) {
                 known.clear();
             }
-            // A longer name is rejected next, and must not take up memory.
+            // Do not cache a name that is too long. The caller rejects it next.
             if (name.length() <= Protocol.MAX_NAME_LENGTH) {
                 known.add(name);
             }

@@ -17,8 +17,9 @@ import io.epona.protocol.shard.ShardRule;
 import io.epona.protocol.shard.ShardSets;
 
 /**
- * Keeps one connection to what belongs on this shard. A client that routes may consume anything, and send to this shard's slots. Any other
- * may use only destinations that are whole here, so that it never takes a part for the whole. Event loop only.
+ * Restricts one connection to the destinations and slots of this shard. A client that routes may consume anything, and
+ * send to this shard's slots. Any other may use only destinations that lie entirely on this shard, so that it never
+ * mistakes a partition for the whole destination. Event loop only.
  */
 public final class ShardAccess {
     private final ShardMembership shards;
@@ -58,7 +59,7 @@ public final class ShardAccess {
                 && appliedVersion < shards.map().version();
     }
 
-    /** Ends the link of a client whose map names this broker as a shard that it is not. */
+    /** Rejects a client whose map expects another shard, or another deployment, at this broker's address. */
     public static void requireShard(ShardMembership shards, long mapId, int shard, long version) {
         ShardMap map = shards.map();
         String problem = null;

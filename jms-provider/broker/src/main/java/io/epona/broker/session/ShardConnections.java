@@ -8,7 +8,9 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** What a shard does with its connections: announces the map to them, and sends through them to other shards. Event loop only. */
+/**
+ * Announces the shard map to a shard's connections, and relays messages through them to other shards. Event loop only.
+ */
 public final class ShardConnections {
     private final ConnectionRegistry connections;
     private final ShardMembership shards;

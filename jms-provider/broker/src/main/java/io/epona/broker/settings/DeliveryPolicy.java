@@ -6,7 +6,7 @@ import io.epona.protocol.Protocol;
 import io.epona.protocol.text.Utf8;
 
 /**
- * What happens to messages that are redelivered or expire.
+ * The policy for redelivery, dead-lettering and expiry.
  *
  * @param maxDeliveries how often a message is delivered before it is dead-lettered; 0 for no limit
  * @param redeliveryDelayMs the delay before the first redelivery

@@ -178,7 +178,7 @@ public record DestinationProperties(SortedMap<String, String> values) {
                 : new AutoDeletion(Long.parseLong(get(DestinationKey.AUTO_DELETE_AFTER_MS, deletion.afterMs())));
     }
 
-    /** What is paused: {@code senders}, {@code receivers}, {@code both}, or an empty string. */
+    /** The paused side: {@code senders}, {@code receivers}, {@code both}, or an empty string. */
     public String paused() {
         return get(DestinationKey.PAUSED);
     }

@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** What the operating system and the JVM allow this process. Thread-safe; not public API. */
+/** The limits that the operating system and the JVM set for this process. Thread-safe; not public API. */
 public final class ProcessLimits {
     private static final Pattern OPEN_FILES = Pattern.compile("Max open files +(\\d+)");
 

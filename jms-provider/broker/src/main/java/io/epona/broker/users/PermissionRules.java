@@ -233,8 +233,8 @@ public final class PermissionRules {
             }
             boolean creates = rule.rights().contains(Permission.CREATE);
             if (!rule.isAllowing()) {
-                // The denial is harmless if its roles can use the destination only by earlier rules, and may create it
-                // by those.
+                // Denying creation is harmless if the rule also denies every use, and all roles that earlier rules let
+                // use the destination may create it.
                 mayBeDenied |= creates && !(rule.rights().containsAll(uses) && covers(creators, users));
             } else if (creates && !mayBeDenied) {
                 creators.addAll(rule.roles());

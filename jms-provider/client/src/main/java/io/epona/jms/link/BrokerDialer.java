@@ -29,7 +29,7 @@ import javax.net.ssl.SSLException;
 
 /**
  * Tries the {@linkplain BrokerAddressRotation addresses of a URI} in turn. An attempt lasts until the owner reports its success
- * or failure. Its timeout does not run while it {@linkplain DialLimiter queues} for a broker that answers others. Event loop
+ * or failure. Its timeout does not run while it {@linkplain DialLimiter queues} for a broker that responds to others. Event loop
  * only.
  */
 final class BrokerDialer {
@@ -67,7 +67,10 @@ final class BrokerDialer {
     /** Null unless the current attempt is queued or is dialing an address. */
     private DialLimiter.Ticket ticket;
 
-    /** Unlike the ticket, this changes only when the turn is taken: a timer that is due runs before that task. */
+    /**
+     * Whether the attempt is still queued. Unlike the ticket's state, this changes only when the task for its turn
+     * runs, which a due timer may precede.
+     */
     private boolean isAwaitingTurn;
 
     private long queuedNs;

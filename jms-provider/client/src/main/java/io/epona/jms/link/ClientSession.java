@@ -284,7 +284,8 @@ public final class ClientSession implements SessionXaBranches.Owner {
             if (link.hasFailed()) {
                 release();
             } else if (!opener.hasOpened()) {
-                // Otherwise a shard that is down would get every session of that time when it returns.
+                // No broker has opened the session, so drop it locally. Otherwise a shard that is down would, on its
+                // return, be sent every session that was closed meanwhile.
                 discard();
             } else {
                 isConfirmed = acknowledgements.awaitConfirmed(deadline);

@@ -54,7 +54,8 @@ final class DirectoryHandshake implements LoginHandshake {
     @Override
     public void onChallenge(FrameReader reader, String challenge) {
         if (!reader.link().isConfidential()) {
-            // The URI does not settle this: a client in the broker's JVM reaches other shards at the map's addresses.
+            // Check each link and not only the URI: a client in the broker's JVM reaches the other shards over TCP, at
+            // the addresses in the shard map.
             reader.end(failure(
                     "directory login requires TLS: broker=" + reader.link().remoteAddress()));
         } else if (credentials.isAnonymous() && tokenFile != null) {

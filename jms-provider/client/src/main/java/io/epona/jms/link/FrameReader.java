@@ -217,7 +217,7 @@ final class FrameReader implements FrameListener {
 
     @Override
     public void onWritabilityChanged() {
-        // What a client writes is bounded by the broker's credit.
+        // Nothing to do: the broker's credit bounds the client's writes.
     }
 
     @Override

@@ -70,7 +70,7 @@ final class FrameRoutingTable {
         return consumer == null ? 0 : consumer.handler().session();
     }
 
-    /** Removes an answered request and returns its session; null if the session is closed. */
+    /** Removes a request that has its response, and returns its session; null if the session is closed. */
     ClientSession takeRequest(long request) {
         Integer session = requests.remove((int) request);
         return session == null ? null : sessions.get(session);

@@ -91,7 +91,8 @@ final class ReconnectScheduler {
     private void onDeadline() {
         long remainingMs = remainingMs();
         if (remainingMs > 0) {
-            // The remaining time stands still in the queue, and may be tiny.
+            // The remaining time does not decrease while the attempt is queued, and may be tiny. Use a minimum delay,
+            // so that the timer does not spin.
             deadline = loop.schedule(this::onDeadline, Math.max(QUICK_MS, remainingMs), TimeUnit.MILLISECONDS);
         } else {
             onTimeout.accept(lastReason);

@@ -72,7 +72,7 @@ final class CompletionBacklog {
         }
     }
 
-    /** Has blocked senders check the new listener thread for a deadlock. Lock held. */
+    /** Wakes blocked senders, so that they check the new listener thread for a deadlock. Lock held. */
     void onListenerStarted() {
         if (isFull) {
             lock.signalResponse();

@@ -21,7 +21,10 @@ public final class CompletionListenerDispatcher {
     private final ChunkedQueue<AsyncSend> unreported = new ChunkedQueue<>();
     private final CompletionBacklog backlog;
     private long addedCount;
-    /** The first so many sends are reported at once, even if their outcome is unknown. */
+    /**
+     * The number of sends, counted from the session's first, that are reported at once even if their outcome is
+     * unknown.
+     */
     private long givenUpCount;
     /** The completions being reported; valid while the invoker has a current invocation. */
     private CompletionRun running;
@@ -51,7 +54,7 @@ public final class CompletionListenerDispatcher {
         backlog.add(completion);
         addedCount++;
         if (unreported.size() == 1) {
-            // A later send becomes reportable only with the first.
+            // Outcomes are reported in order, so only the first unreported send can give the dispatcher new work.
             lock.signalArrival();
         }
     }

@@ -375,7 +375,10 @@ public sealed class EponaMessage implements Message
         return properties.receivedEnvelope();
     }
 
-    /** Has a send include an {@link #envelope}, which is otherwise left out. The message must have a property, and the same body. */
+    /**
+     * Makes a send include an {@link #envelope}, which is otherwise left out. The message must have a property, and the
+     * same body.
+     */
     public final void setEnvelope(byte[] envelope) {
         properties.setEnvelope(envelope);
     }

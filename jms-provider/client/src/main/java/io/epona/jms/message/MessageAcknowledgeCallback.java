@@ -2,7 +2,7 @@ package io.epona.jms.message;
 
 import jakarta.jms.JMSException;
 
-/** What a session does when the application acknowledges a message that the session delivered. */
+/** The session's action when the application acknowledges a message that the session delivered. */
 @FunctionalInterface
 public interface MessageAcknowledgeCallback {
     /**

@@ -26,7 +26,7 @@ public final class ClientConsumer {
         }
     }
 
-    /** What has become of a message that was fetched on demand when another shard was faster; see {@code SurplusReturner}. */
+    /** The state of a message that was fetched on demand when another shard was faster; see {@code SurplusReturner}. */
     enum Surplus {
         NONE,
         RETURNING,

@@ -129,7 +129,7 @@ public final class ConsumerOpener {
         return refused;
     }
 
-    /** Marks deliveries as possibly lost to other consumers. Call this before the open request is answered. */
+    /** Marks deliveries as possibly lost to other consumers. Call this before the open request completes. */
     void onRefused(ClientConsumer consumer, Set<Long> deliveryIds) {
         consumer.deliveries()
                 .markLost(deliveryIds, (id, wasAcknowledged) -> noteRefused(consumer, id, wasAcknowledged));
@@ -137,13 +137,14 @@ public final class ConsumerOpener {
 
     /**
      * Marks the non-persistent deliveries of an earlier broker run as possibly lost to other consumers. They were not
-     * reclaimed, so the broker cannot reject them. Call this before the open request is answered.
+     * reclaimed, so the broker cannot reject them. Call this before the open request completes.
      *
      * <p>Otherwise: 1. The hold ends, and another consumer commits the message. 2. The broker restarts. 3. This client
      * resumes, and commits it too.
      */
     void onHoldEnded(ClientConsumer consumer) {
-        // A restart ends the hold of a non-durable subscription at once, and must not fail all its transactions.
+        // A restart always ends the reservation of a non-durable subscription's messages. That must not roll back all
+        // its transactions.
         if (consumer.spec().survivesRestart()) {
             onRefused(consumer, consumer.deliveries().lostNonPersistentIds());
         }

@@ -185,7 +185,8 @@ public final class SessionReceiver implements ConsumerFrameHandler {
         if (link.awaitResponse(LinkCall.POLL, request::isComplete, deadline)) {
             return;
         } else if (deadline.hasRequestTimedOut()) {
-            // Such as a deposed leader, which still sends heartbeats: null would wrongly say that the queue is empty.
+            // The broker is connected but does not respond, like a deposed leader. Returning null would wrongly say
+            // that the queue is empty.
             throw JmsExceptionFactory.of(
                     ErrorCode.OUTCOME_UNKNOWN,
                     "no response in time: poll for messages waitedMs=" + deadline.elapsedMs());

@@ -46,7 +46,7 @@ public final class SendFlowControlWindow {
     private final UnconfirmedSendLog log;
     private final Set<EponaDestination> knownDestinations = new HashSet<>();
 
-    /** The sequence of the last send that was the first to its destination. */
+    /** The sequence of the latest send to a destination that this session had not used before. */
     private long firstSendSequence;
 
     /** Whether the broker has warned on this link that it may reject the next message. */
@@ -122,7 +122,8 @@ public final class SendFlowControlWindow {
             firstSendSequence = log.nextSequence();
             return true;
         }
-        // An asynchronous sender does not wait for the outcome of the first, and the others may be rejected like it.
+        // Keep requesting confirmations until that first send is settled: an asynchronous sender has not waited for it,
+        // and later sends may be rejected for the same reason.
         return !log.isSettled(firstSendSequence);
     }
 

@@ -67,7 +67,8 @@ final class ShardedBranchCompleter {
                     "only a process that takes part in a branch can prepare it on shards: xid=" + xid);
         }
         int all = ShardSets.of(shards.all().stream().map(ClientSession::shard).toList());
-        // A one-phase commit would commit each shard's work by itself. The other kind only repeats an outcome.
+        // Turn a one-phase commit into a two-phase one. The first would commit each shard's work separately; the second
+        // can only confirm a branch that is prepared or has committed.
         new MultiShardBranch(xid, sessionsOn(all, xid, true))
                 .decide(verb == BranchVerb.COMMIT_ONE_PHASE ? BranchVerb.COMMIT : verb);
         return XAResource.XA_OK;

@@ -321,7 +321,7 @@ public final class ShardedConnection {
         return topology.links().get(0).temporaryNames();
     }
 
-    /** Whether both share a runtime and a broker or deployment. The answer never changes. The handshakes must be complete. */
+    /** Whether both share a runtime and a broker or deployment. The result never changes. The handshakes must be complete. */
     public boolean canShareBranches(ShardedConnection other) {
         return resources == other.resources && resourceManagerId.equals(other.resourceManagerId);
     }

@@ -34,7 +34,7 @@ public final class ShardedConsumers {
         this.lock = shards.lock();
     }
 
-    /** Has the open consumers follow a change of the shards. Lock held. */
+    /** Attaches the open consumers to new shards, and detaches them from removed ones. Lock held. */
     void follow() {
         try {
             for (ShardedConsumer consumer : open) {
@@ -85,7 +85,8 @@ public final class ShardedConsumers {
             return true;
         }
         if (known == null) {
-            // Another consumer may be creating it just now, so its copies need not be idle.
+            // Do not require the subscription to be idle on the other shards: another consumer may be creating it right
+            // now.
             awaitAllLinked("create subscription=" + spec.subscription());
         } else if (known.get("shared").equals(spec.options().isShared())) {
             checkIdle(clientId, spec.subscription());
@@ -101,7 +102,10 @@ public final class ShardedConsumers {
         return session.administration().firstRow("subscription", clientId + '\n' + subscription);
     }
 
-    /** Needs all shards. One on which the subscription is idle would delete its messages before another rejects that. */
+    /**
+     * Rejects a subscription that is in use on any shard; all must be reachable. Without this check, a shard on which
+     * it is idle would delete its messages before another shard rejects the request.
+     */
     private void checkIdle(String clientId, String subscription) throws JMSException {
         for (ClientSession session : shards.all()) {
             if (find(session, clientId, subscription)
@@ -230,7 +234,7 @@ public final class ShardedConsumers {
         }
     }
 
-    /** Has the queue's home validate a browser's queue and selector. */
+    /** Asks the queue's home shard to validate a browser's queue and selector. */
     public void checkBrowser(String queue, String selector) throws JMSException {
         homeOf(queue, true).browsing().check(queue, selector);
     }

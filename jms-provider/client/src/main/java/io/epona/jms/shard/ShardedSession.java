@@ -239,7 +239,7 @@ public final class ShardedSession {
         JMSException failure = null;
         for (ClientSession session : shards.opened()) {
             try {
-                // A deadline watches whether its own shard responds.
+                // Each shard needs its own deadline, because a deadline is shortened when its shard does not respond.
                 session.close(session == shards.first() ? deadline : session.closeDeadline(), isConnectionClosing);
             } catch (JMSException e) {
                 failure = e;

@@ -193,7 +193,7 @@ public final class XaCoordinator {
         }
     }
 
-    /** Has the branch take over what the session has received, which the close would requeue. */
+    /** Moves the session's received messages into the branch, since the close would otherwise requeue them. */
     void beforeClose() {
         if (isAssociated()) {
             enlistIf(session -> session.transactions().hasWork());

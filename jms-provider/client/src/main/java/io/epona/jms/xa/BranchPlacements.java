@@ -12,7 +12,7 @@ import java.util.WeakHashMap;
 public final class BranchPlacements {
     private final Map<BranchXid, WeakReference<Placement>> placements = new WeakHashMap<>();
 
-    /** What the sessions of one branch share. Thread-safe. */
+    /** The state that the sessions of one branch share. Thread-safe. */
     public static final class Placement {
         private final BranchXid xid;
         private final List<Runnable> onCommitted = new ArrayList<>(1);

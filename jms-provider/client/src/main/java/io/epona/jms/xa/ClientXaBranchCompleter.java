@@ -72,7 +72,10 @@ final class ClientXaBranchCompleter {
         }
     }
 
-    /** Releases the sessions from a branch whose outcome other means bring to the broker. */
+    /**
+     * Releases the sessions from a branch without sending a request, because the broker learns its outcome in another
+     * way.
+     */
     void forget(boolean isCommitted) {
         participants.forEach(each -> each.settle(xid, isCommitted));
         release(!isCommitted);
@@ -119,8 +122,8 @@ final class ClientXaBranchCompleter {
             int parts = 0;
             boolean isBehind = false;
             for (SessionXaBranches each : participants) {
-                // The first attempt does not wait for responses to ends that it cannot overtake, or that the broker
-                // awaits.
+                // The first attempt waits only for the ends that its request could overtake without the broker
+                // noticing. A retry waits for all of them.
                 parts += each.awaitParts(xid, attempt == 1 ? branches.writer() : null);
                 isBehind |= attempt == 1 && each.ends().hasOpen();
             }

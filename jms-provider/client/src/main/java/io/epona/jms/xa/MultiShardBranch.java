@@ -39,7 +39,8 @@ public final class MultiShardBranch {
     }
 
     /**
-     * Prepares a cross-shard transaction. The coordinator is first, so that a transaction that it does not know can only be over.
+     * Prepares a cross-shard transaction. The coordinator is prepared first, so a shard that queries it can rely on an
+     * unknown transaction being over.
      *
      * @throws XAException with a rollback code after any failure, because nobody else can commit it
      */

@@ -7,8 +7,8 @@ import java.util.function.Predicate;
 
 /**
  * Decides which connections of a runtime are the same resource manager. A connection gets its id once, after its handshake,
- * since {@code isSameRM} must never change: Narayana asks again at commit, and ends a joined resource only if the answer is
- * still yes. A broker identifies only its current run, so a new connection takes the id of an open one that leads to the
+ * since {@code isSameRM} must never change: Narayana asks again at commit, and ends a joined resource only if it
+ * still returns true. A broker identifies only its current run, so a new connection takes the id of an open one that leads to the
  * same broker. If none is recognized it gets another id, which costs a second branch and is always safe. Thread-safe.
  */
 public final class ResourceManagerIds {

@@ -28,7 +28,8 @@ final class XaBranchResender {
 
     void add(SessionXaBranchPart part) {
         if (sends.mayBeForgotten(part.completionAgeMs())) {
-            // The broker might not recognize the work as committed. The end alone changes nothing, and gets a response.
+            // The broker may have committed this work and forgotten it, so a replay could commit it twice. Resend only
+            // the end, which changes nothing but gets a response.
             addEnd(part);
             return;
         }

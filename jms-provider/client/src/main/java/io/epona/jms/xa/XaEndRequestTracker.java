@@ -47,7 +47,7 @@ final class XaEndRequestTracker {
     }
 
     /**
-     * Blocks until an end is answered. If that fails, the broker may not have an early start either. The end then counts as early, so
+     * Blocks until an end has its response. If that fails, the broker may not have an early start either. The end then counts as early, so
      * that a rollback does not arrive before the branch exists.
      */
     void await(SessionXaBranchPart part) throws JMSException {

@@ -183,7 +183,7 @@ public final class OrderProcessingScenario implements Closeable {
     }
 
     /**
-     * What the database has.
+     * The counts in the database.
      *
      * @param count rows
      * @param orders different ones

@@ -1,9 +1,9 @@
 package io.epona.gateway.budget;
 
 /**
- * What one consumer or browser may fetch. A delivery's length is known only when it arrives, so the receiver returns one
- * that is not {@linkplain #tryAdmit admitted} to the core, and fetches it again once it has a {@linkplain #tryReserve
- * reservation}.
+ * The quota of deliveries that one consumer or browser may fetch. A delivery's length is known only when it arrives, so
+ * the receiver returns one that is not {@linkplain #tryAdmit admitted} to the core, and fetches it again once it has a
+ * {@linkplain #tryReserve reservation}.
  */
 public final class DeliveryQuota {
     /** A socket's kernel buffers take this much, even if its client is busy. More unsettled bytes are a prefetch. */

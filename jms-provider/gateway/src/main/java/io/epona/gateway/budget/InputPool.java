@@ -32,7 +32,7 @@ final class InputPool {
             Comparator.<Input>comparingLong(input -> input.held).thenComparingLong(input -> input.account.number()));
     private final Set<Input> awaitingTurn = new LinkedHashSet<>();
     private long pooledBytes;
-    /** Who has the reserve; null for nobody. */
+    /** The input that holds the reserve; null for none. */
     private Input holder;
     /** Whether the holder has completed a message, and keeps the reserve only until the core has taken that. */
     private boolean isTurnOver;

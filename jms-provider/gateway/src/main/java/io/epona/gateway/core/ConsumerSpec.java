@@ -4,7 +4,7 @@ import io.epona.gateway.message.Address;
 import io.epona.protocol.wire.DestinationKind;
 
 /**
- * What a consumer reads.
+ * The source that a consumer reads.
  *
  * @param address its kind is known
  * @param selector empty for none

@@ -41,7 +41,7 @@ public final class CoreSession {
     private long confirmedSequence;
     private long transactedSends;
 
-    /** What the failure of a send means for the others. */
+    /** The effect of a failed send on the other sends. */
     public enum Mode {
         /** Nothing. */
         INDEPENDENT,

@@ -1,6 +1,6 @@
 package io.epona.gateway.core;
 
-/** What becomes of a delivery. */
+/** The ways to settle a delivery. */
 public enum Settlement {
     /** The message is removed. */
     ACKNOWLEDGE,

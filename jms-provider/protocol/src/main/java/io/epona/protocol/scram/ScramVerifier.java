@@ -7,7 +7,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What a server stores of a password: enough to verify a proof, but not to create one. Immutable.
+ * The form in which a server stores a password: enough to verify a proof, but not to create one. Immutable.
  *
  * <p>Its text form is {@code SCRAM-SHA-256$iterations:salt$storedKey:serverKey}, the last three in Base64.
  */

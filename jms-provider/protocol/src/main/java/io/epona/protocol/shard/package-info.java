@@ -1,5 +1,5 @@
 /**
- * What clients and brokers agree on about shards. Start with {@link io.epona.protocol.shard.ShardMap}, which lists the shards
- * and the rules that place destinations on them.
+ * The sharding model that clients and brokers share. Start with {@link io.epona.protocol.shard.ShardMap}, which lists
+ * the shards and the rules that place destinations on them.
  */
 package io.epona.protocol.shard;

@@ -39,7 +39,7 @@ public final class ReloadingSslContext extends SSLContext {
     }
 
     /**
-     * What the files hold.
+     * The content of the files.
      *
      * @param chain this side's certificate, followed by its issuers
      * @param trust null if peers present no certificate

@@ -55,7 +55,8 @@ public final class ChunkedQueue<E> implements Iterable<E> {
         if (head == PART_LENGTH) {
             Part used = first;
             first = used.next;
-            // A dead part that was tenured would keep all later ones alive through every young collection.
+            // Unlink the used part. If it was tenured, it would keep all later parts alive through every young
+            // collection.
             used.next = null;
             head = 0;
         }

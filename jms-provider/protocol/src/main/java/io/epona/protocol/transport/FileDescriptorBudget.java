@@ -13,7 +13,7 @@ final class FileDescriptorBudget {
     private static final int MAX_RESERVE = 8;
 
     private final int limit;
-    /** For handshakes, and as many again for administrators. */
+    /** The descriptors reserved for handshakes. The same number is reserved for administrators. */
     private final int reserve;
     /** Oldest first. */
     private final Set<BudgetedSocket> handshaking = new LinkedHashSet<>();

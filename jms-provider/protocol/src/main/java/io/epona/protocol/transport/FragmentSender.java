@@ -214,7 +214,7 @@ final class FragmentSender {
         for (int left = unopened.size(); left > 0; left--) {
             tryOpen(unopened.remove());
         }
-        // Fragments in flight bring acknowledgements, and those lead here again.
+        // Stopping early is safe: the acknowledgements of the fragments in flight call this method again.
         while (!ready.isEmpty() && window.hasRoom() && (window.inFlight() < BATCH_LENGTH || hasShortQueue())) {
             sendFragment(ready.remove());
             if (writer.queue().pendingBytes() >= BATCH_LENGTH) {

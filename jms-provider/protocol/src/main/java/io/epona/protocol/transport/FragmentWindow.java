@@ -20,7 +20,10 @@ final class FragmentWindow {
     /** The queueing delay that is tolerated on top of a quarter of the shortest round trip. */
     private static final long TARGET_DELAY_NS = TimeUnit.MILLISECONDS.toNanos(5);
 
-    /** The delay that is put down to a busy process if the whole window is acknowledged at once. */
+    /**
+     * The tolerated delay if the whole window is acknowledged at once, which points to a busy peer and not to a queue
+     * in the network.
+     */
     private static final long JITTER_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
     /** A delay that outlasts this many adjustments at the minimum size is caused by other traffic. */

@@ -248,7 +248,8 @@ final class MultiplexedSocket extends ChannelInboundHandlerAdapter
             incoming = null;
         }
         if (links.isEmpty()) {
-            // The client opens links, so it knows that there will be no more.
+            // Only the client opens links, so it can close an unused socket at once. The server waits in case a new
+            // link is on its way.
             long idleTimeoutMs = isClient ? 0 : Protocol.HANDSHAKE_TIMEOUT_MS;
             cancelIdleTimer();
             idleTimer = channel.eventLoop().schedule(this::endIfUnused, idleTimeoutMs, TimeUnit.MILLISECONDS);

@@ -24,7 +24,7 @@ public final class OutboundFrameMemoryBudget {
     private final SharedMessageBuffers messages;
     private final Map<Backlog, StallTimer> backlogs = new LinkedHashMap<>();
 
-    /** What the sockets held at the last count, without large messages. */
+    /** The bytes that the sockets held at the last count, without large messages. */
     private long counted;
 
     private long chargedSinceCount;

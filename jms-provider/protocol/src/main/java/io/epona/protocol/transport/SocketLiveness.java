@@ -91,7 +91,10 @@ final class SocketLiveness {
         return lastReadNs;
     }
 
-    /** Otherwise frames that each cross at once would add up to a slow transfer, and keep restarting the timeouts. */
+    /**
+     * Stops timing a large frame. Otherwise a series of quick frames would count as one slow transfer, and keep
+     * restarting the timeouts.
+     */
     void onTransferEnded() {
         sinceProgressReport.stop();
     }

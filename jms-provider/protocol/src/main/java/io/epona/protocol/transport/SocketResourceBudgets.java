@@ -49,7 +49,7 @@ public final class SocketResourceBudgets {
         return descriptors.establishedCount();
     }
 
-    /** How many sockets may complete it, without the reserve for administrators. */
+    /** How many sockets may complete the handshake, without the reserve for administrators. */
     public int socketLimit() {
         return descriptors.establishedLimit(false);
     }

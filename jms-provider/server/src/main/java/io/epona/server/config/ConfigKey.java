@@ -147,7 +147,7 @@ public enum ConfigKey {
     LDAP_USER_BASE("ldap.userBase", "", ConfigValueRule.text(), "DN of the subtree that has the users"),
     /** Login name. */
     LDAP_USER_ATTRIBUTE("ldap.userAttribute", "uid", ConfigValueRule.text(), "attribute with the user name"),
-    /** Who may log in. */
+    /** Restricts the users that may log in. */
     LDAP_USER_FILTER(
             "ldap.userFilter", "(objectClass=*)", ConfigValueRule.text(), "filter that a user must also match"),
     /** Subtree of groups. */

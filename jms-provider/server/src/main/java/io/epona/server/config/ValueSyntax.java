@@ -10,7 +10,7 @@ import java.util.stream.Stream;
  * escape, and drops those that escape nothing.
  */
 enum ValueSyntax {
-    /** Has no backslashes of its own. */
+    /** The syntax has no backslashes of its own. */
     PLAIN("(?!)"),
     /** An LDAP filter, which escapes a byte as two hexadecimal digits. */
     FILTER("\\\\\\p{XDigit}{2}"),

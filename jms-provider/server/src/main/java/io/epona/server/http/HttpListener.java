@@ -24,7 +24,7 @@ import javax.net.ssl.SSLEngine;
  * those of another. Its sockets close with the event loop. Thread-safe once bound.
  */
 final class HttpListener implements AutoCloseable {
-    /** Has room for several names of the maximum length, each byte percent-encoded. */
+    /** Large enough for several names of the maximum length, each byte percent-encoded. */
     private static final int MAX_REQUEST_LINE = 16 * 1024;
 
     /** The largest request body, and so the largest message that can be sent by HTTP. */

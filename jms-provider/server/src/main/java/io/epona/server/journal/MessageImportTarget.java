@@ -42,7 +42,7 @@ interface MessageImportTarget extends AutoCloseable {
     /** Whether every added message is confirmed or skipped. */
     boolean isConfirmed();
 
-    /** What the target has discarded although it had confirmed it, unless the user has accepted that. */
+    /** Describes the messages that the target confirmed and then discarded, unless the user has accepted that. */
     default Optional<String> unacceptedLoss() {
         return Optional.empty();
     }

@@ -117,7 +117,7 @@ final class OnlineImportLosses implements AutoCloseable {
         return total;
     }
 
-    /** What {@link #finish} has found. */
+    /** The findings of {@link #finish}. */
     List<String> warnings() {
         return warnings;
     }

@@ -81,7 +81,7 @@ public enum PrometheusMetric {
             "duplicate_window",
             "duplicateWindow",
             "Configured length of the duplicate window; 0 if ids are not checked"),
-    /** What the heap leaves of the setting. */
+    /** The duplicate window in force, which the heap may keep below the setting. */
     EFFECTIVE_DUPLICATE_WINDOW(
             MetricScope.DESTINATION,
             "effective_duplicate_window",

@@ -77,7 +77,7 @@ public final class StatusCommand implements Callable<Integer> {
         return findings.isEmpty() ? CliExitCode.OK : CliExitCode.INCOMPLETE;
     }
 
-    /** Has a column for each reachable shard. */
+    /** Builds a table with a column for each reachable shard. */
     private static CliTextTable table(DeploymentStatus status, Set<String> names) {
         CliTextTable table = new CliTextTable(Stream.concat(
                         Stream.of("SHARD"), status.snapshots().keySet().stream().map(String::valueOf))

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Followers give back the space of consumed messages in step with the leader. */
+/** Followers free the space of consumed messages in step with the leader. */
 @Tag("slow")
 class FollowerCompactionTest {
     private static final int SEGMENT_LENGTH = 65_536;

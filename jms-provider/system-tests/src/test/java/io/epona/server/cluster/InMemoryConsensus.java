@@ -150,7 +150,7 @@ public final class InMemoryConsensus {
         lagsMs.put(node, lagMs);
     }
 
-    /** The views show from now on that a node's datagrams get no answer from another. */
+    /** The views show from now on that a node's datagrams get no response from another. */
     synchronized void reportBlocked(int node, int peer) {
         echoAgesMs.put(node, Map.of(peer, SILENCE_MS));
     }

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Moves of a message and a row together, in each of which the broker, the process that moves with its transaction manager,
  * or both are killed at a named point: before a call of one of the two resources, after it, or when the broker has done it
- * and its answer is under way. After recovery each move is on both sides or on neither, as the point demands. What an
+ * and its response is under way. After recovery each move is on both sides or on neither, as the point demands. What an
  * operator has decided is reported until it is forgotten.
  *
  * <p>By default every point is tested with one of the three victims, chosen by {@code -Depona.seed=…}.

@@ -11,7 +11,7 @@ final class LargeTransactionTally {
     private final Map<Long, Map<Long, Sends>> byTransaction = new HashMap<>();
 
     /**
-     * What a transaction has sent to one destination.
+     * The sends of a transaction to one destination.
      *
      * @param first the effect of one message, which names the destination
      * @param byOrdinal all messages, by their ordinal within the transaction

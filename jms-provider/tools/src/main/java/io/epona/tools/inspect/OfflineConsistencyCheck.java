@@ -70,7 +70,7 @@ public record OfflineConsistencyCheck(boolean isConclusive, List<String> problem
     }
 
     /**
-     * What a read-only recovery has found.
+     * The result of a read-only recovery.
      *
      * @param messageCount of all queues and durable subscriptions
      * @param problems the findings of the audit, which do not keep a broker from starting

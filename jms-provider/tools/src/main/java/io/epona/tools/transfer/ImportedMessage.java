@@ -38,7 +38,7 @@ public record ImportedMessage(
     }
 
     /**
-     * What the history of the source knows about the message.
+     * The message's entry in the history of the source.
      *
      * @param number its number there, which is its arrival time; 0 if unknown
      * @param isConsumed whether it is only retained

@@ -26,8 +26,9 @@ import java.util.OptionalInt;
 import java.util.function.Predicate;
 
 /**
- * What a broker would recover from a journal, for an export. It runs the broker's own recovery on the records that it is
- * given, so an export cannot disagree with a restart. Records that cannot be applied are counted and skipped.
+ * The state that a broker would recover from a journal, for an export. It runs the broker's own recovery on the records
+ * that it is given, so an export cannot disagree with a restart. Records that cannot be applied are counted and
+ * skipped.
  */
 public final class JournalExportSource implements AutoCloseable {
     private final OfflineBrokerState offline = new OfflineBrokerState();

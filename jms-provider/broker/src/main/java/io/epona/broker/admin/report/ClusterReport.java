@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** Has a row for each member of the cluster, and none for a single broker. */
+/** Reports a row for each member of the cluster, and none for a single broker. */
 final class ClusterReport implements Report<ClusterMemberRow> {
     private final Supplier<Optional<ClusterView>> views;
 

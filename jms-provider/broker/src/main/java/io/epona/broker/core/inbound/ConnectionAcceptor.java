@@ -39,7 +39,10 @@ public final class ConnectionAcceptor {
     private final ClientRequestDecoder requests;
     private final LargeSendReceiver largeSends;
     private final Set<ClientSocketHandler> halfOpen = new LinkedHashSet<>();
-    /** Apart from the others, so that a flood at a gateway's port closes no handshake of a JMS client. */
+    /**
+     * Gateway handshakes are limited separately, so that a flood at a gateway's port closes no handshake of a JMS
+     * client.
+     */
     private final Set<ClientSocketHandler> halfOpenOfGateways = new LinkedHashSet<>();
 
     private final DestinationCpuPrefetcher destinationCpuPrefetcher;

@@ -74,7 +74,10 @@ final class DirectoryLogin {
                 : users.directory().authenticate(users, request.mechanism(), request.user(), text);
     }
 
-    /** Credentials that were not looked up are good only for the connection that vouched for them, while it lasts. */
+    /**
+     * Checks a login that skipped the directory lookup. It is valid only to resume the connection whose credentials it
+     * matched, and only while the broker still has that connection.
+     */
     void checkHello(User user, ConnectionId id) {
         if (isLookupSkipped && !(id.equals(connectionId) && User.isSame(user, connections.userOf(id)))) {
             throw new ProtocolViolationException(
@@ -82,7 +85,7 @@ final class DirectoryLogin {
         }
     }
 
-    /** What the client learns of a refusal, whatever its reason. */
+    /** The error text for the client, which is the same for every reason of a refusal. */
     String refusal() {
         return isToken ? "token is invalid or has expired" : "user or password wrong: user=" + request.user();
     }

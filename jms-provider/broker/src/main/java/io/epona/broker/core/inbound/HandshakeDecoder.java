@@ -39,7 +39,10 @@ final class HandshakeDecoder {
             String name)
             implements HandshakeFrame {}
 
-    /** What a client that routes takes this broker for. The map id is 0 until it has learned a map. */
+    /**
+     * The deployment and shard that a routing client expects at this broker. The map id is 0 until the client has
+     * learned a map.
+     */
     record Routing(long mapId, int shard, long mapVersion) {}
 
     /** Reads the header of a frame, to which the other methods then refer. */

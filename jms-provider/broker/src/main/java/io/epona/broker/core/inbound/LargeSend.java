@@ -127,7 +127,7 @@ final class LargeSend {
                     && !message.isCompressed()
                     && !ExternalBody.isIn(frame, messageAt, send.messageLength());
         } catch (BufferBoundsException e) {
-            // Its headers and properties reach beyond the start.
+            // The message's headers and properties extend beyond the buffered start of the frame.
             return false;
         }
     }

@@ -46,7 +46,10 @@ public final class BrokerTransport implements BrokerEventLoop, DurabilityListene
     private final Set<BufferedClientSocket> peers = new LinkedHashSet<>();
     private final List<BufferedClientSocket> dirtyPeers = new ArrayList<>();
     private final List<BufferedClientSocket> flushedPeers = new ArrayList<>();
-    /** While there are any, only these sockets send. A socket is listed once for each of its holds. */
+    /**
+     * The sockets that {@linkplain BufferedClientSocket#holdOthers hold} the output of all others, once per hold. While
+     * there are any, only they send.
+     */
     private final List<BufferedClientSocket> holders = new ArrayList<>();
 
     private final Set<BufferedClientSocket> heldPeers = new LinkedHashSet<>();
@@ -337,7 +340,7 @@ public final class BrokerTransport implements BrokerEventLoop, DurabilityListene
         return true;
     }
 
-    /** Has the core sample the metrics history. Any thread; does nothing once the event loop has stopped. */
+    /** Starts sampling the metrics history. Any thread; does nothing once the event loop has stopped. */
     public void sampleMetrics(long intervalMs) {
         try {
             loop.execute(() -> guard(() -> core.sampleMetrics(intervalMs)));

@@ -19,7 +19,10 @@ final class DeliveryBackpressure {
     private final OutboundFrameMemoryBudget budget;
     private final BrokerEventLoop loop;
     private final Set<BufferedClientSocket> unserved = new LinkedHashSet<>();
-    /** These go last, or one busy client would take the whole budget each time. */
+    /**
+     * The paused sockets that had frames buffered. They are resumed last, or one busy client would take the whole
+     * budget each time.
+     */
     private final Set<BufferedClientSocket> served = new LinkedHashSet<>();
 
     private boolean isPollScheduled;

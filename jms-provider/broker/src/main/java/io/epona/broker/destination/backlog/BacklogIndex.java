@@ -82,7 +82,7 @@ public final class BacklogIndex implements QueueEntryObserver {
     private boolean wasCandidate;
     private long formerDueMs;
 
-    /** What the index needs from the rest of the broker. */
+    /** The index's access to the messages that it sorts. */
     public interface BacklogMessageSource {
         /** Reads a queued message. The result is valid until the journal is used again. */
         EncodedMessage read(QueueEntryChunk chunk, int index);

@@ -62,7 +62,7 @@ public final class DeliveryTrace {
     private final IntArrayList free = new IntArrayList();
     private int knownEnd;
 
-    /** Of the queue that hands out. */
+    /** The tracing mode of the queue that is delivering. */
     private Trace trace = Trace.OFF;
 
     private long nowMs;

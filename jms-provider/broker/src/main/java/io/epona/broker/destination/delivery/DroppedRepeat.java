@@ -73,7 +73,8 @@ final class DroppedRepeat {
             clear();
             return false;
         } else if (dropping.contains(source)) {
-            // Whatever the routes are now: they may have changed since a transaction's send.
+            // This is a routed copy of a dropped message. Do not consult the routes: they may have changed since the
+            // transaction sent it.
             return true;
         }
         if (cutOff == null) {

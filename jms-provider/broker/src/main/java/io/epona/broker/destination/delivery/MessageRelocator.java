@@ -19,7 +19,7 @@ import org.agrona.concurrent.EpochClock;
 
 /** Copies queued messages to the end of the log, and points their queue entries at the copies. Event loop only. */
 public final class MessageRelocator {
-    /** About what a message's own record takes more than its entry in a batch. */
+    /** Roughly how many more bytes a message takes as a record of its own than as an entry of a batch. */
     private static final int RECORD_LENGTH = 64;
 
     /** The size of the producer and its sequence, which a copy omits. */
@@ -35,7 +35,8 @@ public final class MessageRelocator {
     private final EpochClock clock;
     private final EncodedMessage encoded = new EncodedMessage();
 
-    // The result of the last find. The lists after the first cover only the durable queues.
+    // The result of the last find: all its entries, and for those in durable queues the queue numbers, delivery counts
+    // and due times.
     private final List<Entry> found = new ArrayList<>();
     private final IntArrayList targets = new IntArrayList();
     private final IntArrayList deliveryCounts = new IntArrayList();
@@ -102,8 +103,9 @@ public final class MessageRelocator {
     }
 
     /**
-     * Like {@link #relocateFound}, for a persistent message of a large transaction. Its record does not list the queues, so
-     * copies that each did could be far larger. They form batches instead, of which the last is written by {@link #endRun}.
+     * Like {@link #relocateFound}, for a persistent message of a large transaction. The original record does not list
+     * the message's queues, so copies that each listed them could be far larger. The copies are batched instead, and
+     * {@link #endRun} writes the last batch.
      */
     public void relocateCommitted(long number, StoredMessage message, int destination) {
         if (targets.isEmpty()

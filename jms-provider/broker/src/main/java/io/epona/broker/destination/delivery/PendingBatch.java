@@ -110,7 +110,8 @@ final class PendingBatch {
         long first = numbers.take();
         numbers.resumeAfter(first + count - 1);
         if (countBeforeGap > 0) {
-            // Before the batch: the last record of a send must be the one with its sequence.
+            // Journal the gap first. The batch holds the producer's sequence, and compaction relies on that being in
+            // the last record of a send.
             gaps.onNotJournaled(destination.name(), first + countBeforeGap - 1, endsGroup);
         }
         long position = effects.messageBatch(

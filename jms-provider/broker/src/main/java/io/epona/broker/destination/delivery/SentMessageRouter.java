@@ -385,8 +385,9 @@ public final class SentMessageRouter {
     }
 
     /**
-     * A sender takes the last record of its send for the one that has its sequence, and lets compaction drop the earlier
-     * ones. So the record of a gap must not be the last.
+     * Journals that a persistent message to a topic is not stored, followed by the producer's sequence. The session
+     * assumes that the last record of a send holds its sequence, and compaction may drop earlier records that do. So
+     * the gap's record must not be the last.
      */
     private void noteGap(SendDestination topic, StoredMessage message, ProducerSequence origin, boolean endsGroup) {
         read(message);

@@ -90,7 +90,10 @@ public final class BlockedSendQueue {
         proceed(true);
     }
 
-    /** Attempts the operations although their gate has not opened. The first loses its place among the gate's waiters. */
+    /**
+     * Retries the blocked operations although their gate has not opened. The first one gives up its turn among the
+     * gate's waiters.
+     */
     public void retry() {
         proceed(true);
     }

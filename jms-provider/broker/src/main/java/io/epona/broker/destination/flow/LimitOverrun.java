@@ -7,8 +7,9 @@ import java.util.Map;
 
 /**
  * A full or paused destination that receives unconfirmed sends, which can be neither blocked nor rejected. The broker
- * tells their client to request confirmations, so only those in transit should arrive: at most a window per session. They
- * cost no credit, which would stall the session's other sends. A client that sends more has not heeded the warning.
+ * tells their client to request confirmations, so only those in transit should arrive: at most a window per session.
+ * Their credit is not withheld, since that would stall the session's other sends. A client that sends more has ignored
+ * the request, and its credit is withheld.
  */
 final class LimitOverrun implements BackpressureSource {
     private final DestinationSendGate gate;

@@ -19,7 +19,10 @@ public final class ProducerCredit implements ProducerThrottle.Waiter {
 
     private static final long MIN_GROWN_WINDOW = 64 * 1024;
 
-    /** A grant is due when the client has at most this multiple of it left, as after using a quarter of an idle window. */
+    /**
+     * Credit is granted once the client has at most this multiple of the grantable amount left, that is, after it has
+     * used a quarter of an idle window.
+     */
     private static final int LEFT_PER_GRANT = 3;
 
     private final BrokerEventLoop loop;
@@ -34,7 +37,10 @@ public final class ProducerCredit implements ProducerThrottle.Waiter {
     /** The size of the messages that are blocked, or not yet durable. */
     private long processing;
 
-    /** Not positive only while a bottleneck owes enough to make it positive. */
+    /**
+     * The current window. It is zero or negative only while a bottleneck withholds enough credit to make it positive
+     * again.
+     */
     private long window;
 
     private boolean hasShrunk;

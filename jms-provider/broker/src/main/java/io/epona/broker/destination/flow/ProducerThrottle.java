@@ -31,7 +31,10 @@ public final class ProducerThrottle {
      */
     private static final int BACKGROUND_LIMIT = 512 * 1024;
 
-    /** How many messages may be ahead of the ingest rate; a restart or failover takes longer than they are ahead. */
+    /**
+     * How many messages may arrive in excess of one per microsecond. Their numbers then run up to 0.1 s ahead of the
+     * clock, which is less than a restart or failover takes.
+     */
     private static final long BURST = 100_000;
 
     /** The most bytes that may await the disk when a send that cannot wait is copied by routes. */
@@ -166,7 +169,7 @@ public final class ProducerThrottle {
         checkRoomFor(1, message.length(), queueCount);
     }
 
-    /** Likewise for this many messages of this total size. */
+    /** Rejects a batch of this many messages and this total size if the disk has no room for it. */
     public void checkRoomFor(int count, int messagesLength, int queueCount) throws RequestRejectedException {
         long length = recordLength(count, messagesLength, queueCount);
         if (!hasRoomFor(length)) {

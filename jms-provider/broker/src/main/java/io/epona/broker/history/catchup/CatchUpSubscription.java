@@ -35,7 +35,10 @@ final class CatchUpSubscription implements ProducerThrottle.Waiter {
     /** The reader pauses only after reading this multiple of what others appended, so that it still catches up. */
     private static final int CATCH_UP_FACTOR = 2;
 
-    /** Caps the arrears, because the subscription may have waited long for its client. */
+    /**
+     * The limit of the bytes that must be read without a pause. The log may have grown by far more while the
+     * subscription waited for its client.
+     */
     private static final int MAX_ARREARS = 4 * 1024 * 1024;
 
     /** Other clients count as active if they have appended to the journal within this time. */
@@ -112,7 +115,10 @@ final class CatchUpSubscription implements ProducerThrottle.Waiter {
         this.logEnd = journal.appendPosition();
     }
 
-    /** A catch-up that started with new message numbers continues with new ones. */
+    /**
+     * Whether the queue has a message with a higher number. The catch-up has then given its copies new numbers, and
+     * must continue to do so.
+     */
     private static boolean hasLaterMessage(MessageQueue queue, long number) {
         boolean[] isAny = {false};
         queue.forEachChunk(chunk -> isAny[0] |= chunk.size() > 0 && chunk.lastNumber() > number);
@@ -230,7 +236,8 @@ final class CatchUpSubscription implements ProducerThrottle.Waiter {
         try {
             effects.joinNext(this::copyAll);
         } finally {
-            // Also if nothing was copied, or the journal is corrupt after the copies: the pin has advanced.
+            // Journal the progress even if nothing was copied or a corrupt record ended the copying, because the
+            // reader's pin on the log has advanced.
             progress.record(SubscriptionCatchUpProgress.CAUGHT_UP, queue, history.number());
         }
     }

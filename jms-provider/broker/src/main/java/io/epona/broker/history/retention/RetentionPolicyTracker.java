@@ -27,8 +27,8 @@ final class RetentionPolicyTracker {
     private final EncodedMessage encoded = new EncodedMessage();
 
     /**
-     * From a destination number on, destinations were created after this message number. That spares a scan of the log
-     * for a new destination's messages, and lets its history start at any earlier time.
+     * Maps a destination number to a message number: all destinations from that one on were created after that message.
+     * That spares a scan of the log for a new destination's messages, and lets its history start at any earlier time.
      */
     private final TreeMap<Integer, Long> creations = new TreeMap<>();
 

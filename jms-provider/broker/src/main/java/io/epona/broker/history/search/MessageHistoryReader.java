@@ -240,7 +240,8 @@ public final class MessageHistoryReader {
     public boolean skipGap() {
         long after = history.completeAfter(source.number());
         if (isBodyMissing) {
-            // The reader has passed that message, and is still in the log.
+            // Only one message's body is missing. The reader has already passed that message, and can continue where it
+            // is.
             isBodyMissing = false;
             return true;
         } else if (runs != null) {

@@ -90,7 +90,10 @@ final class TracedCopyClassifier {
         return isReplayed ? new CopyEvent("replayed", "") : new CopyEvent("deadLettered", "cause=" + givenUp);
     }
 
-    /** For a dead letter whose earlier copies are not in the log. That of an undecided transaction has no time. */
+    /**
+     * Whether this record is the dead-lettering itself, judged from its timestamp because the earlier copies are not in
+     * the log. The dead letter of an undecided transaction has no time property.
+     */
     private boolean isJustDeadLettered(JournalRecordView record, EncodedMessage message) {
         long timeMs = deadLetterMs(message);
         boolean isBack = ("queue://" + message.text(MessagePart.DESTINATION)).equals(origin.valueOf(message));

@@ -3,8 +3,8 @@ package io.epona.broker.message.queue;
 import io.epona.broker.message.collections.DeadlineHeap;
 
 /**
- * What a restart or failover needs to know about a chunk, so that it can leave the entries on disk. All but the numbers
- * describe only the entries that have not been removed.
+ * A summary of a chunk, which lets a restart or failover leave its entries on disk. All but the numbers describe only
+ * the entries that have not been removed.
  *
  * @param retainedBytes the journal bytes that the entries retain
  * @param byteCount the total length of the messages

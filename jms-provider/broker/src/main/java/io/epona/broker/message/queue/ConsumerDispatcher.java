@@ -115,7 +115,7 @@ final class ConsumerDispatcher {
         if (groups != null) {
             groups.detach(consumer);
             if (attached.size() == 1) {
-                // It need not settle its messages any more before it gets the next ones of their groups.
+                // The only consumer left need not settle its messages before it receives the next ones of their groups.
                 groups.offerOwnGroups(attached.get(0));
             }
         }
@@ -242,7 +242,7 @@ final class ConsumerDispatcher {
         return !selectiveConsumers.isEmpty();
     }
 
-    /** Has selective consumers revisit the messages they skipped in a group. Returns whether there are any. */
+    /** Makes selective consumers revisit the messages they skipped in a group. Returns whether there are any. */
     boolean offerSkipped(long key) {
         boolean isOffered = false;
         for (QueueConsumer consumer : selectiveConsumers) {
@@ -359,7 +359,7 @@ final class ConsumerDispatcher {
                 turn.noteUnfinished();
                 return false;
             } else if (!lane.maySkip()) {
-                // The queue waits for this group, whose owner gets its messages as before.
+                // The lane may skip no more messages, so it waits until this group's owner can accept one.
                 return false;
             }
             turn.budget().chargeEntry();
@@ -391,7 +391,10 @@ final class ConsumerDispatcher {
         return true;
     }
 
-    /** Only from now on does the consumer pay for a cursor of its own, which also finds what its groups were offered. */
+    /**
+     * Makes a consumer skip a message that is too long for it. It thereby becomes selective and gets its own cursor,
+     * which also finds the skipped messages of its groups, so their offers are dropped.
+     */
     private void skipTooLong(QueueConsumer consumer, int length) {
         if (!consumer.isSelective()) {
             selectiveConsumers.add(consumer);

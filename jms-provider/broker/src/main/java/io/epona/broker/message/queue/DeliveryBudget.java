@@ -107,7 +107,7 @@ public final class DeliveryBudget {
         return hasReleased;
     }
 
-    /** Has the waiting queues dispatched again. */
+    /** Schedules the waiting queues for another dispatch. */
     public void retry() {
         hasReleased = false;
         List<Waiter> queues = List.copyOf(waiting);

@@ -10,7 +10,10 @@ public final class QueueEntryDeadlines {
      */
     public static final long DEAD_LETTER_DUE_MS = 1;
 
-    /** The same for a message that a consumer has rejected. Imports use 2 for a due time in the past. */
+    /**
+     * The due time that marks a rejected message which waits to be dead-lettered. The value 2 is taken: imports use it
+     * for a due time in the past.
+     */
     public static final long REJECTED_DUE_MS = 3;
 
     private QueueEntryDeadlines() {}

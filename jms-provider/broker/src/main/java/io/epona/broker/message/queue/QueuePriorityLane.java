@@ -43,7 +43,7 @@ final class QueuePriorityLane {
 
     private long observedNumber;
 
-    /** What the lane's chunks need from the {@link QueuePager}. */
+    /** The operations of the {@link QueuePager} that the lane's chunks use. */
     interface Pager {
         /** Called when a chunk has been resized, paged in, emptied or refilled. Never pages out that chunk. */
         void onChanged(QueueEntryChunk chunk);
@@ -223,7 +223,8 @@ final class QueuePriorityLane {
                 numbers.removeThrough(Long.MAX_VALUE);
                 break;
             } else if (isNoneReadyOnDisk(chunk)) {
-                // Scattered numbers, such as those of due messages, merge into ranges that span many such chunks.
+                // Skip the chunk without paging it in. Scattered numbers, such as those of due messages, merge into
+                // ranges that can span many paged-out chunks without a ready message.
                 numbers.removeThrough(chunk.lastNumber());
                 continue;
             }

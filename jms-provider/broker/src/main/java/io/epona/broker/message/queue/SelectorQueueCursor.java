@@ -33,7 +33,8 @@ final class SelectorQueueCursor {
                 turn.noteUnfinished();
                 return false;
             } else if (lanes[priority] != null && cursors[priority].isBlocked()) {
-                // The messages beyond may belong to the same groups as those of lower priorities.
+                // Do not try lower priorities: their messages could overtake those of the same group that the blocked
+                // cursor has not reached.
                 return false;
             }
         }

@@ -123,7 +123,8 @@ final class ExternalBodyCompactor {
         }
         long expired = retained.expiredUpTo(clock.time(), ages);
         if (retention.isShortened()) {
-            // Only the start of a history goes. A copy of that would free nothing until compaction reached it again.
+            // The disk is filling up, so the oldest history gives way. Do not copy a body at the start of that history:
+            // the copy would free nothing until compaction reached it again.
             expired = Math.max(expired, retained.sizes().numberAfterBytes(expired, body.length()));
         }
         return number >= retained.sizes().firstAfter(expired);

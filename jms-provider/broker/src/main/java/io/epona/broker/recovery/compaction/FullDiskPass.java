@@ -33,7 +33,10 @@ final class FullDiskPass {
     /** The estimate at the start of the pass, less what it has freed. */
     private long unfoundLength;
 
-    /** The estimate of a log without garbage. What a pass has learned holds while the log has its copies. */
+    /**
+     * The garbage that would be estimated for a log without any. A pass measures it, and the value holds while the log
+     * has that pass's copies.
+     */
     private long error;
 
     private long errorEnd;
@@ -73,7 +76,8 @@ final class FullDiskPass {
             unfoundLength = estimate;
         }
         boolean isSureToFit = journal.oldestLiveLength() <= journal.oldestEndPosition() - journal.oldestPosition();
-        // Once clients have spent their share, holding back would only leave the rest to them.
+        // Tolerate copies that outgrow their originals up to a limit, or once clients have used up their share of the
+        // reserve: waiting would only let them use the rest of it.
         boolean mayLose = lostLength <= segmentLength / LOSS_DIVISOR || reserve.roomForRequests() < 0;
         return end != NONE && (isSureToFit || mayLose || !journal.isFull());
     }

@@ -223,7 +223,10 @@ public final class JournalCompactor {
         return !isSuspended && !isAwaitingQuarantine && !isOutOfRoom && (cursor != null || isNeeded());
     }
 
-    /** Paused clients take precedence: they would get their turns all the same, and use up the reserve. */
+    /**
+     * Whether copying waits for a lagging replica. It does not while clients are paused: they get occasional turns
+     * anyway, and would use up the reserve.
+     */
     private boolean awaitsReplica() {
         return journal.shouldDeferCopies()
                 && !reserve.hasPaused()

@@ -14,7 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * What the quarantine queue keeps of a damaged message.
+ * The quarantine queue's record of a damaged message.
  *
  * @param origin the queue that contained it, null for none
  * @param position the position of its record, negative if it was in memory

@@ -27,7 +27,7 @@ public final class UsersAndPermissionsReloader implements AutoCloseable {
 
     private static final long LOOP_TIMEOUT_MS = 10_000;
 
-    // What triggers a reload, as the audit log names it.
+    // The trigger of a reload, as the audit log names it.
     public static final String BY_PROCESS = "process";
     private static final String BY_FILE = "file";
     private static final String BY_REQUEST = "request";

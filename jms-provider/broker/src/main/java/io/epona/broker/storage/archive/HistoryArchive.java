@@ -44,7 +44,8 @@ public final class HistoryArchive implements JournaledState {
     void open() {
         countedUpTo = Long.MAX_VALUE;
         for (RetainedDestination each : all()) {
-            // Differs only in a repaired journal that has lost records.
+            // The history cannot start before its first run. This changes the start only in a repaired journal that has
+            // lost records.
             each.advanceStart(
                     each.runs().isEmpty()
                             ? 0
@@ -210,7 +211,10 @@ public final class HistoryArchive implements JournaledState {
         return statements;
     }
 
-    /** Each step writes the runs that a range has at its turn. Runs are merged but never split, so it has no more by then. */
+    /**
+     * Adds checkpoint steps that each write the runs of one range, as they are when the step executes. Runs are merged
+     * but never split, so a range cannot have gained any by then.
+     */
     private static void addIndexSteps(RetainedDestination destination, List<Consumer<JournalEffectWriter>> statements) {
         long previous = 0;
         int count = 0;

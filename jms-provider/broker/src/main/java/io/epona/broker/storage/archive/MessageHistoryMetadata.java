@@ -276,7 +276,8 @@ public final class MessageHistoryMetadata implements JournaledState, EffectHandl
     public List<Consumer<JournalEffectWriter>> checkpointSteps() {
         List<Consumer<JournalEffectWriter>> statements = new ArrayList<>();
         for (RescheduledDueTimes.DueTimeBlock block : dueTimes.blocks()) {
-            // A block may be split before its turn, so the statement covers the range that it has now.
+            // The block may be split before its step executes, so the step writes all blocks in the range that it has
+            // now.
             long first = block.firstNumber();
             long last = block.lastNumber();
             statements.add(journalEffectWriter -> dueTimes.blocks(first, last)

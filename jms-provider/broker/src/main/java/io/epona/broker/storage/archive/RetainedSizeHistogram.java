@@ -88,8 +88,8 @@ public final class RetainedSizeHistogram {
     }
 
     /**
-     * Expired messages may stay in the log for long, and need few extents. A single one would not do: if a limit is raised,
-     * they are retained again, and all of them would stay until the last may go.
+     * Merges the expired extents, which may stay in the log for long, up to a size. They are not merged into one: if a
+     * limit is raised they are retained again, and would all stay until the newest of them expires.
      */
     private void mergeUpTo(long number, long maxBytes) {
         ArrayDeque<Extent> merged = new ArrayDeque<>();

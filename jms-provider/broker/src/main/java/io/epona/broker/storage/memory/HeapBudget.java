@@ -43,7 +43,7 @@ public final class HeapBudget {
     private boolean isExhausted;
     private long rejectionCount;
 
-    /** What the memory is for, which decides how far it may go into the reserve beyond the budget. */
+    /** The purpose of an allocation, which decides how far it may go into the reserve beyond the budget. */
     public enum Use {
         /** Messages, destinations, durable subscriptions and schedules. */
         STORAGE(0, 0),

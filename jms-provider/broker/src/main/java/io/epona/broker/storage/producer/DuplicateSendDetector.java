@@ -160,8 +160,8 @@ public final class DuplicateSendDetector implements JournaledState {
         if (state == null || state.firstUnrecorded == NOWHERE) {
             return;
         }
-        // A part of a full table would not look full after a crash, and the evicted rejections would count as
-        // successes.
+        // Write all rejections as one group. If a crash kept only some, the recovered table would not look full, and
+        // its evicted rejections would count as successes.
         long first = effects.sequencesRejected(producerId, state.rejections.from(state.firstUnrecorded));
         state.rejectedPosition = Math.min(state.rejectedPosition, first);
         state.firstUnrecorded = NOWHERE;

@@ -73,7 +73,10 @@ public final class DiskReserve {
         journal = openedJournal;
     }
 
-    /** What could be appended once compaction has dropped the segment that it is copying, less what the reserve has beyond two segments. */
+    /**
+     * The bytes that could be appended once compaction has dropped the segment that it is copying, minus the part of
+     * the reserve that exceeds two segments.
+     */
     private long headroom() {
         long setAside = journal.reserveLength() - sparesLength();
         return journal.capacity() - journal.logLength() - setAside + copiedLength;
@@ -131,7 +134,8 @@ public final class DiskReserve {
         if (length + COPY_MARGIN <= journal.segmentLength()) {
             return !journal.isFull() || fits(length);
         }
-        // The record gets a larger file than the spares are, and they are replaced while it is being written.
+        // The record needs a segment larger than the spares, so it takes free disk space, as do the new spares that are
+        // created while it is written.
         long unwritten = journal.appendPosition() - journal.durablePosition();
         return fits(length + sparesLength()) && length + unwritten <= journal.usableSpace();
     }

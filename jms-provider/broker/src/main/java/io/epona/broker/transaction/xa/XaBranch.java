@@ -36,7 +36,10 @@ public final class XaBranch {
     private final XaBranchWork work;
     /** The parts whose work the branch has. */
     private final Set<XaBranchPart> parts = new HashSet<>();
-    /** Those, the first part, and the parts that are in progress or were rejected. */
+    /**
+     * All parts that have started: those in {@link #parts}, the first part, and those that are in progress or were
+     * rejected.
+     */
     private final Set<XaBranchPart> startedParts = new LinkedHashSet<>();
 
     private final Set<Long> producers = new LinkedHashSet<>();
@@ -115,7 +118,8 @@ public final class XaBranch {
     void setFirstPart(XaBranchPart part) {
         firstPart = part;
         if (part != null) {
-            // Spent with the branch even if it has not arrived, or it would create a rolled-back branch again.
+            // The first part is marked as spent with the branch even if it has not arrived. Otherwise its late arrival
+            // would recreate a rolled-back branch.
             startedParts.add(part);
         }
     }

@@ -126,7 +126,8 @@ public final class XaBranchAssociations {
             return XaBranchResult.UNKNOWN;
         }
         XaBranchResult result = begin(session, start, known);
-        // A client that awaits the response does not count the part, so its branch may still commit.
+        // Only the rejection of a start that was not awaited rolls the branch back. A client that awaits the response
+        // learns of it, and may still commit without this part.
         if (result != XaBranchResult.OK && start.kind() == BranchStart.REPLAY) {
             earlyStarts.reject(start.xid(), start.firstPart(), part, result.text());
         }

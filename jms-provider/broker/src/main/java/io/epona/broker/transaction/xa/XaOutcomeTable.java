@@ -53,7 +53,7 @@ public final class XaOutcomeTable {
         private final long completedMs;
         private int shards;
         private long position;
-        /** That of the branch, if the outcome is not journaled. */
+        /** The branch's first part, kept only if the outcome is not journaled. */
         private XaBranch.XaBranchPart firstPart;
 
         private XaOutcomeEntry(
