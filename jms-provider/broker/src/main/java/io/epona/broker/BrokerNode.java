@@ -38,8 +38,7 @@ public final class BrokerNode implements AutoCloseable {
     private boolean isClosed;
     private volatile Throwable failure;
 
-    private BrokerNode(
-            BrokerConfig config, LeaderFollowerStateMachine stateMachine, Consumer<EponaBroker> onServing) {
+    private BrokerNode(BrokerConfig config, LeaderFollowerStateMachine stateMachine, Consumer<EponaBroker> onServing) {
         this.stateMachine = stateMachine;
         this.config = config;
         this.onServing = onServing;

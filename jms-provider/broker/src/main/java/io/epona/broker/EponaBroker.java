@@ -29,8 +29,6 @@ import io.epona.protocol.gateway.GatewayPlatform;
 import io.epona.protocol.gateway.GatewaySettings;
 import io.epona.protocol.loop.NettyThreadLocalCleaner;
 import io.epona.protocol.tls.ReloadingSslContext;
-import io.epona.protocol.tls.ServerTls;
-import io.epona.protocol.tls.TlsException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -94,8 +92,8 @@ public final class EponaBroker implements AutoCloseable {
                 listeners.gateways().ports().size(),
                 listeners.tls() != null);
         this.pageFile = config.isDurable() ? new TemporaryScratchFile(config.directory()) : null;
-        this.transport = new BrokerTransport(
-                shares.core(), listeners.tls() != null, config.busyPollUs(), this::onFailed);
+        this.transport =
+                new BrokerTransport(shares.core(), listeners.tls() != null, config.busyPollUs(), this::onFailed);
         this.gateways = new BrokerGateways(GatewayPlatform.SYSTEM, transport::endpoint, this::users);
         transport.reportGateways(gateways::usage);
     }
@@ -196,9 +194,7 @@ public final class EponaBroker implements AutoCloseable {
                 config.destinations(),
                 users(),
                 config.xa(),
-                replica == null
-                        ? CoreSettings.MAX_HEARTBEAT_MS
-                        : CoreSettings.CLUSTER_HEARTBEAT_MS,
+                replica == null ? CoreSettings.MAX_HEARTBEAT_MS : CoreSettings.CLUSTER_HEARTBEAT_MS,
                 shares.core().heap(),
                 CoreSettings.REJECTION_LIMIT,
                 pageFile == null
@@ -211,9 +207,7 @@ public final class EponaBroker implements AutoCloseable {
     /** A single broker would deliver messages that the cluster delivers too, and make this replica diverge. */
     private void rejectNodeDirectory() throws BrokerStartException {
         Path directory = config.directory();
-        if (config.isDurable()
-                && replica == null
-                && ResyncJournalFile.isOfClusterNode(directory)) {
+        if (config.isDurable() && replica == null && ResyncJournalFile.isOfClusterNode(directory)) {
             throw new BrokerStartException(
                     Reason.DIRECTORY_NOT_USABLE,
                     "this is the directory of a cluster node; start it with cluster.members, or convert it with"
@@ -223,9 +217,8 @@ public final class EponaBroker implements AutoCloseable {
 
     /** A broker would start there without any message, as if that were the restored state. */
     private void rejectUnrestoredDirectory() throws BrokerStartException {
-        Optional<String> problem = config.isDurable()
-                ? DataDirectoryLayout.whyUnusable(config.directory())
-                : Optional.empty();
+        Optional<String> problem =
+                config.isDurable() ? DataDirectoryLayout.whyUnusable(config.directory()) : Optional.empty();
         if (problem.isPresent()) {
             throw new BrokerStartException(Reason.DIRECTORY_NOT_USABLE, problem.get());
         }
@@ -233,8 +226,7 @@ public final class EponaBroker implements AutoCloseable {
 
     private UsersAndPermissionsReloader openAccess() throws BrokerStartException {
         try {
-            return config
-                    .accessFiles()
+            return config.accessFiles()
                     .map(files -> new UsersAndPermissionsReloader(files, this::lastValidUsers, transport))
                     .orElse(null);
         } catch (IllegalArgumentException e) {

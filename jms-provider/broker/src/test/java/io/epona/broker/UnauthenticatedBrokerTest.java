@@ -14,12 +14,9 @@ class UnauthenticatedBrokerTest {
     @ValueSource(strings = {"0.0.0.0", "::", "192.0.2.1"})
     void shouldRequireOptInOnAReachableAddress(String host) {
         assertTrue(isUnintentionallyOpen(EponaBroker.builder().host(host)));
-        assertFalse(isUnintentionallyOpen(
-                EponaBroker.builder().host(host).anonymous(true)));
-        assertFalse(isUnintentionallyOpen(
-                EponaBroker.builder().host(host).users(Path.of("users.txt"))));
-        assertFalse(isUnintentionallyOpen(
-                EponaBroker.builder().host(host).withoutTcp()));
+        assertFalse(isUnintentionallyOpen(EponaBroker.builder().host(host).anonymous(true)));
+        assertFalse(isUnintentionallyOpen(EponaBroker.builder().host(host).users(Path.of("users.txt"))));
+        assertFalse(isUnintentionallyOpen(EponaBroker.builder().host(host).withoutTcp()));
         assertTrue(isUnintentionallyOpen(
                 EponaBroker.builder().host(host).withoutTcp().amqpPort(0)));
     }

@@ -31,6 +31,7 @@ import io.epona.broker.destination.delivery.DeliveryStatistics;
 import io.epona.broker.destination.delivery.DeliveryTrace;
 import io.epona.broker.destination.delivery.ExpiredMessageHandler;
 import io.epona.broker.destination.delivery.MessageDeadlineTimer;
+import io.epona.broker.destination.delivery.MessageNumberSequence;
 import io.epona.broker.destination.delivery.MessageRemover;
 import io.epona.broker.destination.delivery.QueueOverflowEvictor;
 import io.epona.broker.destination.delivery.QueuedMessageReader;
@@ -45,6 +46,7 @@ import io.epona.broker.history.retention.DestinationRetention;
 import io.epona.broker.message.collections.DeadlineHeap;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueEntryChunk;
+import io.epona.broker.message.queue.QueueMemory;
 import io.epona.broker.recovery.BrokerRecovery;
 import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.recovery.ConsistencyCheck;
@@ -52,6 +54,7 @@ import io.epona.broker.recovery.compaction.Checkpointer;
 import io.epona.broker.recovery.compaction.JournalCompactor;
 import io.epona.broker.recovery.compaction.JournalRetention;
 import io.epona.broker.recovery.integrity.DamagedMessageQuarantine;
+import io.epona.broker.recovery.integrity.JournalCorruptionScanner;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.CoreSettings;
 import io.epona.broker.security.access.AccessControl;
@@ -67,6 +70,7 @@ import io.epona.broker.session.TemporaryDestinationHandler;
 import io.epona.broker.session.XaRequestExecutor;
 import io.epona.broker.session.outbound.BrokerFrameEncoder;
 import io.epona.broker.session.outbound.ResponsesAwaitingDurability;
+import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournaledState;
 import io.epona.broker.storage.index.IndexedJournal;
 import io.epona.broker.storage.memory.HeapBudget;
@@ -83,10 +87,6 @@ import io.epona.journal.JournalOpenException;
 import io.epona.protocol.report.ReportType;
 import java.util.ArrayList;
 import java.util.List;
-import io.epona.broker.storage.effect.JournalEffectWriter;
-import io.epona.broker.destination.delivery.MessageNumberSequence;
-import io.epona.broker.message.queue.QueueMemory;
-import io.epona.broker.recovery.integrity.JournalCorruptionScanner;
 import java.util.function.Supplier;
 import org.agrona.concurrent.EpochClock;
 
@@ -198,12 +198,7 @@ final class CoreComponents {
         QueueOverflowEvictor overflow =
                 new QueueOverflowEvictor(backlogs, deadLetters, deliveries, effects, journal, loop, clock);
         BacklogIndexUpdater backlogIndexer = new BacklogIndexUpdater(
-                backlogs,
-                deliveries,
-                state.router(),
-                effects,
-                flow.throttle().heap(),
-                clock);
+                backlogs, deliveries, state.router(), effects, flow.throttle().heap(), clock);
         MessageDeadlineTimer dueMessages =
                 new MessageDeadlineTimer(deadlines, expiry, deliveries.redelivery(), deadLetters, loop, clock);
         DutyCycle cycle = new DutyCycle(
@@ -236,8 +231,8 @@ final class CoreComponents {
 
     private QueueMemoryControl queueMemoryControl() {
         HeapBudget heap = flow.throttle().heap();
-        QueueMemoryControl control = new QueueMemoryControl(
-                queueMemory, heap, new HeapUsageCounter(state, connections), loop);
+        QueueMemoryControl control =
+                new QueueMemoryControl(queueMemory, heap, new HeapUsageCounter(state, connections), loop);
         heap.setCensus(control);
         return control;
     }
@@ -281,14 +276,7 @@ final class CoreComponents {
         JournalCompactor compactor =
                 new JournalCompactor(journal, state, recorded, journalRetention, loop::nanoTime, clock);
         return new JournalMaintenance(
-                settings,
-                loop,
-                indexedJournal,
-                retention,
-                compactor,
-                checkpoints,
-                gracePeriod,
-                effects.reserve());
+                settings, loop, indexedJournal, retention, compactor, checkpoints, gracePeriod, effects.reserve());
     }
 
     /** Builds the handlers for all client and administrator requests. */
@@ -377,18 +365,11 @@ final class CoreComponents {
     private XaBranchAssociations branchAssociations() {
         XaReplayWindows windows = new XaReplayWindows(state.duplicateDetector(), effects);
         return new XaBranchAssociations(
-                settings,
-                effects,
-                flow.throttle().heap(),
-                state.branches(),
-                windows,
-                loop,
-                deliveries.redelivery());
+                settings, effects, flow.throttle().heap(), state.branches(), windows, loop, deliveries.redelivery());
     }
 
     private LargeTransactionCommitter largeCommitter(QueuedMessageReader reader) {
-        return new LargeTransactionCommitter(
-                state.large(), state.router(), reader, effects, state.references());
+        return new LargeTransactionCommitter(state.large(), state.router(), reader, effects, state.references());
     }
 
     private XaBranchCompleter branchCompleter() {
@@ -418,8 +399,7 @@ final class CoreComponents {
                 state.destinations().shards(),
                 effects,
                 loop,
-                message -> awaitingDurability.addTask(
-                        effects.lastPosition(), () -> shardConnections.relay(message)));
+                message -> awaitingDurability.addTask(effects.lastPosition(), () -> shardConnections.relay(message)));
     }
 
     private ConnectionRegistry connectionRegistry(ProducerThrottle throttle) {
