@@ -6,6 +6,8 @@ import io.epona.journal.JournalRecordView;
 import io.epona.journal.JournalSegment;
 import io.epona.journal.JournalVisitor;
 import io.epona.journal.ReadOnlyJournalInspector;
+import io.epona.protocol.row.Inline;
+import io.epona.protocol.row.Row;
 import io.epona.server.text.JsonWriter;
 import io.epona.server.text.KeyValueFormat;
 import io.epona.tools.inspect.DamagedBatchSplitter;
@@ -13,8 +15,6 @@ import io.epona.tools.inspect.JournalEffectDescriber;
 import io.epona.tools.inspect.JournalEffectDescription;
 import java.io.PrintWriter;
 import java.time.Instant;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.Set;
 
 /** Prints one line per journal record, or per message of a batch record. */
@@ -30,6 +30,20 @@ final class JournalDump implements JournalVisitor {
     private long to = Long.MAX_VALUE;
     private Set<String> types = Set.of();
     private boolean isDamaged;
+
+    /** A line of the JSON output. */
+    private record Line(
+            long position,
+            String file,
+            long offset,
+            int recordLength,
+            long timestampMs,
+            boolean endsGroup,
+            String type,
+            @Inline Row fields)
+            implements Row {}
+
+    private record Batch(long syncedPosition) implements Row {}
 
     JournalDump(
             ReadOnlyJournalInspector inspection,
@@ -63,7 +77,7 @@ final class JournalDump implements JournalVisitor {
         if (isSelected(view, type) || view.type() == MessageBatchRecord.TYPE && isInRange(view)) {
             for (JournalEffectDescription effect : describer.describe(view)) {
                 if (isSelected(view, type) || isSelected(view, effect.type())) {
-                    print(view, effect.type(), effect.fields());
+                    print(view, effect.type(), effect.row());
                 }
             }
         }
@@ -72,7 +86,7 @@ final class JournalDump implements JournalVisitor {
     @Override
     public void onBatch(JournalRecordView view, long syncedPosition) {
         if (isSelected(view, BATCH)) {
-            print(view, BATCH, Map.of("syncedPosition", syncedPosition));
+            print(view, BATCH, new Batch(syncedPosition));
         }
     }
 
@@ -84,30 +98,29 @@ final class JournalDump implements JournalVisitor {
         return view.position() >= from && view.position() < to;
     }
 
-    private void print(JournalRecordView view, String type, Map<String, Object> fields) {
+    private void print(JournalRecordView view, String type, Row fields) {
         // Not println, which would flush each line.
         out.print(isJson ? json(view, type, fields) : text(view, type, fields));
         out.print('\n');
     }
 
-    private static String text(JournalRecordView view, String type, Map<String, Object> fields) {
+    private static String text(JournalRecordView view, String type, Row fields) {
         String head = view.position() + " " + Instant.ofEpochMilli(view.timestampMs()) + " " + type;
         String more = view.endsGroup() || type.equals(BATCH) ? "" : " inGroup=true";
         return head + " " + KeyValueFormat.of(fields) + more;
     }
 
-    private String json(JournalRecordView view, String type, Map<String, Object> fields) {
+    private String json(JournalRecordView view, String type, Row fields) {
         JournalSegment segment = inspection.segmentOf(view.position());
-        Map<String, Object> line = new LinkedHashMap<>();
-        line.put("position", view.position());
-        line.put("file", segment.file());
-        line.put("offset", view.position() - segment.basePosition());
-        line.put("recordLength", view.recordLength());
-        line.put("timestampMs", view.timestampMs());
-        line.put("endsGroup", view.endsGroup());
-        line.put("type", type);
-        line.putAll(fields);
-        return JsonWriter.of(line);
+        return JsonWriter.of(new Line(
+                view.position(),
+                segment.file(),
+                view.position() - segment.basePosition(),
+                view.recordLength(),
+                view.timestampMs(),
+                view.endsGroup(),
+                type,
+                fields));
     }
 
     @Override

@@ -132,7 +132,7 @@ final class JournalVerification implements JournalVisitor, Closeable {
             return describer.describe(view);
         } catch (RuntimeException e) {
             // A damaged length or enum can make a decoder throw anything. The type may still be correct.
-            return List.of(new JournalEffectDescription(describer.typeOf(view), Map.of()));
+            return List.of(JournalEffectDescription.undecodable(describer.typeOf(view)));
         }
     }
 

@@ -76,7 +76,7 @@ final class LostJournalRecord {
                 effect.type(),
                 effect.messageNumbers(),
                 effect.queueNumbers().stream().map(content::nameOf).toList(),
-                effect.holdsMessage() ? new LostRecordRow.ContainedMessage(effect.messageHeader("messageId")) : null,
+                effect.holdsMessage() ? new LostRecordRow.ContainedMessage(effect.messageId()) : null,
                 consequence(content),
                 reappearingMessages(content));
     }

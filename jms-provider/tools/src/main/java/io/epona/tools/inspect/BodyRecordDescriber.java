@@ -6,35 +6,32 @@ import io.epona.broker.effects.BodyIndexedDecoder;
 import io.epona.broker.effects.BodyReferencedDecoder;
 import io.epona.broker.effects.Kind;
 import io.epona.broker.storage.effect.EffectHandler;
+import java.util.function.Consumer;
 
 /** Describes the effects on external bodies. */
 final class BodyRecordDescriber implements EffectHandler.Bodies {
-    private final EffectFields fields;
+    private final Consumer<EffectRow> rows;
 
-    BodyRecordDescriber(EffectFields fields) {
-        this.fields = fields;
+    BodyRecordDescriber(Consumer<EffectRow> rows) {
+        this.rows = rows;
     }
 
     @Override
     public void onBodyChunkAdded(BodyChunkAddedDecoder effect, long position) {
-        fields.put("externalBody", effect.body());
-        fields.put("index", (long) effect.index());
-        fields.put("damaged", effect.damaged() != 0);
-        fields.put("contentLength", (long) effect.contentLength());
+        rows.accept(new EffectRows.BodyChunkAdded(
+                effect.body(), effect.index(), effect.damaged() != 0, effect.contentLength()));
     }
 
     @Override
     public void onBodyReferenced(BodyReferencedDecoder effect, long position) {
-        fields.put("externalBody", effect.body());
-        fields.put("transaction", effect.transaction());
-        fields.put("number", effect.number());
-        fields.put("kind", effect.kindRaw() == Kind.QUEUE.value() ? "queue" : "topic");
-        fields.put("name", effect.name());
+        String kind = effect.kindRaw() == Kind.QUEUE.value() ? "queue" : "topic";
+        rows.accept(new EffectRows.BodyReferenced(
+                effect.body(), effect.transaction(), effect.number(), kind, effect.name()));
     }
 
     @Override
     public void onBodyDeleted(BodyDeletedDecoder effect, long position) {
-        fields.put("externalBody", effect.body());
+        rows.accept(new EffectRows.BodyDeleted(effect.body()));
     }
 
     @Override

@@ -26,25 +26,28 @@ import io.epona.broker.effects.TransactionCommittedDecoder;
 import io.epona.broker.storage.effect.ConnectionId;
 import io.epona.broker.storage.effect.DestinationOrigin;
 import io.epona.broker.storage.effect.EffectHandler;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
 
-/** Puts the fields of each effect in a log into {@link EffectFields}. Not thread-safe. */
+/** Decodes each effect in a log into an {@link EffectRow}. Not thread-safe. */
 final class EffectFieldDescriber implements EffectHandler {
-    private final EffectFields fields;
+    private final Consumer<EffectRow> rows;
     private final MessageRecordDescriber messageRecords;
     private final TransactionRecordDescriber transactions;
     private final HistoryRecordDescriber history;
     private final BodyRecordDescriber bodies;
 
-    EffectFieldDescriber(EffectFields fields, StoredMessageDescriber messages, MessageRecordDescriber messageRecords) {
-        this.fields = fields;
+    EffectFieldDescriber(
+            Consumer<EffectRow> rows, StoredMessageDescriber messages, MessageRecordDescriber messageRecords) {
+        this.rows = rows;
         this.messageRecords = messageRecords;
-        transactions = new TransactionRecordDescriber(fields, messages);
-        history = new HistoryRecordDescriber(fields, messages);
-        bodies = new BodyRecordDescriber(fields);
+        transactions = new TransactionRecordDescriber(rows, messages);
+        history = new HistoryRecordDescriber(rows, messages);
+        bodies = new BodyRecordDescriber(rows);
     }
 
     @Override
@@ -74,82 +77,83 @@ final class EffectFieldDescriber implements EffectHandler {
 
     @Override
     public void onQueuedMessages(int type, DirectBuffer buffer, int offset, long position) {
-        messageRecords.describeSingle(type, buffer, offset);
+        rows.accept(messageRecords.describeSingle(type, buffer, offset));
     }
 
     @Override
     public void onDestinationCreated(DestinationCreatedDecoder effect, long position) {
-        fields.put("destination", effect.destination());
-        fields.put("kind", effect.kind().name());
-        if (DestinationOrigin.of(effect) != DestinationOrigin.DECLARED) {
-            fields.put("origin", DestinationOrigin.of(effect).name());
-        }
-        fields.put("name", effect.name());
+        DestinationOrigin origin = DestinationOrigin.of(effect);
+        rows.accept(new EffectRows.DestinationCreated(
+                effect.destination(),
+                effect.kind().name(),
+                origin == DestinationOrigin.DECLARED ? null : origin.name(),
+                effect.name()));
     }
 
     @Override
     public void onSubscriptionCreated(SubscriptionCreatedDecoder effect, long position) {
-        fields.put("queue", effect.queue());
-        fields.put("topic", effect.topic());
-        fields.put("shared", effect.shared() == 1);
-        fields.put("noLocal", effect.noLocal() == 1);
-        fields.put("clientId", effect.clientId());
-        fields.put("name", effect.name());
-        fields.put("selector", effect.selector());
+        rows.accept(new EffectRows.SubscriptionCreated(
+                effect.queue(),
+                effect.topic(),
+                effect.shared() == 1,
+                effect.noLocal() == 1,
+                effect.clientId(),
+                effect.name(),
+                effect.selector()));
     }
 
     @Override
     public void onSubscriptionDeleted(SubscriptionDeletedDecoder effect, long position) {
-        fields.put("queue", effect.queue());
+        rows.accept(new EffectRows.SubscriptionDeleted(effect.queue()));
     }
 
     @Override
     public void onMessagesRemoved(MessagesRemovedDecoder effect, long position) {
-        fields.put("queue", effect.queue());
-        List<Long> numbers = fields.addList("numbers");
-        effect.numbers().forEach(removed -> numbers.add(removed.number()));
+        List<Long> numbers = new ArrayList<>();
+        effect.numbers().forEach(each -> numbers.add(each.number()));
+        rows.accept(new EffectRows.MessagesRemoved(effect.queue(), numbers));
     }
 
     @Override
     public void onTransactionCommitted(TransactionCommittedDecoder effect, long position) {
-        fields.putOrigin(effect.producerId(), effect.sequence());
+        rows.accept(new EffectRows.ProducerSequence(effect.producerId(), effect.sequence()));
     }
 
     @Override
     public void onSequenceRejected(SequenceRejectedDecoder effect, long position) {
-        fields.putOrigin(effect.producerId(), effect.sequence());
-        fields.put("code", (long) effect.code());
-        if (effect.earlierCount() > 0 && effect.earlierCount() != SequenceRejectedDecoder.earlierCountNullValue()) {
-            fields.put("earlierCount", (long) effect.earlierCount());
-        }
+        boolean hasEarlier =
+                effect.earlierCount() > 0 && effect.earlierCount() != SequenceRejectedDecoder.earlierCountNullValue();
+        rows.accept(new EffectRows.SequenceRejected(
+                new EffectRows.ProducerSequence(effect.producerId(), effect.sequence()),
+                effect.code(),
+                hasEarlier ? effect.earlierCount() : 0));
     }
 
     @Override
     public void onProducerForgotten(ProducerForgottenDecoder effect, long position) {
-        fields.putId("producer", effect.producerId());
+        rows.accept(new EffectRows.ProducerForgotten(EffectRows.hex(effect.producerId())));
     }
 
     @Override
     public void onConsumersAttached(ConsumersAttachedDecoder effect, long position) {
-        fields.put("connection", new ConnectionId(effect.connectionIdHigh(), effect.connectionIdLow()).toString());
-        fields.put("queue", effect.queue());
+        String connection = new ConnectionId(effect.connectionIdHigh(), effect.connectionIdLow()).toString();
+        rows.accept(new EffectRows.Consumers(connection, effect.queue()));
     }
 
     @Override
     public void onConsumersDetached(ConsumersDetachedDecoder effect, long position) {
-        fields.put("connection", new ConnectionId(effect.connectionIdHigh(), effect.connectionIdLow()).toString());
-        fields.put("queue", effect.queue());
+        String connection = new ConnectionId(effect.connectionIdHigh(), effect.connectionIdLow()).toString();
+        rows.accept(new EffectRows.Consumers(connection, effect.queue()));
     }
 
     @Override
     public void onNumbersGiven(NumbersGivenDecoder effect, long position) {
-        fields.put("lastMessage", effect.lastMessage());
-        fields.put("lastDestination", effect.lastDestination());
+        rows.accept(new EffectRows.NumbersGiven(effect.lastMessage(), effect.lastDestination()));
     }
 
     @Override
     public void onProducerAdvanced(ProducerAdvancedDecoder effect, long position) {
-        fields.putOrigin(effect.producerId(), effect.sequence());
+        rows.accept(new EffectRows.ProducerSequence(effect.producerId(), effect.sequence()));
     }
 
     @Override
@@ -159,73 +163,69 @@ final class EffectFieldDescriber implements EffectHandler {
 
     @Override
     public void onMessagesReturned(MessagesReturnedDecoder effect, long position) {
-        fields.put("queue", effect.queue());
-        List<Long> numbers = fields.addList("numbers");
-        List<Long> deliveryCounts = fields.addList("deliveryCounts");
-        List<Long> duesMs = fields.addList("duesMs");
+        List<Long> numbers = new ArrayList<>();
+        List<Long> deliveryCounts = new ArrayList<>();
+        List<Long> duesMs = new ArrayList<>();
         for (MessagesReturnedDecoder.MessagesDecoder message : effect.messages()) {
             numbers.add(message.number());
             deliveryCounts.add((long) message.deliveryCount());
             duesMs.add(message.dueMs());
         }
+        rows.accept(new EffectRows.MessagesReturned(effect.queue(), numbers, deliveryCounts, duesMs));
     }
 
     @Override
     public void onDestinationDeleted(DestinationDeletedDecoder effect, long position) {
-        fields.put("destination", effect.destination());
+        rows.accept(new EffectRows.DestinationDeleted(effect.destination()));
     }
 
     @Override
     public void onPropertiesSet(PropertiesSetDecoder effect, long position) {
-        Map<String, Object> properties = new LinkedHashMap<>();
+        Map<String, String> properties = new LinkedHashMap<>();
         effect.properties().forEach(property -> properties.put(property.key(), property.value()));
-        fields.put("destination", effect.destination());
-        fields.put("properties", properties);
+        rows.accept(new EffectRows.PropertiesSet(effect.destination(), properties));
     }
 
     @Override
     public void onScheduleCreated(ScheduleCreatedDecoder effect, long position) {
-        fields.put("schedule", effect.schedule());
         effect.properties().forEach(property -> property.sbeSkip());
-        fields.put("name", effect.name());
-        fields.put("cron", effect.cron());
-        fields.put("zone", effect.zone());
-        fields.put("destination", effect.destination());
+        rows.accept(new EffectRows.ScheduleCreated(
+                effect.schedule(), effect.name(), effect.cron(), effect.zone(), effect.destination()));
     }
 
     @Override
     public void onScheduleDeleted(ScheduleDeletedDecoder effect, long position) {
-        fields.put("schedule", effect.schedule());
+        rows.accept(new EffectRows.ScheduleDeleted(effect.schedule()));
     }
 
     @Override
     public void onShardMapSet(ShardMapSetDecoder effect, long position) {
-        fields.put("shard", effect.shard());
-        fields.put("map", effect.text());
+        rows.accept(new EffectRows.ShardMapSet(effect.shard(), effect.text()));
     }
 
     @Override
     public void onDuplicateIdsAdded(DuplicateIdsAddedDecoder effect, long position) {
-        fields.put("destination", effect.destination());
-        fields.put("start", effect.start());
-        fields.put("first", effect.first());
-        fields.put("count", (long) effect.ids().count());
+        rows.accept(new EffectRows.DuplicateIdsAdded(
+                effect.destination(),
+                effect.start(),
+                effect.first(),
+                effect.ids().count()));
     }
 
     @Override
     public void onBatchAgreed(BatchAgreedDecoder effect, long position) {
-        fields.put("term", effect.term());
-        fields.put("sequence", effect.sequence());
-        fields.put("logPosition", effect.logPosition());
-        if (effect.actingVersion() >= BatchAgreedDecoder.hashSinceVersion()) {
-            fields.putId("clusterId", effect.clusterId());
-            fields.putId("hash", effect.hash());
-        }
+        boolean hasHash = effect.actingVersion() >= BatchAgreedDecoder.hashSinceVersion();
+        rows.accept(new EffectRows.BatchAgreed(
+                effect.term(),
+                effect.sequence(),
+                effect.logPosition(),
+                hasHash ? EffectRows.hex(effect.clusterId()) : null,
+                hasHash ? EffectRows.hex(effect.hash()) : null));
     }
 
     @Override
     public void onFormatActivated(FormatActivatedDecoder effect, long position) {
-        fields.put("effectsVersion", (long) effect.effectsVersion());
+        rows.accept(new EffectRows.FormatActivated(effect.effectsVersion()));
     }
 
     @Override
@@ -235,6 +235,6 @@ final class EffectFieldDescriber implements EffectHandler {
 
     @Override
     public void onSegmentsDropped(SegmentsDroppedDecoder effect, long position) {
-        fields.put("droppedBefore", effect.position());
+        rows.accept(new EffectRows.SegmentsDropped(effect.position()));
     }
 }

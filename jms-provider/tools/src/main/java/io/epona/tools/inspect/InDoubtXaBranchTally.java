@@ -1,6 +1,9 @@
 package io.epona.tools.inspect;
 
 import io.epona.shaded.org.agrona.collections.Long2LongHashMap;
+import io.epona.tools.inspect.EffectRows.BranchCompleted;
+import io.epona.tools.inspect.EffectRows.BranchPending;
+import io.epona.tools.inspect.EffectRows.BranchPrepared;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -12,31 +15,25 @@ final class InDoubtXaBranchTally {
     private final Map<Long, List<Long>> largeByBranch = new HashMap<>();
     private final Map<String, Long> branchByXid = new HashMap<>();
 
-    /** Counts a record with a branch's sends or acknowledgements. */
-    void addWork(JournalEffectDescription effect, int recordLength) {
-        add(effect.number("branch"), recordLength);
+    void addLarge(BranchPending effect, int recordLength) {
+        add(effect.branch(), recordLength);
+        largeByBranch.computeIfAbsent(effect.branch(), key -> new ArrayList<>()).add(effect.transaction());
     }
 
-    void addLarge(JournalEffectDescription effect, int recordLength) {
-        addWork(effect, recordLength);
-        largeByBranch
-                .computeIfAbsent(effect.number("branch"), key -> new ArrayList<>())
-                .add(effect.number("transaction"));
+    void prepare(BranchPrepared effect, int recordLength) {
+        add(effect.branch(), recordLength);
+        branchByXid.put(effect.xid(), effect.branch());
     }
 
-    void prepare(JournalEffectDescription effect, int recordLength) {
-        addWork(effect, recordLength);
-        branchByXid.put(effect.text("xid"), effect.number("branch"));
-    }
-
-    void complete(JournalEffectDescription effect) {
-        Long branch = branchByXid.remove(effect.text("xid"));
+    void complete(BranchCompleted effect) {
+        Long branch = branchByXid.remove(effect.xid());
         if (branch != null) {
             forget(branch);
         }
     }
 
-    private void add(long branch, int recordLength) {
+    /** Counts a record of a branch. */
+    void add(long branch, int recordLength) {
         if (branchByXid.containsValue(branch)) {
             // This is the first record of the copy that compaction wrote of the branch.
             branchByXid.values().remove(branch);

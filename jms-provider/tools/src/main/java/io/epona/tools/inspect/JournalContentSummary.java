@@ -1,9 +1,25 @@
 package io.epona.tools.inspect;
 
 import io.epona.broker.message.queue.QueueMemory;
-import io.epona.broker.storage.effect.EffectType;
 import io.epona.journal.JournalRecordView;
 import io.epona.shaded.org.agrona.collections.Long2ObjectHashMap;
+import io.epona.tools.inspect.EffectRows.BranchAcknowledged;
+import io.epona.tools.inspect.EffectRows.BranchCompleted;
+import io.epona.tools.inspect.EffectRows.BranchPending;
+import io.epona.tools.inspect.EffectRows.BranchPrepared;
+import io.epona.tools.inspect.EffectRows.BranchSent;
+import io.epona.tools.inspect.EffectRows.DestinationCreated;
+import io.epona.tools.inspect.EffectRows.DestinationDeleted;
+import io.epona.tools.inspect.EffectRows.MessagesRemoved;
+import io.epona.tools.inspect.EffectRows.MessagesReturned;
+import io.epona.tools.inspect.EffectRows.PendingAdded;
+import io.epona.tools.inspect.EffectRows.PendingCommitted;
+import io.epona.tools.inspect.EffectRows.ProducerForgotten;
+import io.epona.tools.inspect.EffectRows.ProducerSequence;
+import io.epona.tools.inspect.EffectRows.QueuedMessage;
+import io.epona.tools.inspect.EffectRows.SequenceRejected;
+import io.epona.tools.inspect.EffectRows.SubscriptionCreated;
+import io.epona.tools.inspect.EffectRows.SubscriptionDeleted;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -79,23 +95,26 @@ public final class JournalContentSummary implements AutoCloseable {
     }
 
     private Runnable changeFor(JournalEffectDescription effect, long position, int recordLength) {
+        EffectRow row = effect.row();
         return switch (effect.effectType()) {
-            case DESTINATION_CREATED -> () -> addDestination(effect);
-            case SUBSCRIPTION_CREATED -> () -> queue(effect.number("queue")).nameSubscription(effect);
-            case SUBSCRIPTION_DELETED -> () -> deleteQueue(effect.number("queue"));
-            case DESTINATION_DELETED -> () -> deleteDestination(effect.number("destination"));
-            case MESSAGE_ADDED, MESSAGE_RELOCATED -> () -> addMessage(effect, position, recordLength);
-            case PENDING_ADDED -> () -> addPending(effect, position, recordLength);
-            case PENDING_COMMITTED -> () -> commit(effect);
-            case MESSAGES_REMOVED -> () -> removeMessages(effect);
-            case MESSAGES_RETURNED -> () -> countDeliveries(effect);
-            case TRANSACTION_COMMITTED, SEQUENCE_REJECTED, PRODUCER_ADVANCED ->
-                () -> producers.add(effect.text("producer"));
-            case PRODUCER_FORGOTTEN -> () -> producers.remove(effect.text("producer"));
-            case BRANCH_SENT, BRANCH_ACKNOWLEDGED -> () -> branches.addWork(effect, recordLength);
-            case BRANCH_PENDING -> () -> branches.addLarge(effect, recordLength);
-            case BRANCH_PREPARED -> () -> branches.prepare(effect, recordLength);
-            case BRANCH_COMPLETED -> () -> branches.complete(effect);
+            case DESTINATION_CREATED -> () -> addDestination((DestinationCreated) row);
+            case SUBSCRIPTION_CREATED -> () -> addSubscription((SubscriptionCreated) row);
+            case SUBSCRIPTION_DELETED -> () -> deleteQueue(((SubscriptionDeleted) row).queue());
+            case DESTINATION_DELETED -> () -> deleteDestination(((DestinationDeleted) row).destination());
+            case MESSAGE_ADDED, MESSAGE_RELOCATED -> () -> addMessage((QueuedMessage) row, position, recordLength);
+            case PENDING_ADDED -> () -> addPending((PendingAdded) row, position, recordLength);
+            case PENDING_COMMITTED -> () -> commit((PendingCommitted) row);
+            case MESSAGES_REMOVED -> () -> removeMessages((MessagesRemoved) row);
+            case MESSAGES_RETURNED -> () -> countDeliveries((MessagesReturned) row);
+            case TRANSACTION_COMMITTED, PRODUCER_ADVANCED -> () -> producers.add(((ProducerSequence) row).producer());
+            case SEQUENCE_REJECTED ->
+                () -> producers.add(((SequenceRejected) row).origin().producer());
+            case PRODUCER_FORGOTTEN -> () -> producers.remove(((ProducerForgotten) row).producer());
+            case BRANCH_SENT -> () -> branches.add(((BranchSent) row).branch(), recordLength);
+            case BRANCH_ACKNOWLEDGED -> () -> branches.add(((BranchAcknowledged) row).branch(), recordLength);
+            case BRANCH_PENDING -> () -> branches.addLarge((BranchPending) row, recordLength);
+            case BRANCH_PREPARED -> () -> branches.prepare((BranchPrepared) row, recordLength);
+            case BRANCH_COMPLETED -> () -> branches.complete((BranchCompleted) row);
             // A batch is described as the effects that it stands for, and the others are not in a log.
             case MESSAGE_BATCH, MESSAGES_INDEXED, PENDING_INDEXED, HISTORY_INDEXED, BODY_INDEXED, BATCH_LINKED ->
                 NO_CHANGE;
@@ -129,19 +148,23 @@ public final class JournalContentSummary implements AutoCloseable {
         }
     }
 
-    private void addPending(JournalEffectDescription effect, long position, int recordLength) {
+    private void addPending(PendingAdded effect, long position, int recordLength) {
         if (!effect.isSpilled()) {
             largeTransactions.add(effect, position, recordLength);
         }
     }
 
-    private void addDestination(JournalEffectDescription effect) {
-        long number = effect.number("destination");
-        if ("QUEUE".equals(effect.text("kind"))) {
-            queue(number).nameQueue(effect.text("name"));
+    private void addDestination(DestinationCreated effect) {
+        long number = effect.destination();
+        if ("QUEUE".equals(effect.kind())) {
+            queue(number).nameQueue(effect.name());
         } else {
-            topics.put(number, effect.text("name"));
+            topics.put(number, effect.name());
         }
+    }
+
+    private void addSubscription(SubscriptionCreated effect) {
+        queue(effect.queue()).nameSubscription(effect);
     }
 
     private QueueContentSummary queue(long number) {
@@ -156,42 +179,48 @@ public final class JournalContentSummary implements AutoCloseable {
         }
     }
 
-    private void addMessage(JournalEffectDescription effect, long position, int recordLength) {
-        if (effect.fields().containsKey("producer") && effect.number("sequence") != 0) {
-            producers.add(effect.text("producer"));
+    private void addMessage(QueuedMessage effect, long position, int recordLength) {
+        boolean isAdded = effect.origin() != null;
+        if (isAdded && effect.origin().sequence() != 0) {
+            producers.add(effect.origin().producer());
         }
-        long number = effect.number("number");
         if (effect.isSpilled()) {
-            spilledCount += effect.effectType() == EffectType.MESSAGE_ADDED ? 1 : 0;
+            spilledCount += isAdded ? 1 : 0;
             return;
         }
-        addMessage(number, position, recordLength, effect, effect.queueNumbers());
+        StoredMessageRow sent = effect.message() instanceof StoredMessageRow decoded ? decoded : null;
+        addMessage(effect.number(), position, recordLength, sent, effect.targets(), effect.deliveryCounts());
     }
 
-    private void commit(JournalEffectDescription effect) {
-        List<Long> destinations = effect.numbers("destinations");
-        List<Long> targets = effect.queueNumbers();
+    private void commit(PendingCommitted effect) {
+        List<Long> destinations = effect.destinations();
+        List<Long> targets = effect.targets();
         Map<Long, List<Long>> routes = new HashMap<>();
         for (int i = 0; i < destinations.size(); i++) {
             routes.computeIfAbsent(destinations.get(i), key -> new ArrayList<>())
                     .add(targets.get(i));
         }
-        long shift = effect.number("shift");
+        long shift = effect.shift();
         routes.forEach((destination, receivers) -> {
-            LargeTransactionTally.Sends sends = largeTransactions.take(effect.number("transaction"), destination);
+            LargeTransactionTally.Sends sends = largeTransactions.take(effect.transaction(), destination);
             if (sends != null) {
                 PagedMessageIndex.forEach(
                         List.of(sends.byOrdinal()),
                         (ordinal, position, length) ->
-                                addMessage(shift + ordinal, position, length, sends.first(), receivers));
+                                addMessage(shift + ordinal, position, length, sends.first(), receivers, null));
                 sends.byOrdinal().discard();
             }
         });
     }
 
-    /** As in recovery, a copy leaves the message in the queues that it does not list: that of a seek lists only one. */
-    private void addMessage(long number, long position, int length, JournalEffectDescription sent, List<Long> targets) {
-        List<Long> counts = sent.deliveryCounts();
+    /**
+     * As in recovery, a copy leaves the message in the queues that it does not list: that of a seek lists only one.
+     *
+     * @param sent null if the message cannot be decoded
+     * @param counts the delivery count in each target; null for a new message
+     */
+    private void addMessage(
+            long number, long position, int length, StoredMessageRow sent, List<Long> targets, List<Long> counts) {
         for (int i = 0; i < targets.size(); i++) {
             // Queue numbers are never reused, so a deleted queue stays deleted.
             if (!deleted.containsKey(targets.get(i))) {
@@ -200,24 +229,24 @@ public final class JournalContentSummary implements AutoCloseable {
                         number,
                         position,
                         length,
-                        counts.isEmpty() ? 0 : counts.get(i).intValue());
-                if (!queue.isNamed()) {
+                        counts == null ? 0 : counts.get(i).intValue());
+                if (!queue.isNamed() && sent != null) {
                     queue.nameByMessage(sent);
                 }
             }
         }
     }
 
-    private void removeMessages(JournalEffectDescription effect) {
-        QueueContentSummary queue = queues.get(effect.number("queue"));
+    private void removeMessages(MessagesRemoved effect) {
+        QueueContentSummary queue = queues.get(effect.queue());
         if (queue != null) {
-            effect.messageNumbers().forEach(queue::remove);
+            effect.numbers().forEach(queue::remove);
         }
     }
 
-    private void countDeliveries(JournalEffectDescription effect) {
-        QueueContentSummary queue = queues.get(effect.number("queue"));
-        List<Long> numbers = effect.messageNumbers();
+    private void countDeliveries(MessagesReturned effect) {
+        QueueContentSummary queue = queues.get(effect.queue());
+        List<Long> numbers = effect.numbers();
         List<Long> counts = effect.deliveryCounts();
         for (int i = 0; queue != null && i < numbers.size(); i++) {
             queue.live().setDeliveryCount(numbers.get(i), counts.get(i).intValue());

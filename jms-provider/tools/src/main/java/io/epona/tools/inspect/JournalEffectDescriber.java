@@ -6,19 +6,19 @@ import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.journal.JournalRecordView;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 
 /** Decodes effect records into descriptions. Not thread-safe. */
 public final class JournalEffectDescriber {
-    private final EffectFields fields = new EffectFields();
     private final MessageRecordDescriber messageRecords;
     private final EffectReader reader;
+    /** The result of the last read. */
+    private EffectRow row;
 
     /** @param withBodies whether descriptions of messages contain their bodies */
     public JournalEffectDescriber(boolean withBodies) {
         StoredMessageDescriber messages = new StoredMessageDescriber(withBodies);
-        messageRecords = new MessageRecordDescriber(fields, messages);
-        reader = new EffectReader(new EffectFieldDescriber(fields, messages, messageRecords));
+        messageRecords = new MessageRecordDescriber(messages);
+        reader = new EffectReader(new EffectFieldDescriber(decoded -> row = decoded, messages, messageRecords));
     }
 
     /** The names of all effects that a log may contain, in the order of their numbers. */
@@ -55,15 +55,13 @@ public final class JournalEffectDescriber {
         if (type == EffectType.MESSAGE_BATCH) {
             return messageRecords.describeBatch(view);
         }
-        Map<String, Object> values = fields.start();
         // A newer version only appends fields, so the known ones are shown, except for a batch.
         EffectType layout = typeInLog(view.type());
         if (layout == null || layout == EffectType.MESSAGE_BATCH) {
-            fields.put("recordType", (long) view.type());
-            fields.put("length", (long) view.length());
+            row = new EffectRows.Unknown(view.type(), view.length());
         } else {
             reader.read(layout, view.buffer(), view.offset(), view.position());
         }
-        return List.of(new JournalEffectDescription(type, values));
+        return List.of(new JournalEffectDescription(type, row));
     }
 }

@@ -2,16 +2,18 @@ package io.epona.tools.inspect;
 
 import io.epona.broker.storage.effect.EffectType;
 import java.util.List;
-import java.util.Map;
 
 /**
- * A decoded effect as names and values.
+ * A decoded effect.
  *
  * @param effectType null for an effect of a newer version
- * @param fields in schema order; a value is a {@code Long}, {@code Boolean}, {@code String}, a list of {@code Long}, or
- *     a nested map
  */
-public record JournalEffectDescription(EffectType effectType, Map<String, Object> fields) {
+public record JournalEffectDescription(EffectType effectType, EffectRow row) {
+    /** Describes a damaged record whose fields cannot be decoded. */
+    public static JournalEffectDescription undecodable(EffectType type) {
+        return new JournalEffectDescription(type, new EffectRows.Undecodable());
+    }
+
     /** The effect's name in the schema, or {@code Unknown}. */
     public String type() {
         return nameOf(effectType);
@@ -21,59 +23,25 @@ public record JournalEffectDescription(EffectType effectType, Map<String, Object
         return type == null ? "Unknown" : type.schemaName();
     }
 
-    /** @throws ClassCastException if the field is not a number */
-    long number(String field) {
-        return (Long) fields.get(field);
-    }
-
-    String text(String field) {
-        return (String) fields.get(field);
-    }
-
-    /** Whether the field exists and is true. */
-    boolean isTrue(String field) {
-        return Boolean.TRUE.equals(fields.get(field));
-    }
-
-    /** Whether the effect contains a message, new or relocated. */
+    /** Whether the effect contains a queued message, new or relocated. */
     public boolean holdsMessage() {
-        return fields.containsKey("message") && fields.containsKey("number");
+        return row instanceof EffectRows.QueuedMessage;
     }
 
-    /** A header of the effect's message, null if there is no message or no such header. */
-    public String messageHeader(String field) {
-        return fields.get("message") instanceof Map<?, ?> message && message.get(field) instanceof String text
-                ? text
+    /** The id of that message; null if there is none, or the message cannot be decoded. */
+    public String messageId() {
+        return row instanceof EffectRows.QueuedMessage queued && queued.message() instanceof StoredMessageRow message
+                ? message.messageId()
                 : null;
     }
 
-    /** Whether the effect spills a message that recovery skips. */
-    boolean isSpilled() {
-        return isTrue("spilled");
-    }
-
-    /**
-     * The delivery counts, one for each of {@link #queueNumbers()} or of {@link #messageNumbers()}; empty if the effect
-     * has none.
-     */
-    List<Long> deliveryCounts() {
-        return numbers("deliveryCounts");
-    }
-
-    /** The numbers of the messages that the effect refers to, possibly none. */
+    /** See {@link EffectRow#messageNumbers}. */
     public List<Long> messageNumbers() {
-        return fields.containsKey("number") ? List.of(number("number")) : numbers("numbers");
+        return row.messageNumbers();
     }
 
-    /** The numbers of the queues and subscriptions that the effect refers to, possibly none. */
+    /** See {@link EffectRow#queueNumbers}. */
     public List<Long> queueNumbers() {
-        return fields.containsKey("queue") ? List.of(number("queue")) : numbers("targets");
-    }
-
-    /** The numbers in a field, none if there is no such field. */
-    List<Long> numbers(String field) {
-        return fields.get(field) instanceof List<?> list
-                ? list.stream().map(Long.class::cast).toList()
-                : List.of();
+        return row.queueNumbers();
     }
 }

@@ -1,6 +1,7 @@
 package io.epona.tools.inspect;
 
 import io.epona.broker.message.queue.QueueMemory;
+import io.epona.tools.inspect.EffectRows.PendingAdded;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -13,22 +14,23 @@ final class LargeTransactionTally {
     /**
      * The sends of a transaction to one destination.
      *
-     * @param first the effect of one message, which names the destination
+     * @param first one message, which names the destination
      * @param byOrdinal all messages, by their ordinal within the transaction
      */
-    record Sends(JournalEffectDescription first, PagedMessageIndex byOrdinal) {}
+    record Sends(StoredMessageRow first, PagedMessageIndex byOrdinal) {}
 
     LargeTransactionTally(QueueMemory memory) {
         this.memory = memory;
     }
 
     /** Adds a message, or updates its position after relocation. */
-    void add(JournalEffectDescription effect, long position, int recordLength) {
+    void add(PendingAdded effect, long position, int recordLength) {
         byTransaction
-                .computeIfAbsent(effect.number("transaction"), key -> new HashMap<>())
-                .computeIfAbsent(effect.number("destination"), key -> new Sends(effect, new PagedMessageIndex(memory)))
+                .computeIfAbsent(effect.transaction(), key -> new HashMap<>())
+                .computeIfAbsent(
+                        effect.destination(), key -> new Sends(effect.message(), new PagedMessageIndex(memory)))
                 .byOrdinal()
-                .put(effect.number("place"), position, recordLength, 0);
+                .put(effect.ordinal(), position, recordLength, 0);
     }
 
     /** Removes and returns what a committed transaction sent to a destination; null if that is nothing. */

@@ -6,28 +6,26 @@ import io.epona.broker.storage.effect.JournalMessageRecord;
 import io.epona.broker.storage.effect.MessageTargets;
 import io.epona.journal.JournalRecordView;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.row.Row;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
 
 /** Describes the records with queued messages, as one effect per message. Not thread-safe. */
 final class MessageRecordDescriber {
     private final JournalMessageRecord record = new JournalMessageRecord();
     private final EncodedMessage message = new EncodedMessage();
-    private final EffectFields fields;
     private final StoredMessageDescriber messages;
 
-    MessageRecordDescriber(EffectFields fields, StoredMessageDescriber messages) {
-        this.fields = fields;
+    MessageRecordDescriber(StoredMessageDescriber messages) {
         this.messages = messages;
     }
 
-    /** Puts the fields of a record that is not a batch. */
-    void describeSingle(int type, DirectBuffer buffer, int offset) {
+    /** Describes a record that is not a batch. */
+    EffectRow describeSingle(int type, DirectBuffer buffer, int offset) {
         record.wrap(type, buffer, offset);
-        putQueued(0);
-        fields.put("message", messages.describe(record.stored()));
+        return queued(0, null, () -> messages.describe(record.stored()));
     }
 
     /** The effects that a batch stands for. */
@@ -36,42 +34,43 @@ final class MessageRecordDescriber {
         EffectType type = record.isRelocated() ? EffectType.MESSAGE_RELOCATED : EffectType.MESSAGE_ADDED;
         List<JournalEffectDescription> effects = new ArrayList<>();
         for (long index = 0; index < record.count(); index++) {
-            effects.add(new JournalEffectDescription(type, fields.start()));
-            putQueued(record.isRelocated() ? sentDueMs(view) : 0);
-            fields.put("batchIndex", index);
-            fields.put("message", describeBatched());
+            long sentDueMs = record.isRelocated() ? sentDueMs(view) : 0;
+            effects.add(new JournalEffectDescription(type, queued(sentDueMs, index, this::describeBatched)));
             record.next();
         }
         return effects;
     }
 
-    private void putQueued(long sentDueMs) {
-        fields.put("number", record.number());
-        if (!record.isRelocated()) {
-            fields.putOrigin(record.producerId(), record.sequence());
-        }
-        fields.put("spilled", record.isSpilled());
+    private EffectRow queued(long sentDueMs, Long batchIndex, Supplier<Row> content) {
+        boolean isRelocated = record.isRelocated();
         MessageTargets targets = record.targets();
-        List<Long> queues = fields.addList("targets");
+        List<Long> queues = new ArrayList<>();
+        List<Long> deliveryCounts = isRelocated ? new ArrayList<>() : null;
+        List<Long> duesMs = isRelocated ? new ArrayList<>() : null;
         for (int i = 0; i < targets.count(); i++) {
             queues.add(Integer.toUnsignedLong(targets.queue(i)));
-        }
-        if (record.isRelocated()) {
-            List<Long> deliveryCounts = fields.addList("deliveryCounts");
-            List<Long> duesMs = fields.addList("duesMs");
-            for (int i = 0; i < targets.count(); i++) {
+            if (isRelocated) {
                 deliveryCounts.add((long) targets.deliveryCount(i));
                 duesMs.add(targets.dueMs(i, sentDueMs));
             }
         }
+        return new EffectRows.QueuedMessage(
+                record.number(),
+                isRelocated ? null : new EffectRows.ProducerSequence(record.producerId(), record.sequence()),
+                record.isSpilled(),
+                queues,
+                deliveryCounts,
+                duesMs,
+                batchIndex,
+                content.get());
     }
 
     /** A damaged message still has a number and queues, which a report of the damage needs. */
-    private Map<String, Object> describeBatched() {
+    private Row describeBatched() {
         try {
             return messages.describe(record.stored());
         } catch (RuntimeException e) {
-            return Map.of("error", "message cannot be decoded");
+            return new EffectRows.UndecodableMessage("message cannot be decoded");
         }
     }
 

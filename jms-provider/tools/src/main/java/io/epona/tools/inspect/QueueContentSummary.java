@@ -1,6 +1,7 @@
 package io.epona.tools.inspect;
 
 import io.epona.broker.message.queue.QueueMemory;
+import io.epona.tools.inspect.EffectRows.SubscriptionCreated;
 import java.util.List;
 import java.util.stream.LongStream;
 
@@ -30,20 +31,20 @@ public final class QueueContentSummary {
         name = newName;
     }
 
-    void nameSubscription(JournalEffectDescription effect) {
-        clientId = effect.text("clientId");
-        name = effect.text("name");
-        topic = effect.number("topic");
-        selector = effect.text("selector");
-        isShared = effect.isTrue("shared");
-        isNoLocal = effect.isTrue("noLocal");
+    void nameSubscription(SubscriptionCreated effect) {
+        clientId = effect.clientId();
+        name = effect.name();
+        topic = effect.topic();
+        selector = effect.selector();
+        isShared = effect.isShared();
+        isNoLocal = effect.isNoLocal();
     }
 
     /** Notes the destination of one of its messages, as a fallback for its name. */
-    void nameByMessage(JournalEffectDescription effect) {
+    void nameByMessage(StoredMessageRow message) {
         if (namedByMessage == null) {
-            namedByMessage = effect.messageHeader("destination");
-            isQueueByMessage = "QUEUE".equals(effect.messageHeader("destinationKind"));
+            namedByMessage = message.destination();
+            isQueueByMessage = "QUEUE".equals(message.destinationKind());
         }
     }
 

@@ -9,8 +9,6 @@ import io.epona.protocol.text.Utf8;
 import io.epona.protocol.wire.BodyKind;
 import io.epona.protocol.wire.DestinationKind;
 import java.util.Base64;
-import java.util.LinkedHashMap;
-import java.util.Map;
 
 /** Describes a stored message: its headers, and the kind and size of its body. */
 final class StoredMessageDescriber {
@@ -20,48 +18,48 @@ final class StoredMessageDescriber {
         this.withBodies = withBodies;
     }
 
-    Map<String, Object> describe(StoredMessage stored) {
+    StoredMessageRow describe(StoredMessage stored) {
         EncodedMessage message = stored.decode();
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put(
-                "destinationKind",
-                DestinationKind.get((short) message.destinationKind()).name());
-        fields.put("persistent", message.isPersistent());
-        fields.put("priority", (long) message.priority());
-        NumericHeader.putAll(message, NumericHeader::dumpName, fields);
-        fields.put("destination", message.text(MessagePart.DESTINATION));
-        putIf(message.has(MessagePart.MESSAGE_ID), fields, "messageId", message.text(MessagePart.MESSAGE_ID));
+        StoredMessageRow.Times times = new StoredMessageRow.Times(
+                message.hasTimestamp() || message.timestampMs() != 0 ? message.timestampMs() : null,
+                message.expirationMs(),
+                message.deliveryTimeMs());
         String correlationId = text(message.bytes(MessagePart.CORRELATION_ID), !message.isCorrelationIdBytes());
-        putIf(message.has(MessagePart.CORRELATION_ID), fields, "correlationId", correlationId);
-        putIf(message.has(MessagePart.TYPE), fields, "type", message.text(MessagePart.TYPE));
-        putIf(message.has(MessagePart.REPLY_TO), fields, "replyTo", message.text(MessagePart.REPLY_TO));
-        fields.put("propertiesLength", (long) message.length(MessagePart.PROPERTIES));
-        fields.put("bodyKind", BodyKind.get((short) message.bodyKind()).name());
+        return new StoredMessageRow(
+                DestinationKind.get((short) message.destinationKind()).name(),
+                message.isPersistent(),
+                message.priority(),
+                times,
+                message.text(MessagePart.DESTINATION),
+                header(message, MessagePart.MESSAGE_ID),
+                message.has(MessagePart.CORRELATION_ID) ? correlationId : null,
+                header(message, MessagePart.TYPE),
+                header(message, MessagePart.REPLY_TO),
+                message.length(MessagePart.PROPERTIES),
+                body(stored, message));
+    }
+
+    private StoredMessageRow.Body body(StoredMessage stored, EncodedMessage message) {
         ExternalBody external = stored.externalBody();
         int storedLength = external == null ? message.length(MessagePart.BODY) : external.length();
         int plainLength = message.isCompressed()
                 ? CompressedBody.declaredLength(message.buffer(), message.offset(MessagePart.BODY), storedLength)
                 : storedLength;
-        fields.put("bodyLength", (long) plainLength);
-        putIf(message.isCompressed(), fields, "compressedLength", (long) storedLength);
-        fields.put("length", (long) stored.size());
-        if (external != null) {
-            fields.put("externalBody", external.id());
-        } else if (withBodies && message.has(MessagePart.BODY)) {
-            byte[] body = message.plainBody();
-            if (body == null) {
-                fields.put("malformedBody", text(message.bytes(MessagePart.BODY), false));
-            } else {
-                fields.put("body", text(body, message.bodyKind() == BodyKind.TEXT.value()));
-            }
-        }
-        return fields;
+        boolean isShown = withBodies && external == null && message.has(MessagePart.BODY);
+        byte[] plain = isShown ? message.plainBody() : null;
+        return new StoredMessageRow.Body(
+                BodyKind.get((short) message.bodyKind()).name(),
+                plainLength,
+                message.isCompressed() ? storedLength : null,
+                stored.size(),
+                external == null ? null : external.id(),
+                isShown && plain == null ? text(message.bytes(MessagePart.BODY), false) : null,
+                plain == null ? null : text(plain, message.bodyKind() == BodyKind.TEXT.value()));
     }
 
-    private static void putIf(boolean isPresent, Map<String, Object> fields, String name, Object value) {
-        if (isPresent) {
-            fields.put(name, value);
-        }
+    private static String header(EncodedMessage message, MessagePart part) {
+        String text = message.text(part);
+        return message.has(part) ? text : null;
     }
 
     private static String text(byte[] bytes, boolean isText) {

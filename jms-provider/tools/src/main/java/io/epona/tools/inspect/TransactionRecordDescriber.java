@@ -15,29 +15,30 @@ import io.epona.broker.storage.effect.JournalMessageRecord;
 import io.epona.broker.storage.effect.StoredXid;
 import io.epona.protocol.shard.ShardSets;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
+import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
 
 /** Describes the effects of XA branches and large transactions. */
 final class TransactionRecordDescriber implements EffectHandler.Branches, EffectHandler.LargeTransactions {
     private final JournalMessageRecord record = new JournalMessageRecord();
-    private final EffectFields fields;
+    private final Consumer<EffectRow> rows;
     private final StoredMessageDescriber messages;
 
-    TransactionRecordDescriber(EffectFields fields, StoredMessageDescriber messages) {
-        this.fields = fields;
+    TransactionRecordDescriber(Consumer<EffectRow> rows, StoredMessageDescriber messages) {
+        this.rows = rows;
         this.messages = messages;
     }
 
     @Override
     public void onPendingAdded(int type, DirectBuffer buffer, int offset, long position) {
         record.wrap(type, buffer, offset);
-        fields.put("transaction", record.transaction());
-        fields.put("place", record.number());
-        fields.put("destination", Integer.toUnsignedLong(record.destination()));
-        fields.put("spilled", record.isSpilled());
-        fields.put("message", messages.describe(record.stored()));
+        rows.accept(new EffectRows.PendingAdded(
+                record.transaction(),
+                record.number(),
+                Integer.toUnsignedLong(record.destination()),
+                record.isSpilled(),
+                messages.describe(record.stored())));
     }
 
     @Override
@@ -47,68 +48,60 @@ final class TransactionRecordDescriber implements EffectHandler.Branches, Effect
 
     @Override
     public void onPendingCommitted(PendingCommittedDecoder effect, long position) {
-        fields.put("transaction", effect.transaction());
-        fields.put("shift", effect.shift());
-        List<Long> destinations = fields.addList("destinations");
-        List<Long> targets = fields.addList("targets");
+        List<Long> destinations = new ArrayList<>();
+        List<Long> targets = new ArrayList<>();
         for (PendingCommittedDecoder.RoutesDecoder route : effect.routes()) {
             destinations.add(route.destination());
             targets.add(route.queue());
         }
+        rows.accept(new EffectRows.PendingCommitted(effect.transaction(), effect.shift(), destinations, targets));
     }
 
     @Override
     public void onBranchSent(BranchSentDecoder effect, long position) {
-        fields.put("branch", effect.branch());
         int start = effect.limit() + BranchSentDecoder.messageHeaderLength();
-        fields.put("message", messages.describe(new StoredMessage(effect.buffer(), start, effect.messageLength())));
+        StoredMessage message = new StoredMessage(effect.buffer(), start, effect.messageLength());
+        rows.accept(new EffectRows.BranchSent(effect.branch(), messages.describe(message)));
     }
 
     @Override
     public void onBranchAcknowledged(BranchAcknowledgedDecoder effect, long position) {
-        fields.put("branch", effect.branch());
-        fields.put("queue", effect.queue());
-        List<Long> numbers = fields.addList("numbers");
-        effect.numbers().forEach(locked -> numbers.add(locked.number()));
+        List<Long> numbers = new ArrayList<>();
+        effect.numbers().forEach(each -> numbers.add(each.number()));
+        rows.accept(new EffectRows.BranchAcknowledged(effect.branch(), effect.queue(), numbers));
     }
 
     @Override
     public void onBranchPrepared(BranchPreparedDecoder effect, long position) {
-        fields.put("branch", effect.branch());
-        fields.put("startedMs", effect.startedMs());
-        fields.put("preparedMs", effect.preparedMs());
-        fields.put("connection", new ConnectionId(effect.connectionIdHigh(), effect.connectionIdLow()).toString());
         List<String> producers = new ArrayList<>();
-        effect.producers().forEach(each -> producers.add(HexFormat.of().toHexDigits(each.producerId())));
-        fields.put("xid", StoredXid.read(effect).toString());
-        fields.put("clientId", effect.clientId());
-        fields.put("producers", String.join(" ", producers));
-        addShards(effect.shards());
+        effect.producers().forEach(each -> producers.add(EffectRows.hex(each.producerId())));
+        rows.accept(new EffectRows.BranchPrepared(
+                effect.branch(),
+                effect.startedMs(),
+                effect.preparedMs(),
+                new ConnectionId(effect.connectionIdHigh(), effect.connectionIdLow()).toString(),
+                StoredXid.read(effect).toString(),
+                effect.clientId(),
+                String.join(" ", producers),
+                ShardSets.list(effect.shards())));
     }
 
     @Override
     public void onBranchCompleted(BranchCompletedDecoder effect, long position) {
-        fields.put("xid", StoredXid.read(effect).toString());
-        fields.put("outcome", effect.outcome().name());
-        fields.put("completedMs", effect.completedMs());
-        addShards(effect.shards());
+        rows.accept(new EffectRows.BranchCompleted(
+                StoredXid.read(effect).toString(),
+                effect.outcome().name(),
+                effect.completedMs(),
+                ShardSets.list(effect.shards())));
     }
 
     @Override
     public void onBranchForgotten(BranchForgottenDecoder effect, long position) {
-        fields.put("xid", StoredXid.read(effect).toString());
+        rows.accept(new EffectRows.BranchForgotten(StoredXid.read(effect).toString()));
     }
 
     @Override
     public void onBranchPending(BranchPendingDecoder effect, long position) {
-        fields.put("branch", effect.branch());
-        fields.put("transaction", effect.transaction());
-    }
-
-    private void addShards(int shards) {
-        if (shards != 0) {
-            List<Long> numbers = fields.addList("shards");
-            ShardSets.list(shards).forEach(shard -> numbers.add((long) shard));
-        }
+        rows.accept(new EffectRows.BranchPending(effect.branch(), effect.transaction()));
     }
 }

@@ -13,7 +13,6 @@ import io.epona.protocol.wire.DestinationKind;
 import io.epona.protocol.wire.MessageEncoder;
 import io.epona.protocol.wire.MessageFlagsEncoder;
 import io.epona.protocol.wire.MessageHeaderEncoder;
-import io.epona.tools.inspect.NumericHeader;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -131,9 +130,9 @@ public final class MessageImportEncoder {
                 .bodyKind(kind)
                 .destinationKind(kindOf(sentTo))
                 .replyToKind(kindOf(replyTo));
-        for (NumericHeader header : NumericHeader.values()) {
-            header.encode(encoder, fields.number(header.exportName(), 0));
-        }
+        encoder.timestampMs(fields.number("timestamp", 0))
+                .expirationMs(fields.number("expiration", 0))
+                .deliveryTimeMs(fields.number("deliveryTime", 0));
         if (kind == BodyKind.NULL_VAL) {
             buffer.putByte(Protocol.HEADER_LENGTH + MessageEncoder.bodyKindEncodingOffset(), (byte)
                     Integer.parseInt(kindName));

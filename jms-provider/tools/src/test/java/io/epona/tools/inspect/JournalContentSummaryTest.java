@@ -5,9 +5,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.epona.broker.storage.effect.EffectType;
-import java.util.HashMap;
+import io.epona.tools.inspect.EffectRows.DestinationCreated;
+import io.epona.tools.inspect.EffectRows.DestinationDeleted;
+import io.epona.tools.inspect.EffectRows.MessagesRemoved;
+import io.epona.tools.inspect.EffectRows.MessagesReturned;
+import io.epona.tools.inspect.EffectRows.ProducerSequence;
+import io.epona.tools.inspect.EffectRows.QueuedMessage;
+import io.epona.tools.inspect.EffectRows.SubscriptionCreated;
+import io.epona.tools.inspect.EffectRows.SubscriptionDeleted;
+import io.epona.tools.inspect.EffectRows.Unknown;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Compacted logs, in which a queue's definition may come late and a removal may name a message that is gone. */
@@ -21,58 +28,52 @@ class JournalContentSummaryTest {
     private final JournalContentSummary content = new JournalContentSummary();
     private long position;
 
-    private void add(EffectType type, Map<String, Object> fields) {
+    private void add(EffectType type, EffectRow row) {
         position += LENGTH;
-        content.add(new JournalEffectDescription(type, fields), position, LENGTH);
+        content.add(new JournalEffectDescription(type, row), position, LENGTH);
     }
 
     private void addQueue(long number, String name) {
-        add(EffectType.DESTINATION_CREATED, Map.of("destination", number, "kind", "QUEUE", "name", name));
+        add(EffectType.DESTINATION_CREATED, new DestinationCreated(number, "QUEUE", null, name));
     }
 
     private void addMessage(long number, String kind, String destination, Long... targets) {
         add(
                 EffectType.MESSAGE_ADDED,
-                Map.of(
-                        "number",
+                new QueuedMessage(
                         number,
-                        "producer",
-                        "0",
-                        "sequence",
-                        0L,
-                        "spilled",
+                        new ProducerSequence(0, 0),
                         false,
-                        "targets",
                         List.of(targets),
-                        "message",
-                        Map.of("destinationKind", kind, "destination", destination)));
+                        null,
+                        null,
+                        null,
+                        sentTo(kind, destination)));
+    }
+
+    private static StoredMessageRow sentTo(String kind, String destination) {
+        return new StoredMessageRow(kind, true, 4, null, destination, null, null, null, null, 0, null);
     }
 
     private void relocate(long number, List<Long> targets, List<Long> deliveryCounts) {
-        Map<String, Object> fields = new HashMap<>();
-        fields.put("number", number);
-        fields.put("spilled", false);
-        fields.put("targets", targets);
-        fields.put("deliveryCounts", deliveryCounts);
-        fields.put("message", Map.of("destinationKind", "QUEUE", "destination", "orders"));
-        add(EffectType.MESSAGE_RELOCATED, fields);
+        add(
+                EffectType.MESSAGE_RELOCATED,
+                new QueuedMessage(number, null, false, targets, deliveryCounts, null, null, sentTo("QUEUE", "orders")));
     }
 
     @Test
     void shouldCountDeliveriesOfExistingMessages() {
         addQueue(1, "orders");
         addMessage(10, "QUEUE", "orders", 1L);
-        add(
-                EffectType.MESSAGES_RETURNED,
-                Map.of("queue", 1L, "numbers", List.of(10L, 11L), "deliveryCounts", List.of(3L, 4L)));
-        add(EffectType.MESSAGES_RETURNED, Map.of("queue", 2L, "numbers", List.of(10L), "deliveryCounts", List.of(5L)));
+        add(EffectType.MESSAGES_RETURNED, new MessagesReturned(1L, List.of(10L, 11L), List.of(3L, 4L), null));
+        add(EffectType.MESSAGES_RETURNED, new MessagesReturned(2L, List.of(10L), List.of(5L), null));
 
         assertEquals(3, content.queueByNumber(1).deliveryCount(10));
         assertEquals(0, content.queueByNumber(1).deliveryCount(11));
     }
 
     private void remove(long queue, Long... numbers) {
-        add(EffectType.MESSAGES_REMOVED, Map.of("queue", queue, "numbers", List.of(numbers)));
+        add(EffectType.MESSAGES_REMOVED, new MessagesRemoved(queue, List.of(numbers)));
     }
 
     @Test
@@ -156,12 +157,12 @@ class JournalContentSummaryTest {
 
     @Test
     void shouldForgetWhatOnlyADeletedSubscriptionHad() {
-        add(EffectType.DESTINATION_CREATED, Map.of("destination", TOPIC, "kind", "TOPIC", "name", "prices"));
+        add(EffectType.DESTINATION_CREATED, new DestinationCreated(TOPIC, "TOPIC", null, "prices"));
         add(
                 EffectType.SUBSCRIPTION_CREATED,
-                Map.of("queue", SUBSCRIPTION, "topic", TOPIC, "clientId", "client", "name", "ticker"));
+                new SubscriptionCreated(SUBSCRIPTION, TOPIC, false, false, "client", "ticker", ""));
         addMessage(7, "TOPIC", "prices", SUBSCRIPTION);
-        add(EffectType.SUBSCRIPTION_DELETED, Map.of("queue", SUBSCRIPTION));
+        add(EffectType.SUBSCRIPTION_DELETED, new SubscriptionDeleted(SUBSCRIPTION));
         addMessage(8, "TOPIC", "prices", SUBSCRIPTION);
 
         assertEquals(0, content.liveCount());
@@ -171,23 +172,23 @@ class JournalContentSummaryTest {
 
     @Test
     void shouldForgetWhatADeletedQueueHad() {
-        add(EffectType.DESTINATION_CREATED, Map.of("destination", TOPIC, "kind", "TOPIC", "name", "prices"));
+        add(EffectType.DESTINATION_CREATED, new DestinationCreated(TOPIC, "TOPIC", null, "prices"));
         addQueue(ORDERS, "orders");
         addQueue(BILLS, "bills");
         addMessage(7, "QUEUE", "orders", ORDERS, BILLS);
-        add(EffectType.DESTINATION_DELETED, Map.of("destination", ORDERS));
-        add(EffectType.DESTINATION_DELETED, Map.of("destination", TOPIC));
+        add(EffectType.DESTINATION_DELETED, new DestinationDeleted(ORDERS));
+        add(EffectType.DESTINATION_DELETED, new DestinationDeleted(TOPIC));
 
         assertEquals(1, content.liveCount());
         assertEquals("orders", content.nameOf(ORDERS));
         assertEquals(1, content.queues().size());
-        add(EffectType.DESTINATION_DELETED, Map.of("destination", BILLS));
+        add(EffectType.DESTINATION_DELETED, new DestinationDeleted(BILLS));
         assertEquals(0, content.liveCount());
     }
 
     @Test
     void shouldCountUnknownEffects() {
-        add(null, Map.of("recordType", 99L, "length", 8L));
+        add(null, new Unknown(99, 8));
 
         assertEquals(1, content.unknownCount());
     }

@@ -202,7 +202,10 @@ class OfflineMessageImporterTest {
 
         Map<String, Object> fields =
                 Map.of("schedule", 7L, "name", "report", "cron", "0 6 * * *", "zone", "UTC", "destination", "jobs");
-        assertEquals(List.of(new JournalEffectDescription(EffectType.SCHEDULE_CREATED, fields)), found);
+        assertEquals(
+                List.of(EffectType.SCHEDULE_CREATED),
+                found.stream().map(JournalEffectDescription::effectType).toList());
+        assertEquals(fields, found.get(0).row().toMap());
     }
 
     private record Tally(JournalContentSummary content, JournalEffectDescriber journalEffectDescriber)
