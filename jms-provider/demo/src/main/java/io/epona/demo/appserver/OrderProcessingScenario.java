@@ -250,11 +250,7 @@ public final class OrderProcessingScenario implements Closeable {
     /** Ends server and broker and removes their directory. Keeps their logs if {@value #LOGS} is set. */
     @Override
     public void close() throws IOException {
-        try {
-            server.process().kill();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        server.process().kill();
         if (broker != null) {
             broker.close();
         }
