@@ -43,8 +43,7 @@ class EncryptedClusterTest {
     private TlsFiles certificate(String name, String host) throws Exception {
         Path store = directory.resolve(name + ".p12");
         Path password = Files.writeString(directory.resolve("password"), "changeit\n");
-        String keytool =
-                Jdk.tool("keytool");
+        String keytool = Jdk.tool("keytool");
         List<String> command = new ArrayList<>(List.of(keytool, "-keystore", store.toString(), "-ext", "san=" + host));
         command.addAll(List.of("-genkeypair -keyalg EC -storepass changeit -dname CN=node".split(" ")));
         CommandResult.run(new ProcessBuilder(command)).requireSuccess();

@@ -145,7 +145,8 @@ public final class ChildProcess implements AutoCloseable {
     public void signal(String name) throws IOException, InterruptedException {
         try (ChildProcess kill = start(new ProcessBuilder("kill", "-" + name, Long.toString(pid())))) {
             if (kill.awaitExit(KILL_TIMEOUT_MS).orElse(-1) != 0) {
-                throw new IOException("signal not sent: signal=" + name + " pid=" + pid() + " error=" + kill.err.text());
+                throw new IOException(
+                        "signal not sent: signal=" + name + " pid=" + pid() + " error=" + kill.err.text());
             }
         }
     }

@@ -29,8 +29,10 @@ public final class ChildSpawningJvm implements AutoCloseable {
         try {
             String pid = jvm.out()
                     .awaitLine(line -> true, TimeUnit.SECONDS.toMillis(TIMEOUT_S))
-                    .orElseThrow(() -> new IOException("no pid printed: stderr=" + jvm.err().text()));
-            return new ChildSpawningJvm(jvm, ProcessHandle.of(Long.parseLong(pid)).orElseThrow());
+                    .orElseThrow(() -> new IOException(
+                            "no pid printed: stderr=" + jvm.err().text()));
+            return new ChildSpawningJvm(
+                    jvm, ProcessHandle.of(Long.parseLong(pid)).orElseThrow());
         } catch (IOException | InterruptedException | RuntimeException e) {
             jvm.close();
             throw e;

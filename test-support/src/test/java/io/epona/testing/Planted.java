@@ -52,11 +52,8 @@ final class Planted {
     }
 
     static ProcessBuilder java(String... arguments) {
-        List<String> command = new ArrayList<>(List.of(
-                Jdk.tool("java"),
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path")));
+        List<String> command = new ArrayList<>(
+                List.of(Jdk.tool("java"), "-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path")));
         command.addAll(List.of(arguments));
         return new ProcessBuilder(command);
     }

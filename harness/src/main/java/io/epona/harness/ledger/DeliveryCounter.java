@@ -25,6 +25,9 @@ final class DeliveryCounter {
     private final SentMessages sent;
     private long repeatCount;
 
+    /** The sequence after the highest consumed one, which spares most deliveries a lookup. */
+    private int consumedEnd;
+
     /** By lane, the sequence that follows the latest delivery. */
     private int[] nextByLane = new int[1];
 
@@ -41,7 +44,7 @@ final class DeliveryCounter {
     }
 
     void add(int sequence, int lane, DeliveryOutcome outcome) {
-        if (consumed.get(sequence)) {
+        if (sequence < consumedEnd && consumed.get(sequence)) {
             repeatCount++;
             (outcome == DeliveryOutcome.CONSUMED ? duplicated : redelivered).set(sequence);
         } else if (lane != ReceivedMessages.UNORDERED) {
@@ -49,6 +52,7 @@ final class DeliveryCounter {
         }
         if (outcome == DeliveryOutcome.CONSUMED) {
             consumed.set(sequence);
+            consumedEnd = Math.max(consumedEnd, sequence + 1);
             return;
         }
         requeued.set(sequence);

@@ -92,8 +92,7 @@ class LoginTest {
     }
 
     private static void keytool(String... arguments) throws Exception {
-        List<String> command = new ArrayList<>(List.of(
-                Jdk.tool("keytool")));
+        List<String> command = new ArrayList<>(List.of(Jdk.tool("keytool")));
         command.addAll(List.of(arguments));
         command.addAll(List.of("-alias", "alice", "-keystore", store.toString(), "-storepass", "changeit"));
         CommandResult.run(new ProcessBuilder(command)).requireSuccess();

@@ -52,7 +52,11 @@ final class ChildJvm implements AutoCloseable {
     }
 
     void awaitReady() throws InterruptedException {
-        assertTrue(process.out().awaitLine(line -> line.contains(readyText), TIMEOUT_MS).isPresent(), this::output);
+        assertTrue(
+                process.out()
+                        .awaitLine(line -> line.contains(readyText), TIMEOUT_MS)
+                        .isPresent(),
+                this::output);
         assertTrue(process.isAlive(), this::output);
     }
 

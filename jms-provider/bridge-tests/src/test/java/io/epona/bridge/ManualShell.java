@@ -22,8 +22,7 @@ final class ManualShell implements AutoCloseable {
     private final ChildProcess shell;
 
     ManualShell(Path directory, String script) throws IOException {
-        ProcessBuilder builder = new ProcessBuilder("sh", "-ec", EPONA + script)
-                .directory(directory.toFile());
+        ProcessBuilder builder = new ProcessBuilder("sh", "-ec", EPONA + script).directory(directory.toFile());
         Map<String, String> variables = builder.environment();
         variables.put(
                 "PATH", Path.of(System.getProperty("java.home"), "bin") + File.pathSeparator + variables.get("PATH"));

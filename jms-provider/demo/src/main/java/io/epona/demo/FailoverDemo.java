@@ -59,8 +59,8 @@ public final class FailoverDemo implements Closeable {
         }
         return settings.isCluster()
                 ? new BrokerCluster(settings.mainClass(), directory, List.of(), List.of())
-                : new SingleBroker(new DemoBrokerProcess.Launch(
-                        settings.mainClass(), directory, Ports.next(), List.of()));
+                : new SingleBroker(
+                        new DemoBrokerProcess.Launch(settings.mainClass(), directory, Ports.next(), List.of()));
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.epona.distribution;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -12,7 +13,6 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 /** A command as a user types it, in a process of its own; what it writes goes to files. */
 final class ShellCommand implements AutoCloseable {

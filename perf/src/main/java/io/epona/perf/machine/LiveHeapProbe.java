@@ -14,10 +14,7 @@ public final class LiveHeapProbe {
      * @throws IOException if {@code jcmd} fails
      */
     public static long liveBytes(long pid) throws IOException {
-        Process process = new ProcessBuilder(
-                        Jdk.tool("jcmd"),
-                        Long.toString(pid),
-                        "GC.class_histogram")
+        Process process = new ProcessBuilder(Jdk.tool("jcmd"), Long.toString(pid), "GC.class_histogram")
                 .redirectErrorStream(true)
                 .start();
         String text = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

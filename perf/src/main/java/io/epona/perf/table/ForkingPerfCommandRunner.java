@@ -24,7 +24,8 @@ final class ForkingPerfCommandRunner implements PerfCommandRunner {
 
     ForkingPerfCommandRunner(String mainClass) {
         this.mainClass = mainClass;
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> running.forEach(ChildProcess::sendTerminate), "perf-runs-end"));
+        Runtime.getRuntime()
+                .addShutdownHook(new Thread(() -> running.forEach(ChildProcess::sendTerminate), "perf-runs-end"));
     }
 
     @Override
@@ -49,7 +50,8 @@ final class ForkingPerfCommandRunner implements PerfCommandRunner {
             process.sendTerminate();
             running.remove(process);
         }
-        return RunFigures.read(arguments.get(0), json, "FAILED: " + lastLine(process.out().lines()));
+        return RunFigures.read(
+                arguments.get(0), json, "FAILED: " + lastLine(process.out().lines()));
     }
 
     private static String lastLine(List<String> lines) {

@@ -77,8 +77,7 @@ public final class LoopbackTls {
             Path store = SharedFiles.write("broker.p12", "");
             Files.delete(store);
             List<String> command = new ArrayList<>();
-            command.add(
-                    Jdk.tool("keytool"));
+            command.add(Jdk.tool("keytool"));
             command.addAll(List.of(KEYTOOL_OPTIONS.split(" ")));
             command.addAll(List.of("-alias", ALIAS, "-storepass", STORE_PASSWORD, "-keystore", store.toString()));
             Process keytool =

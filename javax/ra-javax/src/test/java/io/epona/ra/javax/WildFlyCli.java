@@ -1,6 +1,5 @@
 package io.epona.ra.javax;
 
-
 import io.epona.harness.CommandResult;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,8 +23,8 @@ record WildFlyCli(int exitCode, String output) {
             }
         }
         ProcessBuilder builder = new ProcessBuilder(
-                        home.resolve("bin/jboss-cli.sh").toString(),
-                        "--file=" + Files.writeString(base.resolve("script.cli"), script));
+                home.resolve("bin/jboss-cli.sh").toString(),
+                "--file=" + Files.writeString(base.resolve("script.cli"), script));
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
         builder.environment()
                 .put(

@@ -51,8 +51,7 @@ final class WildFlyServer implements ApplicationServer {
         builder.environment()
                 .put(
                         "JAVA_OPTS",
-                        options + " -Djboss.server.base.dir=" + directory + " "
-                                + String.join(" ", Jdk.jitOptions()));
+                        options + " -Djboss.server.base.dir=" + directory + " " + String.join(" ", Jdk.jitOptions()));
         return builder;
     }
 

@@ -1,6 +1,5 @@
 package io.epona.server.cli;
 
-
 import io.epona.harness.ChildProcess;
 import io.epona.harness.Jdk;
 import io.epona.harness.ReadyLine;
@@ -131,7 +130,8 @@ public final class CliProcess implements AutoCloseable {
     }
 
     private AssertionError failure(String text) {
-        return new AssertionError(text + " out=" + process.out().text() + " stderr=" + process.err().text());
+        return new AssertionError(text + " out=" + process.out().text() + " stderr="
+                + process.err().text());
     }
 
     public int terminate() throws InterruptedException {
@@ -152,7 +152,13 @@ public final class CliProcess implements AutoCloseable {
 
     /** Waits until the log has this many lines containing the text. */
     public void awaitLog(String text, int count) throws InterruptedException {
-        if (!process.err().await(lines -> lines.stream().filter(line -> line.contains(text)).count() >= count, LIMIT_MS)) {
+        if (!process.err()
+                .await(
+                        lines -> lines.stream()
+                                        .filter(line -> line.contains(text))
+                                        .count()
+                                >= count,
+                        LIMIT_MS)) {
             throw failure("wanted=" + text + " count=" + count);
         }
     }

@@ -87,7 +87,8 @@ final class HeadlessBrowser implements AutoCloseable {
         try {
             String address = process.out()
                     .awaitLine(line -> line.startsWith(LISTENING), START_TIMEOUT_MS)
-                    .orElseThrow(() -> new AssertionError("browser did not start: " + process.out().text()))
+                    .orElseThrow(() -> new AssertionError(
+                            "browser did not start: " + process.out().text()))
                     .substring(LISTENING.length());
             return new HeadlessBrowser(process, address.substring(0, address.indexOf('/')));
         } catch (Exception | AssertionError e) {

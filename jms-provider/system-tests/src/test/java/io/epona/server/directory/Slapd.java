@@ -103,7 +103,9 @@ final class Slapd implements AutoCloseable {
         Files.writeString(directory.resolve("entries.ldif"), ENTRIES + "\n" + moreEntries);
         assertEquals(
                 0,
-                run("-T", "add", "-q", "-f", "slapd.conf", "-l", "entries.ldif").awaitExit(60_000).orElse(-1),
+                run("-T", "add", "-q", "-f", "slapd.conf", "-l", "entries.ldif")
+                        .awaitExit(60_000)
+                        .orElse(-1),
                 this::output);
         start(certificate != null);
     }

@@ -35,7 +35,9 @@ public final class ScriptProcess implements AutoCloseable {
     public List<String> awaitOutput() throws IOException, InterruptedException {
         boolean hasSucceeded = awaitSuccess();
         List<String> lines = process.out().lines();
-        assertTrue(hasSucceeded, "script failed: stdout=" + lines + " stderr=" + process.err().text());
+        assertTrue(
+                hasSucceeded,
+                "script failed: stdout=" + lines + " stderr=" + process.err().text());
         return lines;
     }
 

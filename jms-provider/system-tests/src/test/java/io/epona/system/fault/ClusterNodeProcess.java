@@ -133,7 +133,8 @@ final class ClusterNodeProcess {
 
     /** Waits for an exit that the test expects, and returns its code. */
     int awaitExit() throws InterruptedException {
-        int exitCode = process.awaitExit(EXIT_TIMEOUT_MS).orElseThrow(() -> new AssertionError("process does not exit: " + this));
+        int exitCode = process.awaitExit(EXIT_TIMEOUT_MS)
+                .orElseThrow(() -> new AssertionError("process does not exit: " + this));
         process = null;
         return exitCode;
     }

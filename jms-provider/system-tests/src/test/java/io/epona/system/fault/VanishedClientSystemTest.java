@@ -25,8 +25,7 @@ class VanishedClientSystemTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void shouldRequeueTheJobsOfVanishedClientsButNotOfABusyOne(boolean usesEpoll)
-            throws Exception {
+    void shouldRequeueTheJobsOfVanishedClientsButNotOfABusyOne(boolean usesEpoll) throws Exception {
         String obstacle = SystemCommands.obstacle("unshare", "--net", "sh", "-c", SET_UP, "sh", "true");
         assumeTrue(obstacle.isEmpty(), "needs root and nft: " + obstacle);
         List<String> command = new ArrayList<>(List.of("unshare", "--net", "sh", "-c", SET_UP, "sh"));

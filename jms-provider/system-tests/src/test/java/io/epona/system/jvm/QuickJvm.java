@@ -1,6 +1,5 @@
 package io.epona.system.jvm;
 
-
 import io.epona.harness.CommandResult;
 import io.epona.harness.Jdk;
 import java.io.File;
@@ -67,7 +66,8 @@ public final class QuickJvm {
     private static String key() {
         List<Long> times =
                 JARS.stream().map(jar -> new File(jar).lastModified()).toList();
-        return Integer.toHexString(Objects.hash(Jdk.tool("java"), Runtime.version().toString(), JARS, times));
+        return Integer.toHexString(
+                Objects.hash(Jdk.tool("java"), Runtime.version().toString(), JARS, times));
     }
 
     private static void build(Path archive) throws IOException {
