@@ -2,7 +2,7 @@ package io.epona.server.cluster;
 
 import io.epona.broker.replica.ClusterView;
 import io.epona.cluster.ClusterStatus;
-import io.epona.server.monitor.ClusterStatusJsonFields;
+import io.epona.server.monitor.ClusterStatusRow;
 import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.BrokerLoginOptions;
 import io.epona.server.shell.CliExitCode;
@@ -61,7 +61,7 @@ final class ClusterStatusCommand implements Callable<Integer> {
         ClusterView view = ClusterStatusQuery.read(options);
         PrintWriter out = spec.commandLine().getOut();
         if (options.isJson()) {
-            out.println(JsonWriter.of(ClusterStatusJsonFields.of(view)));
+            out.println(JsonWriter.of(ClusterStatusRow.of(view)));
         } else {
             ClusterStatusTable.print(view, out);
         }

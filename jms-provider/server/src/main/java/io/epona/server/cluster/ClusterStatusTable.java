@@ -2,7 +2,7 @@ package io.epona.server.cluster;
 
 import io.epona.broker.replica.ClusterView;
 import io.epona.server.monitor.ClusterHealthFindings;
-import io.epona.server.monitor.ClusterStatusJsonFields;
+import io.epona.server.monitor.ClusterStatusRow;
 import io.epona.server.text.CliTextTable;
 import java.io.PrintWriter;
 
@@ -26,7 +26,7 @@ final class ClusterStatusTable {
                     member.term() < 0 ? "unknown" : member.term());
         }
         table.print(out);
-        ClusterStatusJsonFields.activeEffectsVersion(view)
+        ClusterStatusRow.activeEffectsVersion(view)
                 .ifPresent(version -> out.println("effects version " + version + " is active"));
         ClusterHealthFindings.in(view).forEach(finding -> out.println(finding.line()));
     }

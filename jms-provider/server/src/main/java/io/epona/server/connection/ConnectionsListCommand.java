@@ -1,6 +1,8 @@
 package io.epona.server.connection;
 
 import io.epona.jms.admin.EponaAdmin;
+import io.epona.protocol.report.ConnectionRow;
+import io.epona.protocol.report.ReportType;
 import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.PartialResults;
@@ -16,30 +18,14 @@ import picocli.CommandLine.Mixin;
         description = "List client connections, including that of this command.",
         exitCodeList = {"0:success", "1:failed", "2:usage error", PartialResults.EXIT_CODE})
 final class ConnectionsListCommand implements Callable<Integer> {
-    private static final String[] HEADINGS = {
-        "CONNECTION", "CLIENT ID", "USER", "ADDRESS", "SINCE", "SESSIONS", "CONSUMERS", "LOST", "NAME"
-    };
-
     @Mixin
     private AdminCommandOptions options;
 
     @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
-        ReportPrinter table = new ReportPrinter(
-                "connections",
-                "",
-                HEADINGS,
-                "connection",
-                "clientId",
-                "user",
-                "address",
-                "sinceMs",
-                "sessions",
-                "consumers",
-                "lost",
-                "name");
+        ReportPrinter<ConnectionRow> table = new ReportPrinter<>(ReportType.CONNECTIONS).column("CONNECTION", ConnectionRow::connection).column("CLIENT ID", ConnectionRow::clientId).column("USER", ConnectionRow::user).column("ADDRESS", ConnectionRow::address).time("SINCE", ConnectionRow::sinceMs).column("SESSIONS", ConnectionRow::sessions).column("CONSUMERS", ConnectionRow::consumers).column("LOST", ConnectionRow::isLost).column("NAME", ConnectionRow::name).protocol(ConnectionRow::protocol);
         try (EponaAdmin admin = options.connectForListing()) {
-            table.print(admin, options);
+            table.print(admin, "", options);
         }
         return options.listingExitCode();
     }

@@ -1,6 +1,8 @@
 package io.epona.server.connection;
 
 import io.epona.jms.admin.EponaAdmin;
+import io.epona.protocol.report.ConsumerRow;
+import io.epona.protocol.report.ReportType;
 import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.PartialResults;
@@ -17,20 +19,6 @@ import picocli.CommandLine.Parameters;
         description = "List the consumers of one or all destinations, with their prefetched and unacknowledged counts.",
         exitCodeList = {"0:success", "1:failed, or no such destination", "2:usage error", PartialResults.EXIT_CODE})
 final class ConsumersListCommand implements Callable<Integer> {
-    private static final String[] HEADINGS = {
-        "DESTINATION",
-        "CONNECTION",
-        "CLIENT ID",
-        "USER",
-        "ADDRESS",
-        "NAME",
-        "SINCE",
-        "PREFETCHED",
-        "UNACKNOWLEDGED",
-        "LAST ACKNOWLEDGED",
-        "SLOW"
-    };
-
     @Parameters(
             paramLabel = "DESTINATION",
             arity = "0..1",
@@ -46,23 +34,9 @@ final class ConsumersListCommand implements Callable<Integer> {
         if (!destination.isEmpty()) {
             AdminCommandOptions.requireName(destination);
         }
-        ReportPrinter table = new ReportPrinter(
-                "consumers",
-                destination,
-                HEADINGS,
-                "destination",
-                "connection",
-                "clientId",
-                "user",
-                "address",
-                "name",
-                "sinceMs",
-                "prefetched",
-                "unacknowledged",
-                "acknowledgedMs",
-                "slow");
+        ReportPrinter<ConsumerRow> table = new ReportPrinter<>(ReportType.CONSUMERS).column("DESTINATION", ConsumerRow::destination).column("CONNECTION", ConsumerRow::connection).column("CLIENT ID", ConsumerRow::clientId).column("USER", ConsumerRow::user).column("ADDRESS", ConsumerRow::address).column("NAME", ConsumerRow::name).time("SINCE", ConsumerRow::sinceMs).column("PREFETCHED", ConsumerRow::prefetched).column("UNACKNOWLEDGED", ConsumerRow::unacknowledged).time("LAST ACKNOWLEDGED", ConsumerRow::acknowledgedMs).column("SLOW", ConsumerRow::isSlow).protocol(ConsumerRow::protocol);
         try (EponaAdmin admin = options.connectForListing()) {
-            table.print(admin, options);
+            table.print(admin, destination, options);
         }
         return options.listingExitCode();
     }

@@ -4,32 +4,30 @@ import io.epona.server.text.CliTextTable;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 
 /**
- * Prints the rows of a report as they arrive, with the column PROTOCOL only if a client uses a gateway. If the first such
- * row comes after others were printed, it starts a new table.
+ * Prints the rows of a report as they arrive, with the last column only if a row needs it. If the first such row
+ * comes after others were printed, it starts a new table.
  */
 final class ReportTable {
     private static final int LOOKAHEAD_ROWS = 1_000;
 
     private final PrintWriter out;
-    private final List<Map<String, Object>> pending = new ArrayList<>();
-    private ReportPrinter columns;
-    private boolean showsProtocol;
+    private final List<List<Object>> pending = new ArrayList<>();
+    private final List<String> headings;
+    private int width;
     /** Null until the columns are chosen. */
     private CliTextTable table;
 
-    ReportTable(ReportPrinter columns, PrintWriter out) {
-        this.columns = columns;
+    ReportTable(List<String> headings, PrintWriter out) {
+        this.headings = headings;
+        this.width = headings.size() - 1;
         this.out = out;
     }
 
-    void add(Map<String, Object> row) {
-        // An older broker reports no protocol.
-        if (!showsProtocol && !row.getOrDefault("protocol", "epona").equals("epona")) {
-            showsProtocol = true;
-            columns = columns.with("PROTOCOL", "protocol");
+    void add(List<Object> row, boolean needsLastColumn) {
+        if (needsLastColumn && width < headings.size()) {
+            width = headings.size();
             if (table != null) {
                 table.print(out);
                 table = null;
@@ -49,9 +47,9 @@ final class ReportTable {
 
     private void flush() {
         if (table == null) {
-            table = new CliTextTable(columns.headings());
+            table = new CliTextTable(headings.subList(0, width).toArray(String[]::new));
         }
-        pending.forEach(row -> table.stream(columns.values(row), out));
+        pending.forEach(row -> table.stream(row.subList(0, width).toArray(), out));
         pending.clear();
     }
 }

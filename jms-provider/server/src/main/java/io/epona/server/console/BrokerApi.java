@@ -1,7 +1,12 @@
 package io.epona.server.console;
 
+import static io.epona.protocol.row.Column.Omit.IF_NULL;
+
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.epona.jms.admin.EponaAdmin;
+import io.epona.protocol.report.ReportType;
+import io.epona.protocol.row.Column;
+import io.epona.protocol.row.Row;
 import io.epona.server.BuildVersion;
 import io.epona.server.http.HttpException;
 import io.epona.server.http.HttpHandlerRequest;
@@ -10,14 +15,28 @@ import io.epona.server.monitor.BrokerStatusSnapshot;
 import io.epona.server.monitor.DeploymentStatus;
 import io.epona.server.monitor.HealthFinding;
 import io.epona.server.monitor.ShardOverview;
+import io.epona.server.shell.BrokerReports;
 import jakarta.jms.JMSException;
 import java.lang.management.ManagementFactory;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
 /** The API handlers for the broker's status, connections and consumers. */
 final class BrokerApi {
+    /** @param shards null for a broker that has none */
+    private record Overview(String version, Map<String, Object> status, ProcessUsage process, long destinations, long messages, List<HealthFinding> findings, @Column(omit = IF_NULL) List<Row> shards) implements Row {}
+
+    /** The actual usage and limits of the process, from which the broker's budgets are derived. Only Unix counts files. */
+    private record ProcessUsage(long heapUsedBytes, long heapMaxBytes, @Column(omit = IF_NULL) Long openFiles, @Column(omit = IF_NULL) Long maxOpenFiles) implements Row {
+        static ProcessUsage now() {
+            Runtime runtime = Runtime.getRuntime();
+            long usedBytes = runtime.totalMemory() - runtime.freeMemory();
+            return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
+                    ? new ProcessUsage(usedBytes, runtime.maxMemory(), unix.getOpenFileDescriptorCount(), unix.getMaxFileDescriptorCount())
+                    : new ProcessUsage(usedBytes, runtime.maxMemory(), null, null);
+        }
+    }
+
     HttpHandlerResponse overview(HttpHandlerRequest request) throws HttpException, JMSException {
         EponaAdmin admin = request.connection().admin();
         if (admin.shards().addresses().isEmpty()) {
@@ -25,60 +44,29 @@ final class BrokerApi {
         }
         DeploymentStatus deployment = DeploymentStatus.of(admin);
         request.missingShards().addAll(deployment.unreachable());
-        Map<String, Object> overview = overview(
-                BrokerStatusSnapshot.status(admin),
-                deployment.destinationCount(),
-                deployment.messageCount(),
-                deployment.findings());
-        overview.put("shards", deployment.shardFields());
-        return HttpHandlerResponse.json(overview);
+        return HttpHandlerResponse.json(new Overview(BuildVersion.text(), BrokerStatusSnapshot.status(admin), ProcessUsage.now(), deployment.destinationCount(), deployment.messageCount(), deployment.findings(), deployment.shardRows()));
     }
 
     static HttpHandlerResponse overview(BrokerStatusSnapshot status) {
-        return HttpHandlerResponse.json(overview(
-                status.status(), status.destinations().size(), status.sum("messages"), HealthFinding.in(status)));
-    }
-
-    private static Map<String, Object> overview(
-            Map<String, Object> status, long destinations, long messages, List<HealthFinding> findings) {
-        Map<String, Object> overview = new LinkedHashMap<>();
-        overview.put("version", BuildVersion.text());
-        overview.put("status", status);
-        overview.put("process", processUsage());
-        overview.put("destinations", destinations);
-        overview.put("messages", messages);
-        overview.put("findings", findings.stream().map(HealthFinding::fields).toList());
-        return overview;
+        return HttpHandlerResponse.json(new Overview(BuildVersion.text(), status.statusColumns(), ProcessUsage.now(), status.destinations().size(), status.messageCount(), HealthFinding.in(status), null));
     }
 
     HttpHandlerResponse shards(HttpHandlerRequest request) throws HttpException, JMSException {
         return HttpHandlerResponse.json(
-                ShardOverview.of(request.connection().admin()).fields());
-    }
-
-    /** The actual usage and limits of the process, from which the broker's budgets are derived. */
-    private static Map<String, Object> processUsage() {
-        Runtime runtime = Runtime.getRuntime();
-        Map<String, Object> usage = new LinkedHashMap<>();
-        usage.put("heapUsedBytes", runtime.totalMemory() - runtime.freeMemory());
-        usage.put("heapMaxBytes", runtime.maxMemory());
-        if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix) {
-            usage.put("openFiles", unix.getOpenFileDescriptorCount());
-            usage.put("maxOpenFiles", unix.getMaxFileDescriptorCount());
-        }
-        return usage;
+                ShardOverview.of(request.connection().admin()).row());
     }
 
     /** Responds with one connection, and its consumers as rows. */
     HttpHandlerResponse connection(HttpHandlerRequest request) throws HttpException, JMSException {
         String id = request.require("connection");
         EponaAdmin admin = request.connection().admin();
-        Map<String, Object> connection = BrokerStatusSnapshot.rows(admin, "connection", id).stream()
+        Map<String, Object> connection = BrokerReports.received(admin, ReportType.CONNECTION, id).stream()
                 .findFirst()
                 .orElseThrow(() -> new HttpException(HttpException.NOT_FOUND, "no such connection: connection=" + id));
+        String found = ReportType.CONNECTION.read(connection).summary().connection();
         return HttpHandlerResponse.rows(rows -> {
-            admin.forEachRow("consumers", "", consumer -> {
-                if (consumer.get("connection").equals(connection.get("connection"))) {
+            admin.forEachRow(ReportType.CONSUMERS.name(), "", consumer -> {
+                if (ReportType.CONSUMERS.read(consumer).connection().equals(found)) {
                     rows.accept(consumer);
                 }
             });

@@ -4,6 +4,9 @@ import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;
 import io.epona.broker.users.User;
 import io.epona.broker.users.Users;
+import io.epona.protocol.row.Column;
+import io.epona.protocol.row.Inline;
+import io.epona.protocol.row.Row;
 import io.epona.server.http.HttpCaller;
 import io.epona.server.http.HttpException;
 import io.epona.server.http.HttpHandlerRequest;
@@ -19,6 +22,10 @@ import java.util.function.Predicate;
  * authorizes nothing: the broker checks each request.
  */
 final class CallerApi {
+    private record Caller(@Column("authentication") boolean isAuthenticationOn, String user, List<String> roles, @Column("monitor") boolean isMonitor, @Column("administerBroker") boolean mayAdministerBroker, Map<String, Boolean> anyDestination, List<Permissions> destinations) implements Row {}
+
+    private record Permissions(String destination, @Inline Map<String, Boolean> byPermission, @Column("readMessages") boolean mayReadMessages) implements Row {}
+
     HttpHandlerResponse describe(HttpHandlerRequest request) throws HttpException {
         HttpCaller caller = request.caller();
         Users users = caller.users();
@@ -26,33 +33,23 @@ final class CallerApi {
         if (request.flag("signIn") && user == null && users.isConfigured()) {
             throw new HttpException(HttpException.UNAUTHORIZED, "authentication required");
         }
-        List<Map<String, Object>> destinations = new ArrayList<>();
+        List<Permissions> destinations = new ArrayList<>();
         for (String destination : UserApi.destinations(request)) {
             destinations.add(permissionsOn(destination, users, user));
         }
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("authentication", users.isConfigured());
-        fields.put("user", user == null ? "" : user.name());
-        fields.put(
-                "roles",
-                user == null ? List.of() : user.roles().stream().sorted().toList());
-        fields.put("monitor", users.isMonitor(user));
-        fields.put(
-                "administerBroker",
-                users.decide(user, Permission.ADMINISTER, PermissionScope.BROKER)
-                        .isAllowed());
-        fields.put("anyDestination", byPermission(permission -> users.hasOnAnyDestination(user, permission)));
-        fields.put("destinations", destinations);
-        return HttpHandlerResponse.json(fields);
+        return HttpHandlerResponse.json(new Caller(
+                users.isConfigured(),
+                user == null ? "" : user.name(),
+                user == null ? List.of() : user.roles().stream().sorted().toList(),
+                users.isMonitor(user),
+                users.decide(user, Permission.ADMINISTER, PermissionScope.BROKER).isAllowed(),
+                byPermission(permission -> users.hasOnAnyDestination(user, permission)),
+                destinations));
     }
 
-    private static Map<String, Object> permissionsOn(String destination, Users users, User user) throws HttpException {
+    private static Permissions permissionsOn(String destination, Users users, User user) throws HttpException {
         PermissionScope scope = scope(destination);
-        Map<String, Object> fields = new LinkedHashMap<>(Map.of("destination", destination));
-        fields.putAll(
-                byPermission(permission -> users.decide(user, permission, scope).isAllowed()));
-        fields.put("readMessages", users.mayReadMessages(user, scope));
-        return fields;
+        return new Permissions(destination, byPermission(permission -> users.decide(user, permission, scope).isAllowed()), users.mayReadMessages(user, scope));
     }
 
     private static PermissionScope scope(String destination) throws HttpException {
@@ -63,8 +60,8 @@ final class CallerApi {
         }
     }
 
-    private static Map<String, Object> byPermission(Predicate<Permission> isAllowed) {
-        Map<String, Object> fields = new LinkedHashMap<>();
+    private static Map<String, Boolean> byPermission(Predicate<Permission> isAllowed) {
+        Map<String, Boolean> fields = new LinkedHashMap<>();
         for (Permission permission : Permission.values()) {
             fields.put(permission.label(), isAllowed.test(permission));
         }

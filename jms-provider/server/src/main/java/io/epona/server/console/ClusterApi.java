@@ -7,7 +7,7 @@ import io.epona.server.cluster.LeadershipTransferResult;
 import io.epona.server.http.HttpException;
 import io.epona.server.http.HttpHandlerRequest;
 import io.epona.server.http.HttpHandlerResponse;
-import io.epona.server.monitor.ClusterStatusJsonFields;
+import io.epona.server.monitor.ClusterStatusRow;
 import jakarta.jms.JMSException;
 import java.time.Duration;
 import java.util.Optional;
@@ -15,7 +15,7 @@ import java.util.Optional;
 /** The API handlers for the cluster's status and leadership transfer. */
 final class ClusterApi {
     HttpHandlerResponse status(HttpHandlerRequest request) throws HttpException {
-        return HttpHandlerResponse.json(ClusterStatusJsonFields.of(request.cluster()));
+        return HttpHandlerResponse.json(ClusterStatusRow.of(request.cluster()));
     }
 
     /** Responds once another node is the leader. */

@@ -1,5 +1,6 @@
 package io.epona.server.console;
 
+import io.epona.protocol.report.ReportType;
 import io.epona.server.config.ServerConfiguration;
 import io.epona.server.http.HttpHandlerResponse;
 import io.epona.server.http.HttpRequestHandler;
@@ -43,13 +44,13 @@ public final class ConsoleRoutes {
     }
 
     /** Responds with all rows of one of the broker's reports. */
-    private static HttpRequestHandler report(String name) {
-        return request -> HttpHandlerResponse.report(request.connection(), name, "");
+    private static HttpRequestHandler report(ReportType<?> type) {
+        return request -> HttpHandlerResponse.report(request.connection(), type, "");
     }
 
     /** Like {@link #report}, for a report that the parameter {@code destination} may restrict. */
-    private static HttpRequestHandler reportByDestination(String name) {
-        return request -> HttpHandlerResponse.report(request.connection(), name, request.text("destination", ""));
+    private static HttpRequestHandler reportByDestination(ReportType<?> type) {
+        return request -> HttpHandlerResponse.report(request.connection(), type, request.text("destination", ""));
     }
 
     private static HttpRoute sendRoute() {
@@ -80,14 +81,14 @@ public final class ConsoleRoutes {
         routes.add(new HttpRoute(GET, "/api/shards", broker::shards));
         routes.add(new HttpRoute(GET, "/api/cluster", cluster::status));
         routes.add(HttpRoute.post("/api/cluster/step-down", cluster::stepDown));
-        routes.add(new HttpRoute(GET, "/api/history", reportByDestination("metricsHistory")));
-        routes.add(new HttpRoute(GET, "/api/syncs", report("syncs")));
-        routes.add(new HttpRoute(GET, "/api/stages", report("stages")));
+        routes.add(new HttpRoute(GET, "/api/history", reportByDestination(ReportType.METRICS_HISTORY)));
+        routes.add(new HttpRoute(GET, "/api/syncs", report(ReportType.SYNCS)));
+        routes.add(new HttpRoute(GET, "/api/stages", report(ReportType.STAGES)));
         routes.add(HttpRoute.post("/api/reload", broker::reload));
-        routes.add(new HttpRoute(GET, "/api/connections", report("connections")));
+        routes.add(new HttpRoute(GET, "/api/connections", report(ReportType.CONNECTIONS)));
         routes.add(new HttpRoute(GET, "/api/connections/details", broker::connection));
         routes.add(HttpRoute.post("/api/connections/close", broker::close, "connection"));
-        routes.add(new HttpRoute(GET, "/api/consumers", reportByDestination("consumers")));
+        routes.add(new HttpRoute(GET, "/api/consumers", reportByDestination(ReportType.CONSUMERS)));
         routes.add(new HttpRoute(GET, "/api/destinations", destinations::list, HttpRouteCategory.DESTINATIONS));
         routes.addAll(subscriptionRoutes(messages));
         routes.add(HttpRoute.post("/api/destinations/create", destinations::create, "destination"));
@@ -107,7 +108,7 @@ public final class ConsoleRoutes {
         routes.add(new HttpRoute(GET, "/api/messages/delayed", time::delayed));
         routes.add(HttpRoute.post("/api/messages/reschedule", time::reschedule, "queue", "to", "selector", "id"));
         routes.add(HttpRoute.post("/api/messages/cancel", time::cancel, "queue", "selector", "id"));
-        routes.add(new HttpRoute(GET, "/api/schedules", report("schedules")));
+        routes.add(new HttpRoute(GET, "/api/schedules", report(ReportType.SCHEDULES)));
         routes.add(HttpRoute.post(
                 "/api/schedules/create", time::createSchedule, "name", "cron", "destination", "zone", "body"));
         routes.add(HttpRoute.post("/api/schedules/delete", time::deleteSchedule, "name"));

@@ -1,7 +1,7 @@
 package io.epona.server.console;
 
 import io.epona.jms.admin.Paused;
-import io.epona.server.console.DestinationRateTracker.Row;
+import io.epona.server.console.DestinationRateTracker.RatedDestination;
 import io.epona.server.destination.AdminDestination;
 import io.epona.server.http.HttpException;
 import io.epona.server.http.HttpHandlerRequest;
@@ -31,36 +31,36 @@ final class DestinationApi {
     HttpHandlerResponse list(HttpHandlerRequest request) throws HttpException, JMSException {
         HttpUserBrokerConnection connection = request.connection();
         String search = request.text("search", "").toLowerCase(Locale.ROOT);
-        List<Row> found = new ArrayList<>(traffic.computeIfAbsent(connection, key -> new DestinationRateTracker())
+        List<RatedDestination> found = new ArrayList<>(traffic.computeIfAbsent(connection, key -> new DestinationRateTracker())
                 .read(connection.admin(), request.missingShards()));
         found.removeIf(row -> !row.destination().toLowerCase(Locale.ROOT).contains(search));
         sort(found, request.text("sort", "destination"));
         int offset = Math.min(found.size(), request.number("offset", 0, MAX_OFFSET));
         int limit = request.number("limit", DEFAULT_ROWS, MAX_ROWS);
-        List<Row> page = List.copyOf(found.subList(offset, Math.min(found.size(), offset + limit)));
+        List<RatedDestination> page = List.copyOf(found.subList(offset, Math.min(found.size(), offset + limit)));
         int total = found.size();
         return HttpHandlerResponse.rows(rows -> {
-            page.forEach(row -> rows.accept(row.fields()));
+            page.forEach(rows);
             return Map.of("total", total);
         });
     }
 
     /** Sorts by a column, in descending order if its name has a leading minus. */
-    private static void sort(List<Row> rows, String order) throws HttpException {
+    private static void sort(List<RatedDestination> rows, String order) throws HttpException {
         boolean isDescending = order.startsWith("-");
         String column = isDescending ? order.substring(1) : order;
-        if (!rows.isEmpty() && !rows.get(0).fields().containsKey(column)) {
+        if (!rows.isEmpty() && !rows.get(0).toMap().containsKey(column)) {
             throw new HttpException(
                     HttpException.BAD_REQUEST,
                     "no such column: sort=" + order + " known="
-                            + rows.get(0).fields().keySet());
+                            + rows.get(0).toMap().keySet());
         }
-        Comparator<Row> byName = Comparator.comparing(Row::destination);
+        Comparator<RatedDestination> byName = Comparator.comparing(RatedDestination::destination);
         if (column.equals("destination")) {
             rows.sort(isDescending ? byName.reversed() : byName);
             return;
         }
-        Comparator<Row> byValue = Comparator.comparingDouble(row -> value(row.get(column)));
+        Comparator<RatedDestination> byValue = Comparator.comparingDouble(row -> value(row.get(column)));
         rows.sort((isDescending ? byValue.reversed() : byValue).thenComparing(byName));
     }
 

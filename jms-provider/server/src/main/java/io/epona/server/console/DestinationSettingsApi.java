@@ -3,6 +3,8 @@ package io.epona.server.console;
 import io.epona.broker.settings.Route;
 import io.epona.broker.settings.key.DestinationKey;
 import io.epona.jms.admin.DestinationInfo;
+import io.epona.protocol.row.Column;
+import io.epona.protocol.row.Row;
 import io.epona.server.config.ServerConfiguration;
 import io.epona.server.destination.AdminDestination;
 import io.epona.server.http.HttpException;
@@ -11,7 +13,6 @@ import io.epona.server.http.HttpHandlerResponse;
 import jakarta.jms.JMSException;
 import java.util.Arrays;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -19,39 +20,35 @@ import java.util.stream.Stream;
 /** The API handlers for the settings of one destination: its own properties over the broker's configuration. */
 record DestinationSettingsApi(ServerConfiguration configuration) {
 
+    private record Setting(String key, String value, @Column("overridden") boolean isOverridden, String inherited, List<String> choices, String description) implements Row {}
+
     HttpHandlerResponse list(HttpHandlerRequest request) throws HttpException, JMSException {
         AdminDestination destination = DestinationApi.destination(request);
         DestinationInfo info = destination.find(request.connection().admin());
         if (info == null) {
             throw new HttpException(HttpException.NOT_FOUND, "no such destination: destination=" + destination.uri());
         }
-        Stream<Map<String, Object>> settings = Arrays.stream(DestinationKey.values())
+        Stream<Setting> settings = Arrays.stream(DestinationKey.values())
                 .filter(key -> key.scope() != DestinationKey.Scope.PAUSE)
-                .map(key -> fields(
+                .map(key -> setting(
                         info,
                         key.key(),
                         configuration.destinationText(info.name(), key),
                         key.allowed().words(),
                         key.meaning()));
-        Stream<Map<String, Object>> routes = info.properties().keySet().stream()
+        Stream<Setting> routes = info.properties().keySet().stream()
                 .filter(Route::isKey)
                 .sorted()
-                .map(key -> fields(info, key, "", List.of(), "a route"));
+                .map(key -> setting(info, key, "", List.of(), "a route"));
         return HttpHandlerResponse.json(
                 Map.of("rows", Stream.concat(settings, routes).toList()));
     }
 
-    private static Map<String, Object> fields(
+    private static Setting setting(
             DestinationInfo info, String key, String inherited, List<String> choices, String meaning) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("key", key);
-        fields.put("value", info.properties().getOrDefault(key, inherited));
-        fields.put("overridden", info.properties().containsKey(key));
-        fields.put("inherited", inherited);
-        fields.put("choices", choices);
         // Plain text, without the manual's Markdown.
-        fields.put("description", meaning.replaceAll("\\[(.*?)]\\(.*?\\)", "$1").replace("`", ""));
-        return fields;
+        String description = meaning.replaceAll("\\[(.*?)]\\(.*?\\)", "$1").replace("`", "");
+        return new Setting(key, info.properties().getOrDefault(key, inherited), info.properties().containsKey(key), inherited, choices, description);
     }
 
     /** Applies all changes or none. */

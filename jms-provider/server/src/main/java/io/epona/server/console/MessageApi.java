@@ -6,6 +6,8 @@ import io.epona.jms.admin.Replay;
 import io.epona.jms.admin.Shards;
 import io.epona.jms.message.EponaMessage;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.row.Inline;
+import io.epona.protocol.row.Row;
 import io.epona.protocol.text.TimeArgumentParser;
 import io.epona.server.http.HttpException;
 import io.epona.server.http.HttpHandlerRequest;
@@ -15,7 +17,8 @@ import io.epona.server.message.BrowsableQueueCheck;
 import io.epona.server.message.DeadLetterRedrive;
 import io.epona.server.message.MessageBodyFormat;
 import io.epona.server.message.MessageDisplayFields;
-import io.epona.server.shell.AdminResultFields;
+import io.epona.server.message.MessageHeadersRow;
+import io.epona.server.shell.BulkOperationResult;
 import io.epona.server.text.LazilyGeneratedText;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
@@ -92,37 +95,37 @@ final class MessageApi {
             messages.nextElement();
         }
         for (int i = 0; i < page.limit() && messages.hasMoreElements(); i++) {
-            rows.accept(fields((Message) messages.nextElement(), page.bodyLimit()));
+            rows.accept(row((Message) messages.nextElement(), page.bodyLimit()));
         }
         return Map.of("more", messages.hasMoreElements());
     }
 
-    private Map<String, Object> fields(Message message, int bodyLimit) throws JMSException, IOException {
-        Map<String, Object> fields = MessageDisplayFields.headers(message);
+    private record MessageRow(@Inline MessageHeadersRow headers, Map<String, Object> properties, Map<String, NumericProperty> numericProperties, String bodyKind, long bodyLength, LazilyGeneratedText body) implements Row {}
+
+    private record NumericProperty(String type, String value) implements Row {}
+
+    private MessageRow row(Message message, int bodyLimit) throws JMSException, IOException {
+        MessageHeadersRow headers = MessageHeadersRow.of(message);
         int encodedLength = message instanceof EponaMessage own ? own.receivedBodyLength() : 0;
         // The broker's heap has no room to decode a longer body, which is shown as truncated to nothing.
         boolean isDecoded = encodedLength <= Protocol.MAX_MESSAGE_LENGTH + Protocol.MAX_MESSAGE_GROWTH;
         LazilyGeneratedText body;
+        Map<String, Object> properties;
         synchronized (decoding) {
-            Map<String, Object> properties = MessageDisplayFields.properties(message);
-            fields.put("properties", properties);
-            fields.put("numericProperties", numeric(properties));
+            properties = MessageDisplayFields.properties(message);
             body = isDecoded ? MessageBodyFormat.of(message) : LazilyGeneratedText.of("");
         }
-        fields.put("bodyKind", MessageDisplayFields.bodyKind(message));
-        fields.put("bodyLength", isDecoded ? body.length() : encodedLength);
-        fields.put("body", body.truncate(bodyLimit));
-        return fields;
+        return new MessageRow(headers, properties, numeric(properties), MessageDisplayFields.bodyKind(message), isDecoded ? body.length() : encodedLength, body.truncate(bodyLimit));
     }
 
     /** Repeats numbers as text with their JMS type, because many JSON parsers round a long, and JSON has no NaN. */
-    private static Map<String, Object> numeric(Map<String, Object> properties) {
-        Map<String, Object> numeric = new LinkedHashMap<>();
+    private static Map<String, NumericProperty> numeric(Map<String, Object> properties) {
+        Map<String, NumericProperty> numeric = new LinkedHashMap<>();
         properties.forEach((name, value) -> {
             if (value instanceof Number) {
                 String type =
                         value instanceof Integer ? "int" : value.getClass().getSimpleName();
-                numeric.put(name, Map.of("type", type.toLowerCase(Locale.ROOT), "value", value.toString()));
+                numeric.put(name, new NumericProperty(type.toLowerCase(Locale.ROOT), value.toString()));
             }
         });
         return numeric;
@@ -188,6 +191,6 @@ final class MessageApi {
     }
 
     static HttpHandlerResponse handled(String verb, MessagesHandled handled) {
-        return HttpHandlerResponse.json(AdminResultFields.handled(verb, handled));
+        return HttpHandlerResponse.json(BulkOperationResult.of(verb, handled));
     }
 }

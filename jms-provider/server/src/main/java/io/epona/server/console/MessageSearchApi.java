@@ -1,6 +1,11 @@
 package io.epona.server.console;
 
+import static io.epona.protocol.row.Column.Omit.IF_NULL;
+
 import io.epona.jms.admin.EponaAdmin;
+import io.epona.protocol.report.ReportType;
+import io.epona.protocol.row.Column;
+import io.epona.protocol.row.Row;
 import io.epona.server.http.HttpException;
 import io.epona.server.http.HttpHandlerRequest;
 import io.epona.server.http.HttpHandlerResponse;
@@ -8,13 +13,13 @@ import io.epona.server.message.HistorySearchArgument;
 import jakarta.jms.JMSException;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.LinkedHashMap;
-import java.util.Map;
 
 /** The API handlers that search and trace messages in the journal. */
 final class MessageSearchApi {
     private static final int DEFAULT_ROWS = 100;
     private static final int MAX_ROWS = 1_000;
+
+    private record Summary(long total, @Column(omit = IF_NULL) Long completeFromMs) implements Row {}
 
     HttpHandlerResponse find(HttpHandlerRequest request) throws HttpException, JMSException {
         String destination = request.text("destination", "*");
@@ -31,19 +36,17 @@ final class MessageSearchApi {
         EponaAdmin admin = request.connection().admin();
         return HttpHandlerResponse.rows(rows -> {
             long[] found = {0};
-            admin.forEachRow(HistorySearchArgument.REPORT, about, row -> {
+            admin.forEachRow(ReportType.PAST_MESSAGES.name(), about, row -> {
                 if (found[0]++ < limit) {
                     rows.accept(row);
                 }
             });
-            Map<String, Object> summary = new LinkedHashMap<>(Map.of("total", found[0]));
-            HistorySearchArgument.gapUntil(admin, destination, from, now)
-                    .ifPresent(start -> summary.put("completeFromMs", start.toEpochMilli()));
-            return summary;
+            Long completeFromMs = HistorySearchArgument.gapUntil(admin, destination, from, now).map(Instant::toEpochMilli).orElse(null);
+            return new Summary(found[0], completeFromMs).toMap();
         });
     }
 
     HttpHandlerResponse trace(HttpHandlerRequest request) throws HttpException {
-        return HttpHandlerResponse.report(request.connection(), "messageTrace", request.require("id"));
+        return HttpHandlerResponse.report(request.connection(), ReportType.MESSAGE_TRACE, request.require("id"));
     }
 }

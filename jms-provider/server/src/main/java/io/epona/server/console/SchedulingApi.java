@@ -2,6 +2,7 @@ package io.epona.server.console;
 
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.Schedule;
+import io.epona.protocol.report.ReportType;
 import io.epona.protocol.text.StartPosition;
 import io.epona.server.http.HttpException;
 import io.epona.server.http.HttpHandlerRequest;
@@ -20,7 +21,7 @@ import java.util.Map;
 final class SchedulingApi {
     HttpHandlerResponse delayed(HttpHandlerRequest request) throws HttpException, JMSException {
         String queue = "queue://" + request.require("queue");
-        return HttpHandlerResponse.report(request.connection(), "delayedMessages", queue);
+        return HttpHandlerResponse.report(request.connection(), ReportType.DELAYED_MESSAGES, queue);
     }
 
     HttpHandlerResponse reschedule(HttpHandlerRequest request) throws HttpException, JMSException {

@@ -2,11 +2,13 @@ package io.epona.server.console;
 
 import io.epona.jms.admin.DurableSubscriptions;
 import io.epona.jms.admin.EponaAdmin;
+import io.epona.protocol.report.ReportType;
+import io.epona.protocol.report.SubscriptionRow;
 import io.epona.server.http.HttpException;
 import io.epona.server.http.HttpHandlerRequest;
 import io.epona.server.http.HttpHandlerResponse;
-import io.epona.server.monitor.BrokerStatusSnapshot;
-import io.epona.server.shell.AdminResultFields;
+import io.epona.server.shell.BrokerReports;
+import io.epona.server.shell.DeletionResult;
 import jakarta.jms.JMSException;
 import java.util.Comparator;
 import java.util.List;
@@ -18,32 +20,34 @@ import java.util.stream.Stream;
 final class SubscriptionApi {
     private static final int MAX_ROWS = 999_999_999;
 
-    private static final Comparator<Map<String, Object>> BY_NAME = Comparator.comparing(
-                    (Map<String, Object> row) -> row.get("clientId").toString())
-            .thenComparing(row -> row.get("subscription").toString());
+    private static final Comparator<SubscriptionRow> BY_NAME = Comparator.comparing(SubscriptionRow::clientId).thenComparing(SubscriptionRow::subscription);
+    private static final Comparator<SubscriptionRow> BY_BACKLOG = Comparator.comparingLong(row -> -row.messages());
 
-    private static final Comparator<Map<String, Object>> BY_BACKLOG =
-            Comparator.comparingLong(row -> -BrokerStatusSnapshot.number(row, "messages"));
+    /** @param received the row for the response, with the columns of the broker's release */
+    private record Match(SubscriptionRow row, Map<String, Object> received) {}
 
     HttpHandlerResponse list(HttpHandlerRequest request) throws HttpException, JMSException {
-        Comparator<Map<String, Object>> order = order(request.text("sort", "subscription"));
+        Comparator<SubscriptionRow> order = order(request.text("sort", "subscription"));
         int offset = request.number("offset", 0, MAX_ROWS);
         int limit = request.number("limit", MAX_ROWS, MAX_ROWS);
         String search = request.text("search", "").toLowerCase(Locale.ROOT);
         String topic = request.text("topic", "");
         String name = request.text("subscription", "");
         EponaAdmin admin = request.connection().admin();
-        List<Map<String, Object>> found = name.isEmpty()
-                ? BrokerStatusSnapshot.rows(admin, "subscriptions", topic.isEmpty() ? "" : "topic://" + topic)
-                : BrokerStatusSnapshot.rows(admin, "subscription", request.text("clientId", "") + '\n' + name);
-        found.removeIf(row -> !matches(row, search) || !topic.isEmpty() && !topic.equals(row.get("topic")));
+        List<Map<String, Object>> all = name.isEmpty()
+                ? BrokerReports.received(admin, ReportType.SUBSCRIPTIONS, topic.isEmpty() ? "" : "topic://" + topic)
+                : BrokerReports.received(admin, ReportType.SUBSCRIPTION, SubscriptionRow.about(request.text("clientId", ""), name));
+        List<Match> found = all.stream()
+                .map(received -> new Match(ReportType.SUBSCRIPTIONS.read(received), received))
+                .filter(each -> matches(each.row(), search) && (topic.isEmpty() || topic.equals(each.row().topic())))
+                .toList();
         return HttpHandlerResponse.rows(rows -> {
-            found.stream().sorted(order).skip(offset).limit(limit).forEach(rows);
+            found.stream().sorted(Comparator.comparing(Match::row, order)).skip(offset).limit(limit).map(Match::received).forEach(rows);
             return Map.of("total", found.size());
         });
     }
 
-    private static Comparator<Map<String, Object>> order(String sort) throws HttpException {
+    private static Comparator<SubscriptionRow> order(String sort) throws HttpException {
         return switch (sort) {
             case "subscription" -> BY_NAME;
             case "-messages" -> BY_BACKLOG.thenComparing(BY_NAME);
@@ -53,10 +57,8 @@ final class SubscriptionApi {
         };
     }
 
-    private static boolean matches(Map<String, Object> row, String search) {
-        return Stream.of("topic", "clientId", "subscription")
-                .anyMatch(column ->
-                        row.get(column).toString().toLowerCase(Locale.ROOT).contains(search));
+    private static boolean matches(SubscriptionRow row, String search) {
+        return Stream.of(row.topic(), row.clientId(), row.subscription()).anyMatch(text -> text.toLowerCase(Locale.ROOT).contains(search));
     }
 
     HttpHandlerResponse purge(HttpHandlerRequest request) throws HttpException, JMSException {
@@ -73,6 +75,6 @@ final class SubscriptionApi {
         boolean isForced = request.flag("force");
         DurableSubscriptions subscriptions = request.connection().admin().durableSubscriptions();
         long dropped = subscriptions.delete(request.text("clientId", ""), name, isForced);
-        return HttpHandlerResponse.json(AdminResultFields.deleted(name, dropped));
+        return HttpHandlerResponse.json(new DeletionResult(name, dropped));
     }
 }

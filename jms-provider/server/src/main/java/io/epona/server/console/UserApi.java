@@ -3,13 +3,15 @@ package io.epona.server.console;
 import io.epona.broker.users.PermissionScope;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.report.ReportType;
+import io.epona.protocol.row.Inline;
+import io.epona.protocol.row.Row;
 import io.epona.server.http.HttpException;
 import io.epona.server.http.HttpHandlerRequest;
 import io.epona.server.http.HttpHandlerResponse;
-import io.epona.server.monitor.BrokerStatusSnapshot;
+import io.epona.server.shell.BrokerReports;
 import jakarta.jms.JMSException;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -17,14 +19,17 @@ import java.util.Map;
 final class UserApi {
     private static final int MAX_DESTINATIONS = 100;
 
+    /** @param roles replaces the report's text of that name */
+    private record UserWithRoles(@Inline Map<String, Object> user, List<String> roles) implements Row {}
+
+    private record Decision(String destination, @Inline Map<String, Object> permission) implements Row {}
+
     HttpHandlerResponse list(HttpHandlerRequest request) throws HttpException {
         EponaAdmin admin = request.connection().admin();
         return HttpHandlerResponse.rows(rows -> {
-            admin.forEachRow("users", "", row -> {
-                Map<String, Object> fields = new LinkedHashMap<>(row);
-                String roles = row.get("roles").toString();
-                fields.put("roles", roles.isEmpty() ? List.of() : List.of(roles.split(",")));
-                rows.accept(fields);
+            admin.forEachRow(ReportType.USERS.name(), "", row -> {
+                String roles = ReportType.USERS.read(row).roles();
+                rows.accept(new UserWithRoles(row, roles.isEmpty() ? List.of() : List.of(roles.split(","))));
             });
             return Map.of();
         });
@@ -38,12 +43,10 @@ final class UserApi {
             throw new HttpException(HttpException.BAD_REQUEST, "user name must not contain spaces: user=" + user);
         }
         EponaAdmin admin = request.connection().admin();
-        List<Map<String, Object>> rows = new ArrayList<>();
+        List<Decision> rows = new ArrayList<>();
         for (String destination : given.isEmpty() ? List.of(PermissionScope.BROKER.toString()) : given) {
             for (Map<String, Object> decision : decisions(admin, user, destination)) {
-                Map<String, Object> row = new LinkedHashMap<>(Map.of("destination", destination));
-                row.putAll(decision);
-                rows.add(row);
+                rows.add(new Decision(destination, decision));
             }
         }
         return HttpHandlerResponse.json(Map.of("rows", rows));
@@ -63,7 +66,7 @@ final class UserApi {
     private static List<Map<String, Object>> decisions(EponaAdmin admin, String user, String destination)
             throws HttpException, JMSException {
         try {
-            return BrokerStatusSnapshot.rows(admin, "permissions", user + " " + destination);
+            return BrokerReports.received(admin, ReportType.PERMISSIONS, user + " " + destination);
         } catch (JMSException e) {
             if (ErrorCode.ILLEGAL_STATE.label().equals(e.getErrorCode())) {
                 throw new HttpException(HttpException.NOT_FOUND, e.getMessage());

@@ -4,8 +4,8 @@ import io.epona.jms.admin.DestinationInfo;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.Paused;
 import io.epona.server.shell.AdminCommandOptions;
-import io.epona.server.shell.AdminResultFields;
 import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.DeletionResult;
 import io.epona.server.shell.DestinationUriParser;
 import jakarta.jms.JMSException;
 import java.util.Map;
@@ -43,9 +43,8 @@ public record AdminDestination(String uri) {
         }
     }
 
-    /** Returns the fields of the result. */
-    public Map<String, Object> delete(EponaAdmin admin, boolean isForced) throws JMSException {
-        return AdminResultFields.deleted(
+    public DeletionResult delete(EponaAdmin admin, boolean isForced) throws JMSException {
+        return new DeletionResult(
                 uri, isTopic() ? admin.deleteTopic(name(), isForced) : admin.deleteQueue(name(), isForced));
     }
 

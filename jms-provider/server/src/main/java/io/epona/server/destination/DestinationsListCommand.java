@@ -38,7 +38,7 @@ final class DestinationsListCommand implements Callable<Integer> {
                 PrintWriter out = options.output()) {
             if (options.isJson()) {
                 admin.forEachDestination(
-                        pattern, info -> out.println(JsonWriter.of(DestinationDisplayFields.of(info))));
+                        pattern, info -> out.println(JsonWriter.of(DestinationSummaryRow.of(info))));
             } else {
                 printTable(admin, out);
             }
@@ -59,7 +59,7 @@ final class DestinationsListCommand implements Callable<Integer> {
         CliTextTable table = new CliTextTable(headings.toArray(new String[0]));
         admin.forEachDestination(pattern, info -> {
             List<Object> row = new ArrayList<>(List.of(
-                    DestinationDisplayFields.uri(info),
+                    DestinationSummaryRow.uri(info),
                     info.messages(),
                     info.inFlight(),
                     info.delayed(),

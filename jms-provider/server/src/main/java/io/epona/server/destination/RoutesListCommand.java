@@ -2,6 +2,7 @@ package io.epona.server.destination;
 
 import io.epona.broker.settings.Route;
 import io.epona.jms.admin.EponaAdmin;
+import io.epona.protocol.row.Row;
 import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.PartialResults;
@@ -10,9 +11,7 @@ import io.epona.server.text.JsonWriter;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -27,6 +26,8 @@ final class RoutesListCommand implements Callable<Integer> {
     @Mixin
     private AdminCommandOptions options;
 
+    private record RouteRow(String source, String route, String action, List<String> targets, String selector) implements Row {}
+
     @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
         try (EponaAdmin admin = options.connectForListing();
@@ -37,7 +38,7 @@ final class RoutesListCommand implements Callable<Integer> {
                     info -> new TreeMap<>(info.properties()).forEach((key, value) -> {
                         if (Route.isKey(key)) {
                             print(
-                                    DestinationDisplayFields.uri(info),
+                                    DestinationSummaryRow.uri(info),
                                     key.substring(Route.KEY_PREFIX.length()),
                                     Route.parse(key, value),
                                     table,
@@ -56,13 +57,7 @@ final class RoutesListCommand implements Callable<Integer> {
         List<String> targets =
                 route.targets().stream().map(Route.Target::toString).toList();
         if (options.isJson()) {
-            Map<String, Object> fields = new LinkedHashMap<>();
-            fields.put("source", source);
-            fields.put("route", name);
-            fields.put("action", action);
-            fields.put("targets", targets);
-            fields.put("selector", route.selector());
-            out.println(JsonWriter.of(fields));
+            out.println(JsonWriter.of(new RouteRow(source, name, action, targets, route.selector())));
         } else {
             String selector = route.selector().isEmpty() ? "-" : route.selector();
             table.stream(new Object[] {source, name, action, String.join(", ", targets), selector}, out);

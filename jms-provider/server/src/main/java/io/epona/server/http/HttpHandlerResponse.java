@@ -1,5 +1,6 @@
 package io.epona.server.http;
 
+import io.epona.protocol.report.ReportType;
 import io.epona.server.text.JsonWriter;
 import io.epona.server.text.TextSink;
 import jakarta.jms.JMSException;
@@ -56,9 +57,9 @@ public record HttpHandlerResponse(int status, String type, Body content, Map<Str
     }
 
     /** The rows of one of the broker's reports, fetched page by page as the client reads them. */
-    public static HttpHandlerResponse report(HttpUserBrokerConnection connection, String report, String about) {
+    public static HttpHandlerResponse report(HttpUserBrokerConnection connection, ReportType<?> report, String about) {
         return rows(rows -> {
-            connection.admin().forEachRow(report, about, rows::accept);
+            connection.admin().forEachRow(report.name(), about, rows::accept);
             return Map.of();
         });
     }

@@ -1,7 +1,10 @@
 package io.epona.server.message;
 
+import io.epona.protocol.row.Inline;
+import io.epona.protocol.row.Row;
 import io.epona.server.text.JsonWriter;
 import io.epona.server.text.KeyValueFormat;
+import io.epona.server.text.LazilyGeneratedText;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import java.io.IOException;
@@ -11,6 +14,8 @@ import java.util.Map;
 
 /** Prints browsed messages, one per line: their headers or, as JSON, also their properties and bodies. */
 public final class BrowsedMessagePrinter {
+    private record MessageRow(@Inline MessageHeadersRow headers, Map<String, Object> properties, LazilyGeneratedText body) implements Row {}
+
     private BrowsedMessagePrinter() {}
 
     /** Prints at most {@code limit} messages. */
@@ -18,14 +23,12 @@ public final class BrowsedMessagePrinter {
             throws JMSException, IOException {
         for (long count = 0; count < limit && messages.hasMoreElements(); count++) {
             Message message = (Message) messages.nextElement();
-            Map<String, Object> fields = MessageDisplayFields.headers(message);
+            MessageHeadersRow headers = MessageHeadersRow.of(message);
             if (isJson) {
-                fields.put("properties", MessageDisplayFields.properties(message));
-                fields.put("body", MessageBodyFormat.of(message));
-                JsonWriter.write(fields, out::write);
+                JsonWriter.write(new MessageRow(headers, MessageDisplayFields.properties(message), MessageBodyFormat.of(message)), out::write);
                 out.println();
             } else {
-                out.println(KeyValueFormat.of(fields));
+                out.println(KeyValueFormat.of(headers));
             }
         }
     }

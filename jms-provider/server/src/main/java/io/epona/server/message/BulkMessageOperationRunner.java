@@ -3,7 +3,7 @@ package io.epona.server.message;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.MessagesHandled;
 import io.epona.server.shell.AdminCommandOptions;
-import io.epona.server.shell.AdminResultFields;
+import io.epona.server.shell.BulkOperationResult;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.MessageProgressMeter;
@@ -29,7 +29,7 @@ public final class BulkMessageOperationRunner {
     public static int run(AdminCommandOptions options, String verb, BulkOperation<MessagesHandled> operation)
             throws CommandFailedException, JMSException, IOException {
         try (EponaAdmin admin = options.connect()) {
-            options.print(AdminResultFields.handled(verb, withProgress(admin, options.err(), verb, operation)));
+            options.print(BulkOperationResult.of(verb, withProgress(admin, options.err(), verb, operation)));
         }
         return CliExitCode.OK;
     }

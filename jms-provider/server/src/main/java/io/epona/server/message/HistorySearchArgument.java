@@ -2,7 +2,9 @@ package io.epona.server.message;
 
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.report.ReportType;
 import io.epona.protocol.text.TimeArgumentParser;
+import io.epona.server.shell.BrokerReports;
 import io.epona.server.shell.DestinationUriParser;
 import jakarta.jms.JMSException;
 import java.time.Instant;
@@ -12,9 +14,6 @@ import java.util.Optional;
 
 /** Builds the argument of the report {@code pastMessages}, which searches the message history. */
 public final class HistorySearchArgument {
-    /** The name of the report. */
-    public static final String REPORT = "pastMessages";
-
     private HistorySearchArgument() {}
 
     /**
@@ -42,10 +41,9 @@ public final class HistorySearchArgument {
             throws JMSException {
         List<Long> startsMs = new ArrayList<>();
         try {
-            admin.forEachRow(
-                    "historyStart",
+            BrokerReports.forEach(admin, ReportType.HISTORY_START,
                     destination.equals("*") ? "" : destination,
-                    row -> startsMs.add((Long) row.get("completeFromMs")));
+                    row -> startsMs.add(row.completeFromMs()));
         } catch (JMSException e) {
             if (!ErrorCode.NOT_SUPPORTED.label().equals(e.getErrorCode())) {
                 throw e;

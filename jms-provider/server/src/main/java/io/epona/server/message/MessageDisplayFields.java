@@ -2,43 +2,19 @@ package io.epona.server.message;
 
 import io.epona.server.text.LazilyGeneratedText;
 import jakarta.jms.BytesMessage;
-import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSException;
 import jakarta.jms.MapMessage;
 import jakarta.jms.Message;
 import jakarta.jms.ObjectMessage;
 import jakarta.jms.StreamMessage;
 import jakarta.jms.TextMessage;
-import jakarta.jms.Topic;
 import java.util.Enumeration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Converts a message to the fields that commands and the console display. */
+/** Converts a message's properties and body to the values that commands and the console display. */
 public final class MessageDisplayFields {
     private MessageDisplayFields() {}
-
-    /** The headers. */
-    public static Map<String, Object> headers(Message message) throws JMSException {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("id", message.getJMSMessageID());
-        fields.put("timestampMs", message.getJMSTimestamp());
-        fields.put("priority", message.getJMSPriority());
-        fields.put("persistent", message.getJMSDeliveryMode() == DeliveryMode.PERSISTENT);
-        fields.put("expirationMs", message.getJMSExpiration());
-        fields.put("deliveryCount", message.getIntProperty("JMSXDeliveryCount"));
-        if (message.getJMSDestination() instanceof Topic topic) {
-            // A wildcard subscription has the messages of many topics.
-            fields.put("destination", "topic://" + topic.getTopicName());
-        }
-        if (message.getJMSCorrelationID() != null) {
-            fields.put("correlationId", message.getJMSCorrelationID());
-        }
-        if (message.getJMSType() != null) {
-            fields.put("type", message.getJMSType());
-        }
-        return fields;
-    }
 
     /** The properties, by name. */
     public static Map<String, Object> properties(Message message) throws JMSException {

@@ -1,6 +1,8 @@
 package io.epona.server.message;
 
 import io.epona.jms.admin.EponaAdmin;
+import io.epona.protocol.report.DelayedMessageRow;
+import io.epona.protocol.report.ReportType;
 import io.epona.server.connection.ReportPrinter;
 import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CommandFailedException;
@@ -18,8 +20,6 @@ import picocli.CommandLine.Parameters;
         description = "List the delayed messages of a queue, with their due times.",
         exitCodeList = {"0:success", "1:failed", "2:usage error", PartialResults.EXIT_CODE})
 final class MessagesDelayedCommand implements Callable<Integer> {
-    private static final String[] HEADINGS = {"MESSAGE", "DUE", "SENT", "DELIVERIES", "BYTES"};
-
     @Parameters(paramLabel = "QUEUE", description = "queue://name")
     private String queue;
 
@@ -30,16 +30,8 @@ final class MessagesDelayedCommand implements Callable<Integer> {
     public Integer call() throws CommandFailedException, JMSException, IOException {
         AdminCommandOptions.queueName(queue);
         try (EponaAdmin admin = options.connectForListing()) {
-            new ReportPrinter(
-                            "delayedMessages",
-                            queue,
-                            HEADINGS,
-                            "messageId",
-                            "dueMs",
-                            "timestampMs",
-                            "deliveries",
-                            "bytes")
-                    .print(admin, options);
+            new ReportPrinter<>(ReportType.DELAYED_MESSAGES).column("MESSAGE", DelayedMessageRow::messageId).time("DUE", DelayedMessageRow::dueMs).time("SENT", DelayedMessageRow::timestampMs).column("DELIVERIES", DelayedMessageRow::deliveries).column("BYTES", DelayedMessageRow::bytes)
+                    .print(admin, queue, options);
         }
         return options.listingExitCode();
     }

@@ -1,6 +1,8 @@
 package io.epona.server.message;
 
 import io.epona.jms.admin.EponaAdmin;
+import io.epona.protocol.report.HistoryMessageRow;
+import io.epona.protocol.report.ReportType;
 import io.epona.server.connection.ReportPrinter;
 import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliExitCode;
@@ -27,8 +29,6 @@ import picocli.CommandLine.Parameters;
         },
         exitCodeList = {"0:success, even if nothing was found", "1:failed", "2:usage error", PartialResults.EXIT_CODE})
 final class MessagesFindCommand implements Callable<Integer> {
-    private static final String[] HEADINGS = {"MESSAGE", "DESTINATION", "CAME", "STATE", "BYTES"};
-
     @Parameters(
             paramLabel = "DESTINATION",
             arity = "0..1",
@@ -68,16 +68,8 @@ final class MessagesFindCommand implements Callable<Integer> {
     public Integer call() throws CommandFailedException, JMSException, IOException {
         String about = reportArgument();
         try (EponaAdmin admin = options.connectForListing()) {
-            new ReportPrinter(
-                            HistorySearchArgument.REPORT,
-                            about,
-                            HEADINGS,
-                            "messageId",
-                            "destination",
-                            "cameMs",
-                            "state",
-                            "bytes")
-                    .print(admin, options);
+            new ReportPrinter<>(ReportType.PAST_MESSAGES).column("MESSAGE", HistoryMessageRow::messageId).column("DESTINATION", HistoryMessageRow::destination).time("CAME", HistoryMessageRow::arrivalMs).column("STATE", HistoryMessageRow::state).column("BYTES", HistoryMessageRow::bytes)
+                    .print(admin, about, options);
             HistorySearchArgument.gapUntil(
                             admin, destination, from, InstantSource.system().instant())
                     .ifPresent(start -> options.err()

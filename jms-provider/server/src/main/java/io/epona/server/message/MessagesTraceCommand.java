@@ -1,6 +1,8 @@
 package io.epona.server.message;
 
 import io.epona.jms.admin.EponaAdmin;
+import io.epona.protocol.report.ReportType;
+import io.epona.protocol.report.TraceEventRow;
 import io.epona.server.connection.ReportPrinter;
 import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CommandFailedException;
@@ -22,8 +24,6 @@ import picocli.CommandLine.Parameters;
         },
         exitCodeList = {"0:success, even if nothing was found", "1:failed", "2:usage error", PartialResults.EXIT_CODE})
 final class MessagesTraceCommand implements Callable<Integer> {
-    private static final String[] HEADINGS = {"TIME", "EVENT", "DESTINATION", "DETAIL"};
-
     @Parameters(paramLabel = "ID", description = "The JMSMessageID.")
     private String id;
 
@@ -33,8 +33,8 @@ final class MessagesTraceCommand implements Callable<Integer> {
     @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
         try (EponaAdmin admin = options.connectForListing()) {
-            new ReportPrinter("messageTrace", id, HEADINGS, "timeMs", "event", "destination", "detail")
-                    .print(admin, options);
+            new ReportPrinter<>(ReportType.MESSAGE_TRACE).time("TIME", TraceEventRow::timeMs).column("EVENT", TraceEventRow::event).column("DESTINATION", TraceEventRow::destination).column("DETAIL", TraceEventRow::detail)
+                    .print(admin, id, options);
         }
         return options.listingExitCode();
     }

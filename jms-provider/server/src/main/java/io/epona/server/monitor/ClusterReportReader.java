@@ -1,16 +1,15 @@
 package io.epona.server.monitor;
 
-import static io.epona.server.monitor.BrokerStatusSnapshot.is;
-import static io.epona.server.monitor.BrokerStatusSnapshot.number;
-
 import io.epona.broker.replica.ClusterView;
 import io.epona.broker.replica.ClusterView.Role;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.report.ClusterMemberRow;
+import io.epona.protocol.report.ReportType;
+import io.epona.server.shell.BrokerReports;
 import jakarta.jms.JMSException;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
@@ -20,9 +19,9 @@ public final class ClusterReportReader {
 
     /** Blocks. Empty for a single broker, and for a release that has no such report. */
     public static Optional<ClusterView> read(EponaAdmin admin) throws JMSException {
-        List<Map<String, Object>> rows;
+        List<ClusterMemberRow> rows;
         try {
-            rows = BrokerStatusSnapshot.rows(admin, "cluster", "");
+            rows = BrokerReports.list(admin, ReportType.CLUSTER, "");
         } catch (JMSException e) {
             if (ErrorCode.NOT_SUPPORTED.label().equals(e.getErrorCode())) {
                 return Optional.empty();
@@ -32,50 +31,47 @@ public final class ClusterReportReader {
         return of(rows);
     }
 
-    static Optional<ClusterView> of(List<Map<String, Object>> rows) {
+    static Optional<ClusterView> of(List<ClusterMemberRow> rows) {
         return rows.isEmpty() ? Optional.empty() : Optional.of(view(rows));
     }
 
-    private static ClusterView view(List<Map<String, Object>> rows) {
-        Map<String, Object> first = rows.get(0);
+    private static ClusterView view(List<ClusterMemberRow> rows) {
+        ClusterMemberRow first = rows.get(0);
         return new ClusterView(
-                (int) number(first, "reportedBy"),
-                number(first, "clusterId"),
+                first.reportedBy(),
+                first.clusterId(),
                 rows.stream().map(ClusterReportReader::member).toList(),
                 new ClusterView.Counters(
-                        number(first, "elections"),
-                        number(first, "resyncs"),
-                        number(first, "droppedDatagrams"),
-                        number(first, "resyncCopiedBytes"),
-                        number(first, "resyncTotalBytes")),
-                // Earlier releases lack this column.
-                rows.stream().collect(Collectors.toMap(row -> (int) number(row, "node"), row ->
-                        (Long) row.getOrDefault("clockOffsetMs", 0L))));
+                        first.elections(),
+                        first.resyncs(),
+                        first.droppedDatagrams(),
+                        first.resyncCopiedBytes(),
+                        first.resyncTotalBytes()),
+                rows.stream().collect(Collectors.toMap(ClusterMemberRow::node, ClusterMemberRow::clockOffsetMs)));
     }
 
-    private static ClusterView.Member member(Map<String, Object> row) {
+    private static ClusterView.Member member(ClusterMemberRow row) {
         return new ClusterView.Member(
-                (int) number(row, "node"),
-                row.get("address").toString(),
-                role(row.get("role")),
-                number(row, "term"),
-                number(row, "logPosition"),
-                number(row, "silentMs"),
-                (int) number(row, "supportedEffectsVersion"),
-                (int) number(row, "effectsVersion"),
-                is(row, "encrypted"),
-                row.get("alarm").toString(),
-                // Earlier releases lack these three columns.
-                (Long) row.getOrDefault("lagMs", 0L),
-                Arrays.stream(row.getOrDefault("echoAgesMs", "").toString().split(","))
+                row.node(),
+                row.address(),
+                role(row.role()),
+                row.term(),
+                row.logPosition(),
+                row.silentMs(),
+                row.supportedEffectsVersion(),
+                row.effectsVersion(),
+                row.isEncrypted(),
+                row.alarm(),
+                row.lagMs(),
+                Arrays.stream(row.echoAgesMs().split(","))
                         .filter(age -> !age.isEmpty())
                         .map(age -> age.split("="))
                         .collect(Collectors.toMap(age -> Integer.valueOf(age[0]), age -> Long.valueOf(age[1]))),
-                row.getOrDefault("reloadError", "").toString());
+                row.reloadError());
     }
 
     /** A role that a later release has added must not count towards the quorum. */
-    private static Role role(Object label) {
+    private static Role role(String label) {
         return Arrays.stream(Role.values())
                 .filter(role -> role.label().equals(label))
                 .findFirst()

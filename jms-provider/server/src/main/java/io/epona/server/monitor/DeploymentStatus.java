@@ -1,10 +1,15 @@
 package io.epona.server.monitor;
 
+import static io.epona.protocol.row.Column.Omit.IF_NULL;
+
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.ShardStatus;
+import io.epona.protocol.report.DestinationRow;
+import io.epona.protocol.row.Column;
+import io.epona.protocol.row.Inline;
+import io.epona.protocol.row.Row;
 import jakarta.jms.JMSException;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -47,18 +52,14 @@ public record DeploymentStatus(ShardOverview overview, SortedMap<Integer, Broker
         return findings;
     }
 
-    /** The JSON fields of each shard; a reachable one has its {@code status}. */
-    public List<Map<String, Object>> shardFields() {
-        List<Map<String, Object>> rows = new ArrayList<>();
-        for (ShardStatus.Shard shard : overview.status().shards()) {
-            Map<String, Object> fields = new LinkedHashMap<>(ShardOverview.fields(shard));
-            if (shard.isReachable()) {
-                fields.put("status", snapshots.get(shard.number()).status());
-            }
-            rows.add(fields);
-        }
-        return rows;
+    /** The JSON form of each shard; a reachable one has its {@code status}. */
+    public List<Row> shardRows() {
+        return overview.status().shards().stream()
+                .<Row>map(shard -> new ShardStatusRow(ShardSummaryRow.of(shard), shard.isReachable() ? snapshots.get(shard.number()).statusColumns() : null))
+                .toList();
     }
+
+    private record ShardStatusRow(@Inline ShardSummaryRow shard, @Column(omit = IF_NULL) Map<String, Object> status) implements Row {}
 
     /** The shards that have not responded. */
     public List<Integer> unreachable() {
@@ -72,7 +73,7 @@ public record DeploymentStatus(ShardOverview overview, SortedMap<Integer, Broker
     public long destinationCount() {
         return snapshots.values().stream()
                 .flatMap(snapshot -> snapshot.destinations().stream())
-                .map(row -> row.get("destination"))
+                .map(DestinationRow::destination)
                 .distinct()
                 .count();
     }
@@ -80,7 +81,7 @@ public record DeploymentStatus(ShardOverview overview, SortedMap<Integer, Broker
     /** The number in all destinations. */
     public long messageCount() {
         return snapshots.values().stream()
-                .mapToLong(snapshot -> snapshot.sum("messages"))
+                .mapToLong(BrokerStatusSnapshot::messageCount)
                 .sum();
     }
 }

@@ -1,16 +1,19 @@
 package io.epona.server.monitor;
 
-import static io.epona.server.monitor.BrokerStatusSnapshot.is;
-import static io.epona.server.monitor.BrokerStatusSnapshot.number;
+import static io.epona.protocol.row.Column.Omit.IF_EMPTY;
 import static io.epona.server.monitor.FindingPhrases.count;
 import static io.epona.server.monitor.FindingPhrases.duration;
 import static io.epona.server.monitor.FindingPhrases.size;
 
 import io.epona.broker.settings.DestinationSettings;
 import io.epona.broker.settings.NamePattern;
+import io.epona.protocol.report.ConsumerRow;
+import io.epona.protocol.report.DestinationRow;
+import io.epona.protocol.report.StatusRow;
+import io.epona.protocol.row.Column;
+import io.epona.protocol.row.Row;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -27,7 +30,7 @@ import java.util.stream.Collectors;
  * @param remedy the suggested action
  * @param sentence the problem and the remedy as prose that names the subject, for the console; may be empty
  */
-public record HealthFinding(String subject, String problem, String remedy, String sentence) {
+public record HealthFinding(String subject, String problem, String remedy, @Column(omit = IF_EMPTY) String sentence) implements Row {
     /** A working transaction manager resolves its prepared branches sooner than this. */
     private static final long OLD_BRANCH_MS = Duration.ofMinutes(10).toMillis();
 
@@ -38,7 +41,7 @@ public record HealthFinding(String subject, String problem, String remedy, Strin
     private static final double NEAR_BUDGET = 0.8;
 
     /** The values of {@code atLimit} that block or reject producers. */
-    private static final Set<Object> BLOCKING_POLICIES = Set.of("block", "refuse");
+    private static final Set<String> BLOCKING_POLICIES = Set.of("block", "refuse");
 
     private static final Map<String, String> PAUSED_CLIENTS =
             Map.of("senders", "producers", "receivers", "consumers", "both", "producers and consumers");
@@ -67,16 +70,16 @@ public record HealthFinding(String subject, String problem, String remedy, Strin
         addBroker(brokerStatusSnapshot.status(), findings);
         brokerStatusSnapshot.slowConsumers().stream()
                 .collect(Collectors.groupingBy(
-                        row -> row.get("destination").toString(), TreeMap::new, Collectors.toList()))
+                        ConsumerRow::destination, TreeMap::new, Collectors.toList()))
                 .forEach((destination, slow) -> findings.add(ofSlow(destination, slow)));
-        for (Map<String, Object> destination : brokerStatusSnapshot.destinations()) {
+        for (DestinationRow destination : brokerStatusSnapshot.destinations()) {
             addDestination(destination, findings);
         }
         return findings.size() <= LIMIT ? findings : findings.subList(0, LIMIT);
     }
 
-    private static void addBroker(Map<String, Object> status, List<HealthFinding> findings) {
-        long quarantined = number(status, "quarantined");
+    private static void addBroker(StatusRow status, List<HealthFinding> findings) {
+        long quarantined = status.integrity().quarantined();
         if (quarantined > 0) {
             String queue = "queue://" + DestinationSettings.QUARANTINE_QUEUE;
             findings.add(new HealthFinding(
@@ -86,9 +89,9 @@ public record HealthFinding(String subject, String problem, String remedy, Strin
                     queue + " holds " + count(quarantined, "damaged message")
                             + ". Check the disk, then browse and purge the queue."));
         }
-        long free = number(status, "diskFreeBytes");
-        long segment = number(status, "journalSegmentBytes");
-        if (is(status, "diskFull")) {
+        long free = status.storage().diskFreeBytes();
+        long segment = status.storage().journalSegmentBytes();
+        if (status.storage().isDiskFull()) {
             findings.add(new HealthFinding(
                     "disk",
                     "is full: messages are rejected, freeBytes=" + free,
@@ -102,8 +105,8 @@ public record HealthFinding(String subject, String problem, String remedy, Strin
                     "free up disk space",
                     "The disk is nearly full, with " + size(free) + " left. Free up disk space."));
         }
-        long memory = number(status, "memoryBytes");
-        if (memory >= number(status, "memoryLimitBytes")) {
+        long memory = status.memoryBytes();
+        if (memory >= status.memoryLimitBytes()) {
             findings.add(new HealthFinding(
                     "memory",
                     "limit for messages is reached: bytes=" + memory,
@@ -111,22 +114,22 @@ public record HealthFinding(String subject, String problem, String remedy, Strin
                     "Messages in memory have reached their limit, at " + size(memory)
                             + ". Consume non-persistent messages, or raise limits.memory."));
         }
-        addBudgets(status, findings);
+        addBudgets(status.budgets(), findings);
         addPermissions(status, findings);
-        long branchMs = number(status, "oldestPreparedMs");
+        long branchMs = status.oldestPreparedMs();
         if (branchMs > OLD_BRANCH_MS) {
             findings.add(new HealthFinding(
                     "transactions",
-                    "are in doubt: count=" + number(status, "preparedBranches") + " longest=" + time(branchMs),
+                    "are in doubt: count=" + status.preparedBranches() + " longest=" + time(branchMs),
                     "start their transaction manager, or resolve them manually: epona tx list",
-                    "XA transactions are in doubt: " + number(status, "preparedBranches") + " prepared, the oldest "
+                    "XA transactions are in doubt: " + status.preparedBranches() + " prepared, the oldest "
                             + duration(branchMs) + " ago. Start their transaction manager, or resolve them manually."));
         }
     }
 
-    private static void addReload(Map<String, Object> status, List<HealthFinding> findings) {
-        Object reloadError = status.getOrDefault("reloadError", "");
-        if (!reloadError.equals("")) {
+    private static void addReload(StatusRow status, List<HealthFinding> findings) {
+        String reloadError = status.reloadError();
+        if (!reloadError.isEmpty()) {
             findings.add(new HealthFinding(
                     "reload",
                     "has failed, and the previous files stay in force: " + reloadError,
@@ -136,9 +139,9 @@ public record HealthFinding(String subject, String problem, String remedy, Strin
         }
     }
 
-    private static void addPermissions(Map<String, Object> status, List<HealthFinding> findings) {
-        Object denial = status.getOrDefault("suspectDenyRule", "");
-        if (!denial.equals("")) {
+    private static void addPermissions(StatusRow status, List<HealthFinding> findings) {
+        String denial = status.suspectDenyRule();
+        if (!denial.isEmpty()) {
             findings.add(new HealthFinding(
                     "permissions",
                     "have a deny rule that probably protects nothing: " + denial,
@@ -147,59 +150,56 @@ public record HealthFinding(String subject, String problem, String remedy, Strin
         }
     }
 
-    private static void addBudgets(Map<String, Object> status, List<HealthFinding> findings) {
-        nearBudget(
-                        status,
-                        "heap",
-                        "heapBudgetUsedBytes",
-                        "heapBudgetBytes",
+    private static void addBudgets(StatusRow.Budgets budgets, List<HealthFinding> findings) {
+        nearBudget("heap", new Figure("heapBudgetUsedBytes", budgets.heapBudgetUsedBytes()), new Figure("heapBudgetBytes", budgets.heapBudgetBytes()),
                         "consume or purge messages, delete unused destinations, or raise limits.heap or -Xmx")
                 .ifPresent(findings::add);
-        nearBudget(
-                        status,
-                        "direct memory",
-                        "socketBufferBytes",
-                        "socketBufferBudgetBytes",
+        nearBudget("direct memory", new Figure("socketBufferBytes", budgets.socketBufferBytes()), new Figure("socketBufferBudgetBytes", budgets.socketBufferBudgetBytes()),
                         "look for slow clients, or raise -XX:MaxDirectMemorySize")
                 .ifPresent(findings::add);
-        nearBudget(status, "open files", "sockets", "socketBudget", "close unused connections, or raise ulimit -n")
+        nearBudget("open files", new Figure("sockets", budgets.sockets()), new Figure("socketBudget", budgets.socketBudget()), "close unused connections, or raise ulimit -n")
                 .ifPresent(findings::add);
+    }
+
+    /** A number with the name under which a finding quotes it. */
+    private record Figure(String name, long value) {
+        @Override
+        public String toString() {
+            return name + "=" + value;
+        }
     }
 
     /** Empty also for an older broker, which reports no budgets. */
-    private static Optional<HealthFinding> nearBudget(
-            Map<String, Object> status, String subject, String usedKey, String budgetKey, String remedy) {
-        long used = number(status, usedKey);
-        long budget = number(status, budgetKey);
-        return budget == 0 || used < budget * NEAR_BUDGET
+    private static Optional<HealthFinding> nearBudget(String subject, Figure used, Figure budget, String remedy) {
+        return budget.value() == 0 || used.value() < budget.value() * NEAR_BUDGET
                 ? Optional.empty()
                 : Optional.of(new HealthFinding(
                         subject,
-                        "near the budget: " + usedKey + "=" + used + " " + budgetKey + "=" + budget,
+                        "near the budget: " + used + " " + budget,
                         remedy,
-                        "The broker uses " + used * 100 / budget + "% of its budget for " + subject + ". "
+                        "The broker uses " + used.value() * 100 / budget.value() + "% of its budget for " + subject + ". "
                                 + FindingPhrases.sentence(remedy)));
     }
 
-    private static HealthFinding ofSlow(String destination, List<Map<String, Object>> slow) {
-        Map<String, Object> first = slow.get(0);
+    private static HealthFinding ofSlow(String destination, List<ConsumerRow> slow) {
+        ConsumerRow first = slow.get(0);
         return new HealthFinding(
                 destination,
-                "has slow consumers: count=" + slow.size() + " address=" + first.get("address") + " connection="
-                        + first.getOrDefault("name", "") + " unacknowledged=" + number(first, "unacknowledged"),
+                "has slow consumers: count=" + slow.size() + " address=" + first.address() + " connection="
+                        + first.name() + " unacknowledged=" + first.unacknowledged(),
                 "epona consumers list '" + destination + "'",
-                destination + " has " + count(slow.size(), "slow consumer") + ". The one at " + first.get("address")
-                        + " holds " + count(number(first, "unacknowledged"), "unacknowledged message")
+                destination + " has " + count(slow.size(), "slow consumer") + ". The one at " + first.address()
+                        + " holds " + count(first.unacknowledged(), "unacknowledged message")
                         + " and makes no progress. Check its application.");
     }
 
-    private static void addDestination(Map<String, Object> destination, List<HealthFinding> findings) {
-        String name = destination.get("destination").toString();
-        long messages = number(destination, "messages");
-        long oldestMs = number(destination, "oldestMs");
-        String paused = String.valueOf(destination.getOrDefault("paused", ""));
-        String reason = String.valueOf(destination.getOrDefault("pauseReason", ""));
-        String limit = canBeFull(name, destination) ? reachedLimit(destination, messages, oldestMs) : "";
+    private static void addDestination(DestinationRow destination, List<HealthFinding> findings) {
+        String name = destination.destination();
+        long messages = destination.messages();
+        long oldestMs = destination.oldestMs();
+        String paused = destination.paused();
+        String reason = destination.pauseReason();
+        Figure limit = canBeFull(name, destination) ? reachedLimit(destination) : null;
         if (!paused.isEmpty()) {
             findings.add(new HealthFinding(
                     name,
@@ -207,21 +207,21 @@ public record HealthFinding(String subject, String problem, String remedy, Strin
                     "epona destinations resume '" + name + "'",
                     name + " is paused for " + PAUSED_CLIENTS.get(paused)
                             + (reason.isEmpty() ? "" : " (" + reason + ")") + ". Resume it to let messages flow."));
-        } else if (!limit.isEmpty()) {
+        } else if (limit != null) {
             findings.add(new HealthFinding(
                     name,
-                    "is full and accepts no messages: " + limit + "=" + number(destination, limit),
+                    "is full and accepts no messages: " + limit,
                     "epona consumers list '" + name + "'",
-                    name + " has reached its " + limit
+                    name + " has reached its " + limit.name()
                             + " limit and accepts no messages. Check its consumers, or raise the limit."));
-        } else if (is(destination, "deadLetterQueue") && messages > 0) {
+        } else if (destination.isDeadLetterQueue() && messages > 0) {
             findings.add(new HealthFinding(
                     name,
                     "has dead letters: count=" + messages,
                     "epona messages browse '" + name + "'",
                     name + " holds " + count(messages, "dead letter")
                             + ". Find the cause, then send the messages back or purge them."));
-        } else if (oldestMs > STALLED_MS && number(destination, "consumers") > 0) {
+        } else if (oldestMs > STALLED_MS && destination.consumers() > 0) {
             findings.add(new HealthFinding(
                     name,
                     "is stalled although it has consumers: messages=" + messages + " oldest=" + time(oldestMs),
@@ -233,22 +233,19 @@ public record HealthFinding(String subject, String problem, String remedy, Strin
     }
 
     /** Limits of a pattern topic have no effect: those of each message's own topic apply. */
-    private static boolean canBeFull(String name, Map<String, Object> destination) {
+    private static boolean canBeFull(String name, DestinationRow destination) {
         boolean isPattern = name.startsWith(TOPIC) && NamePattern.isPattern(name.substring(TOPIC.length()));
-        return !isPattern && BLOCKING_POLICIES.contains(destination.get("atLimit"));
+        return !isPattern && BLOCKING_POLICIES.contains(destination.atLimit());
     }
 
-    /** Returns the key of the limit that is reached, or an empty string. */
-    private static String reachedLimit(Map<String, Object> destination, long messages, long oldestMs) {
-        long bytes = number(destination, "bytes");
-        for (Map.Entry<String, Long> each : Map.of("maxMessages", messages, "maxBytes", bytes, "maxAgeMs", oldestMs)
-                .entrySet()) {
-            long limit = number(destination, each.getKey());
-            if (limit > 0 && each.getValue() >= limit) {
-                return each.getKey();
-            }
+    /** Returns a limit that is reached, or null. */
+    private static Figure reachedLimit(DestinationRow row) {
+        if (row.maxMessages() > 0 && row.messages() >= row.maxMessages()) {
+            return new Figure("maxMessages", row.maxMessages());
+        } else if (row.maxBytes() > 0 && row.bytes() >= row.maxBytes()) {
+            return new Figure("maxBytes", row.maxBytes());
         }
-        return "";
+        return row.maxAgeMs() > 0 && row.oldestMs() >= row.maxAgeMs() ? new Figure("maxAgeMs", row.maxAgeMs()) : null;
     }
 
     private static String time(long ms) {
@@ -267,17 +264,5 @@ public record HealthFinding(String subject, String problem, String remedy, Strin
     /** Formats the finding as one line of text. */
     public String line() {
         return "! " + subject + " " + problem + "; " + remedy;
-    }
-
-    /** Returns the fields for JSON output. */
-    public Map<String, Object> fields() {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("subject", subject);
-        fields.put("problem", problem);
-        fields.put("remedy", remedy);
-        if (!sentence.isEmpty()) {
-            fields.put("sentence", sentence);
-        }
-        return fields;
     }
 }

@@ -1,17 +1,18 @@
 package io.epona.server.monitor;
 
-import static io.epona.server.monitor.BrokerStatusSnapshot.is;
-import static io.epona.server.monitor.BrokerStatusSnapshot.number;
-
 import io.epona.broker.replica.ClusterView;
 import io.epona.broker.replica.ClusterView.Member;
 import io.epona.broker.replica.ClusterView.Role;
 import io.epona.jms.admin.EponaAdmin;
+import io.epona.protocol.report.DestinationRow;
+import io.epona.protocol.report.LatencyBucketRow;
+import io.epona.protocol.report.ReportType;
+import io.epona.protocol.report.ShardRow;
+import io.epona.protocol.report.StageLatencyRow;
+import io.epona.protocol.report.StatusRow;
+import io.epona.protocol.report.SubscriptionRow;
+import io.epona.server.shell.BrokerReports;
 import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
-import io.prometheus.metrics.model.snapshots.CounterSnapshot;
-import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
-import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
-import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
 import io.prometheus.metrics.model.snapshots.HistogramSnapshot.HistogramDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.Labels;
@@ -20,7 +21,6 @@ import jakarta.jms.JMSException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -37,6 +37,7 @@ public final class PrometheusCollector {
     /** The histograms of message latency between stages. */
     public static final String STAGE_SECONDS = "epona_message_stage_seconds";
 
+    private static final String RELOAD_FAILED = "epona_reload_failed";
     private static final double NS_PER_SECOND = TimeUnit.SECONDS.toNanos(1);
 
     private PrometheusCollector() {}
@@ -49,140 +50,79 @@ public final class PrometheusCollector {
     public static List<MetricSnapshot> of(EponaAdmin admin, int limit) throws JMSException {
         BrokerStatusSnapshot status = BrokerStatusSnapshot.of(admin);
         List<MetricSnapshot> snapshots = new ArrayList<>();
-        Map<String, Object> membership =
-                BrokerStatusSnapshot.rows(admin, "shard", "").get(0);
-        Labels shard = membership.get("map").equals("")
-                ? Labels.EMPTY
-                : Labels.of("shard", membership.get("shard").toString());
-        List<Map<String, Object>> shown = topDestinations(status.destinations(), limit);
-        List<Labels> labels = shown.stream()
-                .map(row -> shard.add("destination", row.get("destination").toString()))
-                .toList();
-        for (PrometheusMetric metric : PrometheusMetric.allOf(PrometheusMetric.MetricScope.DESTINATION)) {
-            snapshots.add(snapshot(metric, shown, labels));
-        }
+        ShardRow membership = BrokerReports.list(admin, ReportType.SHARD, "").get(0);
+        Labels shard = membership.map().isEmpty() ? Labels.EMPTY : Labels.of("shard", Integer.toString(membership.shard()));
+        StatusRow broker = status.status();
+        snapshots.addAll(MetricGroup.DESTINATION.snapshots(topDestinations(status.destinations(), limit), row -> shard.add("destination", row.destination())));
         snapshots.addAll(subscriptions(admin, limit, shard));
-        Map<String, Object> broker = broker(status);
-        for (PrometheusMetric metric : PrometheusMetric.allOf(PrometheusMetric.MetricScope.BROKER)) {
-            snapshots.add(snapshot(metric, List.of(broker), List.of(shard)));
-        }
-        snapshots.addAll(protocols(admin, shard));
+        snapshots.addAll(MetricGroup.TOTALS.snapshots(List.of(BrokerTotalsRow.of(status)), row -> shard));
+        snapshots.addAll(MetricGroup.STATUS.snapshots(List.of(broker), row -> shard));
+        snapshots.addAll(MetricGroup.PROTOCOL.snapshots(BrokerReports.list(admin, ReportType.PROTOCOLS, ""), row -> shard.add("protocol", row.protocol())));
         snapshots.add(HistogramSnapshot.builder()
                 .name(SYNC_SECONDS)
                 .help("Time to write to the journal and fsync it")
-                .dataPoint(histogram(BrokerStatusSnapshot.rows(admin, "syncs", ""), number(broker, "syncNs"), shard))
+                .dataPoint(histogram(BrokerReports.list(admin, ReportType.SYNCS, ""), broker.syncNs(), shard))
                 .build());
-        snapshots.add(stages(BrokerStatusSnapshot.rows(admin, "stages", ""), shard));
+        snapshots.add(stages(BrokerReports.list(admin, ReportType.STAGES, ""), shard));
         return snapshots;
     }
 
     /** The metrics of a node that has no broker at present. */
     public static List<MetricSnapshot> ofStandby(ClusterView view) {
         List<MetricSnapshot> snapshots = new ArrayList<>(of(view));
-        snapshots.add(snapshot(
-                PrometheusMetric.RELOAD_FAILED,
-                List.of(ClusterStatusJsonFields.of(view, view.self())),
-                List.of(Labels.EMPTY)));
+        // Of a broker's status, such a node has only the result of its last reload.
+        StatusRow status = ReportType.STATUS.read(Map.of("reloadError", view.self().reloadError()));
+        MetricGroup.STATUS.snapshots(List.of(status), row -> Labels.EMPTY).stream()
+                .filter(metric -> metric.getMetadata().getName().equals(RELOAD_FAILED))
+                .forEach(snapshots::add);
         return snapshots;
     }
 
     /** The metrics that every node of a cluster has, with or without a broker. */
     public static List<MetricSnapshot> of(ClusterView view) {
         Member self = view.self();
-        Map<String, Object> node = new HashMap<>(ClusterStatusJsonFields.of(view));
-        node.put("term", self.term());
-        node.put("logPosition", self.logPosition());
-        node.put("memberCount", (long) view.members().size());
-        node.put("ownAlarm", self.alarm());
+        ClusterStatusRow cluster = ClusterStatusRow.of(view);
+        MetricGroup.NodeRow node = new MetricGroup.NodeRow(cluster, self.term(), self.logPosition(), view.members().size(), self.alarm());
+        List<MetricGroup.RoleRow> roles = EnumSet.complementOf(EnumSet.of(Role.UNREACHABLE)).stream()
+                .map(role -> new MetricGroup.RoleRow(role.label(), role == self.role()))
+                .toList();
         List<MetricSnapshot> snapshots = new ArrayList<>();
-        for (PrometheusMetric metric : PrometheusMetric.allOf(PrometheusMetric.MetricScope.CLUSTER)) {
-            snapshots.add(snapshot(metric, List.of(node), List.of(Labels.EMPTY)));
-        }
-        Set<Role> roles = EnumSet.complementOf(EnumSet.of(Role.UNREACHABLE));
-        snapshots.add(snapshot(
-                PrometheusMetric.ROLE,
-                roles.stream()
-                        .map(role -> Map.<String, Object>of("current", role == self.role()))
-                        .toList(),
-                roles.stream().map(role -> Labels.of("role", role.label())).toList()));
-        List<Map<String, Object>> members = view.members().stream()
-                .map(member -> ClusterStatusJsonFields.of(view, member))
-                .toList();
-        List<Labels> labels = view.members().stream()
-                .map(member -> Labels.of("member", Integer.toString(member.node())))
-                .toList();
-        for (PrometheusMetric metric : PrometheusMetric.allOf(PrometheusMetric.MetricScope.MEMBER)) {
-            snapshots.add(snapshot(metric, members, labels));
-        }
+        snapshots.addAll(MetricGroup.NODE.snapshots(List.of(node), row -> Labels.EMPTY));
+        snapshots.addAll(MetricGroup.ROLE.snapshots(roles, row -> Labels.of("role", row.role())));
+        snapshots.addAll(MetricGroup.MEMBER.snapshots(cluster.members(), row -> Labels.of("member", Integer.toString(row.node()))));
         return snapshots;
     }
 
     /** The metrics of the durable subscriptions with the largest backlogs. */
     private static List<MetricSnapshot> subscriptions(EponaAdmin admin, int limit, Labels shard) throws JMSException {
-        PriorityQueue<Map<String, Object>> largest =
-                new PriorityQueue<>(Comparator.comparingLong(row -> number(row, "messages")));
-        admin.forEachRow("subscriptions", "", row -> {
+        PriorityQueue<SubscriptionRow> largest = new PriorityQueue<>(Comparator.comparingLong(SubscriptionRow::messages));
+        BrokerReports.forEach(admin, ReportType.SUBSCRIPTIONS, "", row -> {
             if (largest.size() < limit) {
                 largest.add(row);
-            } else if (limit > 0 && number(row, "messages") > number(largest.peek(), "messages")) {
+            } else if (limit > 0 && row.messages() > largest.peek().messages()) {
                 largest.remove();
                 largest.add(row);
             }
         });
-        List<Map<String, Object>> shown = List.copyOf(largest);
-        List<Labels> labels = shown.stream()
-                .map(row -> Labels.of(
-                                "destination", "topic://" + row.get("topic"),
-                                "client_id", row.get("clientId").toString(),
-                                "subscription", row.get("subscription").toString())
-                        .merge(shard))
-                .toList();
-        return PrometheusMetric.allOf(PrometheusMetric.MetricScope.SUBSCRIPTION).stream()
-                .map(metric -> snapshot(metric, shown, labels))
-                .toList();
-    }
-
-    private static List<MetricSnapshot> protocols(EponaAdmin admin, Labels shard) throws JMSException {
-        List<Map<String, Object>> rows = BrokerStatusSnapshot.rows(admin, "protocols", "");
-        List<Labels> labels = rows.stream()
-                .map(row -> shard.add("protocol", row.get("protocol").toString()))
-                .toList();
-        return PrometheusMetric.allOf(PrometheusMetric.MetricScope.PROTOCOL).stream()
-                .map(metric -> snapshot(metric, rows, labels))
-                .toList();
-    }
-
-    private static Map<String, Object> broker(BrokerStatusSnapshot status) {
-        Map<String, Object> broker = new HashMap<>(status.status());
-        Runtime runtime = Runtime.getRuntime();
-        broker.put("heapBytes", runtime.totalMemory() - runtime.freeMemory());
-        broker.put("heapLimitBytes", runtime.maxMemory());
-        broker.put("destinations", (long) status.destinations().size());
-        broker.put("messages", status.sum("messages"));
-        broker.put("slowConsumers", (long) status.slowConsumers().size());
-        long deadLetters = 0;
-        long oldestMs = 0;
-        for (Map<String, Object> each : status.destinations()) {
-            deadLetters += is(each, "deadLetterQueue") ? number(each, "messages") : 0;
-            oldestMs = Math.max(oldestMs, number(each, "oldestMs"));
-        }
-        broker.put("deadLetters", deadLetters);
-        broker.put("oldestMs", oldestMs);
-        return broker;
+        return MetricGroup.SUBSCRIPTION.snapshots(List.copyOf(largest), row -> Labels.of(
+                                "destination", "topic://" + row.topic(),
+                                "client_id", row.clientId(),
+                                "subscription", row.subscription())
+                        .merge(shard));
     }
 
     /**
      * Selects half of the destinations by depth, and half by traffic since startup. This set rarely changes, which
      * limits the number of series that Prometheus stores.
      */
-    static List<Map<String, Object>> topDestinations(List<Map<String, Object>> destinations, int limit) {
+    static List<DestinationRow> topDestinations(List<DestinationRow> destinations, int limit) {
         if (destinations.size() <= limit) {
             return destinations;
         }
-        Set<Map<String, Object>> first = new LinkedHashSet<>();
-        Comparator<Map<String, Object>> byMessages = Comparator.comparingLong(row -> -number(row, "messages"));
-        Comparator<Map<String, Object>> byTraffic =
-                Comparator.comparingLong(row -> -number(row, "received") - number(row, "acknowledged"));
+        Set<DestinationRow> first = new LinkedHashSet<>();
+        Comparator<DestinationRow> byMessages = Comparator.comparingLong(row -> -row.messages());
+        Comparator<DestinationRow> byTraffic =
+                Comparator.comparingLong(row -> -row.received() - row.acknowledged());
         destinations.stream().sorted(byMessages).limit((limit + 1) / 2).forEach(first::add);
         destinations.stream()
                 .sorted(byTraffic)
@@ -193,52 +133,25 @@ public final class PrometheusCollector {
         return List.copyOf(first);
     }
 
-    /** @param labels of each row, shared by all metrics to save heap */
-    private static MetricSnapshot snapshot(
-            PrometheusMetric metric, List<Map<String, Object>> rows, List<Labels> labels) {
-        if (metric.isCounter()) {
-            String name = metric.fullName();
-            CounterSnapshot.Builder counter = CounterSnapshot.builder()
-                    .name(name.substring(0, name.length() - PrometheusMetric.COUNTER_SUFFIX.length()))
-                    .help(metric.help());
-            for (int i = 0; i < rows.size(); i++) {
-                counter.dataPoint(CounterDataPointSnapshot.builder()
-                        .value(metric.valueIn(rows.get(i)))
-                        .labels(labels.get(i))
-                        .build());
-            }
-            return counter.build();
-        }
-        GaugeSnapshot.Builder gauge =
-                GaugeSnapshot.builder().name(metric.fullName()).help(metric.help());
-        for (int i = 0; i < rows.size(); i++) {
-            gauge.dataPoint(GaugeDataPointSnapshot.builder()
-                    .value(metric.valueIn(rows.get(i)))
-                    .labels(labels.get(i))
-                    .build());
-        }
-        return gauge.build();
-    }
-
-    private static MetricSnapshot stages(List<Map<String, Object>> rows, Labels shard) {
+    private static MetricSnapshot stages(List<StageLatencyRow> rows, Labels shard) {
         HistogramSnapshot.Builder histogram = HistogramSnapshot.builder()
                 .name(STAGE_SECONDS)
                 .help("Time that messages take from one stage to the next");
-        Map<Object, List<Map<String, Object>>> byStage = new LinkedHashMap<>();
-        rows.forEach(row -> byStage.computeIfAbsent(row.get("stage"), key -> new ArrayList<>())
+        Map<String, List<StageLatencyRow>> byStage = new LinkedHashMap<>();
+        rows.forEach(row -> byStage.computeIfAbsent(row.stage(), key -> new ArrayList<>())
                 .add(row));
         byStage.forEach((stage, own) ->
-                histogram.dataPoint(histogram(own, number(own.get(0), "sumNs"), shard.add("stage", stage.toString()))));
+                histogram.dataPoint(histogram(own.stream().map(StageLatencyRow::bucket).toList(), own.get(0).sumNs(), shard.add("stage", stage))));
         return histogram.build();
     }
 
-    private static HistogramDataPointSnapshot histogram(List<Map<String, Object>> rows, long sumNs, Labels labels) {
+    private static HistogramDataPointSnapshot histogram(List<LatencyBucketRow> rows, long sumNs, Labels labels) {
         List<Double> bounds = new ArrayList<>();
         List<Number> counts = new ArrayList<>();
-        for (Map<String, Object> row : rows) {
-            long boundNs = number(row, "upToNs");
+        for (LatencyBucketRow row : rows) {
+            long boundNs = row.upToNs();
             bounds.add(boundNs == Long.MAX_VALUE ? Double.POSITIVE_INFINITY : boundNs / NS_PER_SECOND);
-            counts.add(number(row, "count"));
+            counts.add(row.count());
         }
         return HistogramDataPointSnapshot.builder()
                 .classicHistogramBuckets(ClassicHistogramBuckets.of(bounds, counts))

@@ -2,11 +2,13 @@ package io.epona.server.monitor;
 
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.ShardStatus;
+import io.epona.protocol.report.ReportType;
+import io.epona.protocol.row.Column;
+import io.epona.protocol.row.Row;
+import io.epona.server.shell.BrokerReports;
 import jakarta.jms.JMSException;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -24,7 +26,7 @@ public record ShardOverview(ShardStatus status, List<HealthFinding> findings) {
                 .max()
                 .orElse(0);
         List<HealthFinding> findings = new ArrayList<>();
-        SortedMap<Integer, Object> accessHashes = new TreeMap<>();
+        SortedMap<Integer, Long> accessHashes = new TreeMap<>();
         for (ShardStatus.Shard shard : status.shards()) {
             if (!shard.isReachable()) {
                 findings.add(finding(
@@ -40,12 +42,7 @@ public record ShardOverview(ShardStatus status, List<HealthFinding> findings) {
                         "version=" + shard.version() + " newest=" + newest,
                         "run epona shards resume"));
             }
-            admin.shards()
-                    .forEachRow(
-                            shard.number(),
-                            "shard",
-                            "",
-                            row -> accessHashes.put(shard.number(), row.get("accessHash")));
+            BrokerReports.list(admin.shards(), shard.number(), ReportType.SHARD).forEach(row -> accessHashes.put(shard.number(), row.accessHash()));
         }
         accessHashes.forEach((shard, hash) -> {
             if (!hash.equals(accessHashes.get(accessHashes.firstKey()))) {
@@ -67,34 +64,17 @@ public record ShardOverview(ShardStatus status, List<HealthFinding> findings) {
                 "Shard " + shard + " " + problem + ". " + FindingPhrases.sentence(remedy));
     }
 
-    /** The fields of its JSON form. */
-    public Map<String, Object> fields() {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("version", status.version());
-        fields.put("shards", status.shards().stream().map(ShardOverview::fields).toList());
-        fields.put("rules", status.rules().stream().map(ShardOverview::fields).toList());
-        fields.put("blockers", status.blockers());
-        fields.put("findings", findings.stream().map(HealthFinding::fields).toList());
-        return fields;
+    /** Returns its JSON form. */
+    public Row row() {
+        return new OverviewRow(
+                status.version(),
+                status.shards().stream().map(ShardSummaryRow::of).toList(),
+                status.rules().stream().map(rule -> new RuleRow(rule.destinations(), rule.shards(), rule.isUnordered(), rule.move())).toList(),
+                status.blockers(),
+                findings);
     }
 
-    static Map<String, Object> fields(ShardStatus.Shard shard) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("shard", shard.number());
-        fields.put("address", shard.address());
-        fields.put("reachable", shard.isReachable());
-        fields.put("version", shard.version());
-        fields.put("messages", shard.messages());
-        fields.put("inDoubt", shard.inDoubt());
-        return fields;
-    }
+    private record OverviewRow(long version, List<ShardSummaryRow> shards, List<RuleRow> rules, List<String> blockers, List<HealthFinding> findings) implements Row {}
 
-    private static Map<String, Object> fields(ShardStatus.Rule rule) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("destinations", rule.destinations());
-        fields.put("shards", rule.shards());
-        fields.put("unordered", rule.isUnordered());
-        fields.put("move", rule.move());
-        return fields;
-    }
+    private record RuleRow(String destinations, List<Integer> shards, @Column("unordered") boolean isUnordered, String move) implements Row {}
 }

@@ -1,6 +1,11 @@
 package io.epona.server.monitor;
 
+import static io.epona.protocol.row.Column.Omit.IF_NULL;
+
 import io.epona.jms.admin.EponaAdmin;
+import io.epona.protocol.row.Column;
+import io.epona.protocol.row.Inline;
+import io.epona.protocol.row.Row;
 import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandFailedException;
@@ -10,7 +15,6 @@ import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Instant;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -40,6 +44,9 @@ public final class StatusCommand implements Callable<Integer> {
     @Mixin
     private AdminCommandOptions options;
 
+    /** @param shards null for a broker that has none */
+    private record Result(@Inline Map<String, Object> status, @Column(omit = IF_NULL) List<Row> shards, List<HealthFinding> findings) implements Row {}
+
     /** Formats timestamps for the table; JSON output keeps the numbers. */
     private static Object displayValue(String name, Object value) {
         return TIMES.contains(name) && value instanceof Long ms && ms != 0 ? Instant.ofEpochMilli(ms) : value;
@@ -47,28 +54,28 @@ public final class StatusCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
-        Map<String, Object> fields;
+        Map<String, Object> columns;
+        List<Row> shards = null;
         List<HealthFinding> findings;
         CliTextTable table;
         try (EponaAdmin admin = options.connect()) {
             if (admin.shards().addresses().isEmpty()) {
                 BrokerStatusSnapshot status = BrokerStatusSnapshot.of(admin);
-                fields = new LinkedHashMap<>(status.status());
+                columns = status.statusColumns();
                 findings = HealthFinding.in(status);
                 table = new CliTextTable("BROKER", options.broker().url());
-                status.status().forEach((name, value) -> table.add(name, displayValue(name, value)));
+                columns.forEach((name, value) -> table.add(name, displayValue(name, value)));
             } else {
                 DeploymentStatus status = DeploymentStatus.of(admin);
-                fields = BrokerStatusSnapshot.status(admin);
+                columns = BrokerStatusSnapshot.status(admin);
                 findings = status.findings();
-                table = table(status, fields.keySet());
-                fields.put("shards", status.shardFields());
+                table = table(status, columns.keySet());
+                shards = status.shardRows();
             }
         }
         PrintWriter out = spec.commandLine().getOut();
         if (options.isJson()) {
-            fields.put("findings", findings.stream().map(HealthFinding::fields).toList());
-            out.println(JsonWriter.of(fields));
+            out.println(JsonWriter.of(new Result(columns, shards, findings)));
         } else {
             table.lines().forEach(out::println);
             findings.forEach(finding -> out.println(finding.line()));
@@ -84,7 +91,7 @@ public final class StatusCommand implements Callable<Integer> {
                 .toArray(String[]::new));
         for (String name : names) {
             Stream<Object> values = status.snapshots().values().stream()
-                    .map(shard -> displayValue(name, shard.status().getOrDefault(name, "-")));
+                    .map(shard -> displayValue(name, shard.statusColumns().getOrDefault(name, "-")));
             table.add(Stream.concat(Stream.of(name), values).toArray());
         }
         return table;

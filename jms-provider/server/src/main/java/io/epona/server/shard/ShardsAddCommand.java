@@ -2,13 +2,12 @@ package io.epona.server.shard;
 
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.MoveOptions;
+import io.epona.protocol.row.Row;
 import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandFailedException;
 import jakarta.jms.JMSException;
 import java.io.IOException;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -33,15 +32,14 @@ final class ShardsAddCommand implements Callable<Integer> {
     @Mixin
     private AdminCommandOptions options;
 
+    private record Result(int shard, String address) implements Row {}
+
     @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
         MoveOptions waiting = change.moveOptions(options.err());
         try (EponaAdmin admin = options.connect()) {
             int shard = admin.shards().add(address, waiting);
-            Map<String, Object> fields = new LinkedHashMap<>();
-            fields.put("shard", shard);
-            fields.put("address", admin.shards().addresses().getOrDefault(shard, address));
-            options.print(fields);
+            options.print(new Result(shard, admin.shards().addresses().getOrDefault(shard, address)));
         }
         return CliExitCode.OK;
     }

@@ -2,14 +2,14 @@ package io.epona.server.shard;
 
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.MoveOptions;
+import io.epona.protocol.row.Column;
+import io.epona.protocol.row.Row;
 import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandFailedException;
 import jakarta.jms.JMSException;
 import java.io.IOException;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
@@ -51,6 +51,8 @@ final class ShardsMoveCommand implements Callable<Integer> {
     @Mixin
     private AdminCommandOptions options;
 
+    private record Result(String destinations, List<Integer> shards, @Column("unordered") boolean isUnordered) implements Row {}
+
     @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
         MoveOptions waiting = change.moveOptions(options.err());
@@ -62,11 +64,7 @@ final class ShardsMoveCommand implements Callable<Integer> {
             }
             admin.shards().move(destinations, shards, isUnordered, waiting);
         }
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("destinations", destinations);
-        fields.put("shards", List.copyOf(shards));
-        fields.put("unordered", isUnordered);
-        options.print(fields);
+        options.print(new Result(destinations, List.copyOf(shards), isUnordered));
         return CliExitCode.OK;
     }
 

@@ -38,7 +38,7 @@ final class ShardsStatusCommand implements Callable<Integer> {
         }
         try (PrintWriter out = options.output()) {
             if (options.isJson()) {
-                out.println(JsonWriter.of(overview.fields()));
+                out.println(JsonWriter.of(overview.row()));
             } else if (overview.status().version() == 0) {
                 out.println("broker has no shards, add one with epona shards add");
             } else {

@@ -2,6 +2,7 @@ package io.epona.server.shell;
 
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.protocol.UriOption;
+import io.epona.protocol.row.Row;
 import io.epona.server.text.JsonWriter;
 import io.epona.server.text.KeyValueFormat;
 import jakarta.jms.JMSException;
@@ -39,6 +40,11 @@ public final class AdminCommandOptions {
     }
 
     /** Prints the result of a change. */
+    public void print(Row result) {
+        print(result.toMap());
+    }
+
+    /** Prints the result of a change, for one that is too small for a record. */
     public void print(Map<String, ?> fields) {
         PrintWriter out = command.commandLine().getOut();
         out.println(format(fields));

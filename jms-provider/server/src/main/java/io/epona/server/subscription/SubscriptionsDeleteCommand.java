@@ -2,9 +2,9 @@ package io.epona.server.subscription;
 
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.shell.AdminCommandOptions;
-import io.epona.server.shell.AdminResultFields;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.DeletionResult;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -36,7 +36,7 @@ final class SubscriptionsDeleteCommand implements Callable<Integer> {
         try (EponaAdmin admin = options.connect();
                 PrintWriter out = options.output()) {
             long dropped = admin.durableSubscriptions().delete(key.clientId(), key.name(), isForced);
-            out.println(options.format(AdminResultFields.deleted(key.name(), dropped)));
+            out.println(options.format(new DeletionResult(key.name(), dropped).toMap()));
         }
         return CliExitCode.OK;
     }

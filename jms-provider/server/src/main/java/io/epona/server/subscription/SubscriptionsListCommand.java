@@ -2,6 +2,7 @@ package io.epona.server.subscription;
 
 import io.epona.jms.admin.DurableSubscriptionInfo;
 import io.epona.jms.admin.EponaAdmin;
+import io.epona.protocol.report.ReportType;
 import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandFailedException;
@@ -55,7 +56,7 @@ final class SubscriptionsListCommand implements Callable<Integer> {
         try (EponaAdmin admin = options.connectForListing();
                 PrintWriter out = options.output()) {
             if (options.isJson()) {
-                admin.forEachRow("subscriptions", topic, row -> out.println(JsonWriter.of(row)));
+                admin.forEachRow(ReportType.SUBSCRIPTIONS.name(), topic, row -> out.println(JsonWriter.of(row)));
             } else {
                 CliTextTable table = new CliTextTable(HEADINGS);
                 admin.durableSubscriptions().forEach(name, info -> table.stream(cells(info), out));

@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -41,26 +40,26 @@ final class TxListCommand implements Callable<Integer> {
     @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
         PartialResults partial = new PartialResults(spec.commandLine().getErr());
-        List<Map<String, Object>> branches = runner.list(partial);
+        List<XaBranchRow> branches = runner.list(partial);
         PrintWriter out = spec.commandLine().getOut();
-        for (Map<String, Object> branch : branches) {
+        for (XaBranchRow branch : branches) {
             out.println(isJson ? JsonWriter.of(branch) : line(branch));
         }
         out.flush();
         return partial.exitCode();
     }
 
-    private static String line(Map<String, Object> branch) {
-        long sinceMs = (Long) branch.get(branch.get("preparedMs").equals(0L) ? "startedMs" : "preparedMs");
+    private static String line(XaBranchRow branch) {
+        long sinceMs = branch.preparedMs() == 0 ? branch.startedMs() : branch.preparedMs();
         return String.format(
                 "%-25s %s  sent=%d consumed=%d xid=%s clientId=%s connection=%s%s",
-                branch.get("state"),
+                branch.state(),
                 Instant.ofEpochMilli(sinceMs),
-                branch.get("sent"),
-                branch.get("consumed"),
-                branch.get("xid"),
-                branch.get("clientId"),
-                branch.get("connection"),
-                branch.containsKey("shard") ? " shard=" + branch.get("shard") : "");
+                branch.sent(),
+                branch.consumed(),
+                branch.xid(),
+                branch.clientId(),
+                branch.connection(),
+                branch.shard() != null ? " shard=" + branch.shard() : "");
     }
 }

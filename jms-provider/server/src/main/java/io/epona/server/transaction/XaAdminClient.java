@@ -11,9 +11,7 @@ import io.epona.protocol.EponaUri;
 import io.epona.protocol.wire.BranchVerb;
 import jakarta.jms.JMSException;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 import javax.transaction.xa.XAException;
 
@@ -25,27 +23,23 @@ public record XaAdminClient(BrokerUriAndCredentials target) {
     }
 
     /**
-     * Returns the fields of all active and prepared branches, and of the heuristic outcomes that operators have decided. A branch has a
+     * Returns all active and prepared branches, and the heuristic outcomes that operators have decided. A branch has a
      * row for each of its shards.
      *
      * @param onPartial receives the shards that are left out because they are unreachable
      */
-    public List<Map<String, Object>> list(Consumer<List<Integer>> onPartial) throws JMSException {
+    public List<XaBranchRow> list(Consumer<List<Integer>> onPartial) throws JMSException {
         ShardedConnection connection = ShardedConnection.open(target, SharedClientResources.SHARED);
         try {
             List<ClientSession> shards = connection.openSession(false).shards().all();
-            List<Map<String, Object>> rows = new ArrayList<>();
+            List<XaBranchRow> rows = new ArrayList<>();
             for (ClientSession session : shards) {
                 if (shards.size() > 1 && !connection.isConnected(session.shard())) {
                     onPartial.accept(List.of(session.shard()));
                     continue;
                 }
                 for (XaBranchInfo branch : session.branches().list(true)) {
-                    Map<String, Object> fields = fields(branch);
-                    if (shards.size() > 1) {
-                        fields.put("shard", session.shard());
-                    }
-                    rows.add(fields);
+                    rows.add(XaBranchRow.of(branch, shards.size() > 1 ? session.shard() : null));
                 }
             }
             return rows;
@@ -62,19 +56,5 @@ public record XaAdminClient(BrokerUriAndCredentials target) {
         } finally {
             connection.close();
         }
-    }
-
-    private static Map<String, Object> fields(XaBranchInfo branch) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("xid", branch.xid().toString());
-        fields.put("state", branch.state().name());
-        fields.put("startedMs", branch.startedMs());
-        fields.put("preparedMs", branch.preparedMs());
-        fields.put("timeoutMs", branch.timeoutMs());
-        fields.put("sent", branch.sent());
-        fields.put("consumed", branch.consumed());
-        fields.put("connection", branch.connection().toString());
-        fields.put("clientId", branch.clientId());
-        return fields;
     }
 }

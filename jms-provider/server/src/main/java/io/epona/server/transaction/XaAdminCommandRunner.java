@@ -2,6 +2,7 @@ package io.epona.server.transaction;
 
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.EponaUri;
+import io.epona.protocol.row.Row;
 import io.epona.protocol.wire.BranchVerb;
 import io.epona.server.shell.BrokerLoginOptions;
 import io.epona.server.shell.CliExitCode;
@@ -12,9 +13,7 @@ import io.epona.server.text.JsonWriter;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import javax.transaction.xa.XAException;
 import picocli.CommandLine.Mixin;
 
@@ -32,7 +31,7 @@ final class XaAdminCommandRunner {
         }
     }
 
-    List<Map<String, Object>> list(PartialResults partial) throws CommandFailedException, JMSException, IOException {
+    List<XaBranchRow> list(PartialResults partial) throws CommandFailedException, JMSException, IOException {
         return client().list(partial);
     }
 
@@ -53,11 +52,10 @@ final class XaAdminCommandRunner {
         }
     }
 
+    private record Result(String xid, String outcome) implements Row {}
+
     static void print(PrintWriter out, boolean isJson, String xid, String outcome) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("xid", xid);
-        fields.put("outcome", outcome);
-        out.println(isJson ? JsonWriter.of(fields) : outcome + ": xid=" + xid);
+        out.println(isJson ? JsonWriter.of(new Result(xid, outcome)) : outcome + ": xid=" + xid);
         out.flush();
     }
 }

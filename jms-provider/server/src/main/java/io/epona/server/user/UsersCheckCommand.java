@@ -1,11 +1,16 @@
 package io.epona.server.user;
 
+import static io.epona.protocol.row.Column.Omit.IF_NULL;
+
 import io.epona.broker.users.AuthorizationDecision;
 import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionRules;
 import io.epona.broker.users.PermissionScope;
 import io.epona.broker.users.Users;
 import io.epona.broker.users.UsersFile;
+import io.epona.protocol.row.Column;
+import io.epona.protocol.row.Inline;
+import io.epona.protocol.row.Row;
 import io.epona.server.config.ConfigKey;
 import io.epona.server.config.ServerConfiguration;
 import io.epona.server.shell.CliExitCode;
@@ -17,8 +22,6 @@ import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -121,24 +124,21 @@ final class UsersCheckCommand implements Callable<Integer> {
         }
     }
 
+    /**
+     * Has either the deciding rule or a reason.
+     *
+     * @param isAllowed null in text output, which starts with yes or no instead
+     */
+    private record Result(@Column(value = "allowed", omit = IF_NULL) Boolean isAllowed, String user, String right, String destination, @Inline DecidingRule rule, @Column(omit = IF_NULL) String reason) implements Row {}
+
+    private record DecidingRule(Path file, int line, String rule) implements Row {}
+
     private void print(AuthorizationDecision decision) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        if (isJson) {
-            fields.put("allowed", decision.isAllowed());
-        }
-        fields.put("user", name);
-        fields.put("right", right);
-        fields.put("destination", destination);
-        if (decision.line() > 0) {
-            fields.put("file", rightsFile);
-            fields.put("line", decision.line());
-            fields.put("rule", decision.reason());
-        } else {
-            fields.put("reason", decision.reason());
-        }
+        DecidingRule rule = decision.line() > 0 ? new DecidingRule(rightsFile, decision.line(), decision.reason()) : null;
+        Result result = new Result(isJson ? decision.isAllowed() : null, name, right, destination, rule, rule == null ? decision.reason() : null);
         PrintWriter out = spec.commandLine().getOut();
         out.println(
-                isJson ? JsonWriter.of(fields) : (decision.isAllowed() ? "yes " : "no ") + KeyValueFormat.of(fields));
+                isJson ? JsonWriter.of(result) : (decision.isAllowed() ? "yes " : "no ") + KeyValueFormat.of(result));
         out.flush();
     }
 }

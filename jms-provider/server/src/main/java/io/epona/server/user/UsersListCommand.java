@@ -1,15 +1,14 @@
 package io.epona.server.user;
 
 import io.epona.broker.users.User;
+import io.epona.protocol.row.Row;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandFailedException;
 import io.epona.server.text.JsonWriter;
 import io.epona.server.text.KeyValueFormat;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -32,15 +31,14 @@ final class UsersListCommand implements Callable<Integer> {
     @Option(names = "--json", description = "Print JSON, one object per line.")
     private boolean isJson;
 
+    private record Entry(String user, List<String> roles, int iterations) implements Row {}
+
     @Override
     public Integer call() throws CommandFailedException, IOException {
         PrintWriter out = spec.commandLine().getOut();
         for (User user : file.read()) {
-            Map<String, Object> fields = new LinkedHashMap<>();
-            fields.put("user", user.name());
-            fields.put("roles", List.copyOf(user.roles()));
-            fields.put("iterations", user.verifier().iterations());
-            out.println(isJson ? JsonWriter.of(fields) : KeyValueFormat.of(fields));
+            Entry row = new Entry(user.name(), List.copyOf(user.roles()), user.verifier().iterations());
+            out.println(isJson ? JsonWriter.of(row) : KeyValueFormat.of(row));
         }
         out.flush();
         return CliExitCode.OK;

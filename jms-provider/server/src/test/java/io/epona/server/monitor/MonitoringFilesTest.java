@@ -19,6 +19,7 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The files that describe the metrics match the code. */
@@ -32,13 +33,14 @@ class MonitoringFilesTest {
 
     @Test
     void shouldListTheMetricsAsTheManualDoes() throws IOException {
-        Map<Boolean, List<String>> rows = Arrays.stream(PrometheusMetric.values())
+        Map<Boolean, List<String>> rows = metrics()
                 .map(PrometheusMetric::row)
+                .sorted()
                 .collect(Collectors.partitioningBy(row -> row.startsWith("| `epona_cluster_")));
         List<String> ofBroker = rows.get(false);
         List<String> documented = metricRows(MANUAL);
 
-        assertEquals(ofBroker, documented.subList(0, ofBroker.size()));
+        assertEquals(ofBroker, documented.stream().limit(ofBroker.size()).sorted().toList());
         assertEquals(
                 HISTOGRAMS,
                 documented.stream()
@@ -46,7 +48,11 @@ class MonitoringFilesTest {
                         .filter(row -> !processRows().contains(row))
                         .map(row -> row.split("`")[1])
                         .toList());
-        assertEquals(rows.get(true), metricRows(CLUSTER_MANUAL));
+        assertEquals(rows.get(true), metricRows(CLUSTER_MANUAL).stream().sorted().toList());
+    }
+
+    private static Stream<PrometheusMetric> metrics() {
+        return MetricGroup.ALL.stream().flatMap(group -> group.metrics().stream());
     }
 
     @Test
@@ -102,7 +108,7 @@ class MonitoringFilesTest {
 
     @Test
     void shouldUseOnlyExistingMetricsInAlertsAndDashboards() throws IOException {
-        Set<String> known = Arrays.stream(PrometheusMetric.values())
+        Set<String> known = metrics()
                 .map(PrometheusMetric::fullName)
                 .collect(Collectors.toSet());
         processRows().forEach(row -> known.add(row.split("`")[1]));

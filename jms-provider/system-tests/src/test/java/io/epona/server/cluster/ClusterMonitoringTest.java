@@ -6,10 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.users.UsersFile;
 import io.epona.jms.admin.EponaAdmin;
+import io.epona.protocol.report.ConnectionRow;
+import io.epona.protocol.report.ReportType;
 import io.epona.server.cli.CliRun;
 import io.epona.server.http.BlockedEventLoop;
 import io.epona.server.http.HttpBrokerFixture;
-import io.epona.server.monitor.BrokerStatusSnapshot;
+import io.epona.server.shell.BrokerReports;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
@@ -91,9 +93,9 @@ class ClusterMonitoringTest {
     }
 
     private static String httpConnection(EponaAdmin admin) throws Exception {
-        return BrokerStatusSnapshot.rows(admin, "connections", "").stream()
-                .filter(row -> row.get("address").toString().startsWith("vm://"))
-                .map(row -> row.get("connection").toString())
+        return BrokerReports.list(admin, ReportType.CONNECTIONS, "").stream()
+                .filter(row -> row.address().startsWith("vm://"))
+                .map(ConnectionRow::connection)
                 .findFirst()
                 .orElseThrow();
     }

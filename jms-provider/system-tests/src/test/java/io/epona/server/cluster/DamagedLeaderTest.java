@@ -96,7 +96,7 @@ class DamagedLeaderTest {
 
     private static boolean hasFoundDamage(InMemoryNodes nodes) {
         try (EponaAdmin admin = EponaAdmin.connect(nodes.uri())) {
-            return BrokerStatusSnapshot.number(BrokerStatusSnapshot.status(admin), "damagedRecords") > 0;
+            return (Long) BrokerStatusSnapshot.status(admin).get("damagedRecords") > 0;
         } catch (JMSException e) {
             throw new AssertionError(e);
         }

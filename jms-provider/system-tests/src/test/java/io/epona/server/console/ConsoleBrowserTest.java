@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.admin.EponaAdmin;
+import io.epona.protocol.report.ReportType;
 import io.epona.server.cluster.MonitoredNodes;
 import io.epona.server.config.ConfigKey;
 import io.epona.server.config.ServerConfiguration;
@@ -84,14 +85,14 @@ class ConsoleBrowserTest {
 
     /** The status of a broker degraded by a slow consumer, a full dead-letter queue and a lost transaction manager. */
     private static BrokerStatusSnapshot trouble(BrokerStatusSnapshot well) {
-        Map<String, Object> status = new LinkedHashMap<>(well.status());
+        Map<String, Object> status = new LinkedHashMap<>(well.statusColumns());
         status.put("preparedBranches", 1L);
         status.put("oldestPreparedMs", TimeUnit.HOURS.toMillis(2));
-        Map<String, Object> letters = new LinkedHashMap<>(well.destinations().get(0));
+        Map<String, Object> letters = well.destinations().get(0).toMap();
         letters.putAll(Map.of("destination", "queue://DLQ.orders", "messages", 48_211L, "deadLetterQueue", true));
         Map<String, Object> slow =
                 Map.of("destination", "queue://orders", "address", "10.0.0.7:40112", "unacknowledged", 1_000L);
-        return new BrokerStatusSnapshot(status, List.of(letters), List.of(slow), Optional.empty());
+        return new BrokerStatusSnapshot(status, List.of(ReportType.DESTINATIONS.read(letters)), List.of(ReportType.SLOW_CONSUMERS.read(slow)), Optional.empty());
     }
 
     @Test

@@ -55,7 +55,7 @@ class SocketBudgetTest extends JmsTest {
     @Test
     void shouldRejectConnectionsBeyondTheBudgetAndReportIt() throws Exception {
         try (EponaAdmin admin = EponaAdmin.connect(vmUri())) {
-            for (int i = 0; i < BrokerStatusSnapshot.number(BrokerStatusSnapshot.status(admin), "socketBudget"); i++) {
+            for (int i = 0; i < (Long) BrokerStatusSnapshot.status(admin).get("socketBudget"); i++) {
                 open();
             }
 

@@ -96,7 +96,7 @@ abstract class DamagedJournalTest extends SmallSegmentsTest {
     }
 
     long status(String field) throws JMSException {
-        return BrokerStatusSnapshot.number(BrokerStatusSnapshot.status(admin), field);
+        return (Long) BrokerStatusSnapshot.status(admin).get(field);
     }
 
     void awaitStatus(String field, long least) throws JMSException {
