@@ -3,6 +3,7 @@ package io.epona.demo;
 import io.epona.harness.Ports;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.MoveOptions;
+import io.epona.protocol.report.ReportType;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -74,7 +75,12 @@ final class ShardedBroker implements KillableBroker {
     String describeAdded() throws IOException {
         AtomicLong count = new AtomicLong();
         try (EponaAdmin admin = EponaAdmin.connect(uri())) {
-            admin.shards().forEachRow(added, "destinations", "", row -> count.addAndGet((Long) row.get("received")));
+            admin.shards()
+                    .forEachRow(
+                            added,
+                            ReportType.DESTINATIONS.name(),
+                            "",
+                            ReportType.DESTINATIONS.reading(row -> count.addAndGet(row.received())));
         } catch (JMSException e) {
             throw new IOException("cannot read the queues of shard " + added + ": " + e.getMessage(), e);
         }

@@ -12,6 +12,8 @@ import io.epona.jms.link.ClientSession;
 import io.epona.jms.link.MinVersion;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.report.ReportType;
+import io.epona.protocol.row.Row;
 import jakarta.jms.JMSException;
 import java.util.ArrayList;
 import java.util.List;
@@ -72,9 +74,9 @@ final class AdminSession {
     }
 
     /** All rows of a report. */
-    List<Map<String, Object>> rows(String report, String about) throws JMSException {
-        List<Map<String, Object>> rows = new ArrayList<>();
-        report(report, about, rows::add);
+    <R extends Row> List<R> rows(ReportType<R> report, String about) throws JMSException {
+        List<R> rows = new ArrayList<>();
+        report(report.name(), about, report.reading(rows::add));
         return rows;
     }
 

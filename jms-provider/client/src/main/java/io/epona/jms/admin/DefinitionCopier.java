@@ -1,6 +1,7 @@
 package io.epona.jms.admin;
 
 import io.epona.jms.link.AdminRequestSender.ListingRow;
+import io.epona.protocol.report.ReportType;
 import io.epona.protocol.wire.DestinationKind;
 import jakarta.jms.JMSException;
 import java.util.LinkedHashMap;
@@ -26,8 +27,8 @@ final class DefinitionCopier {
                             (known, other) -> known.properties().isEmpty() ? other : known);
                 }
             });
-            source.report("subscriptions", "", row -> {
-                DurableSubscriptionInfo info = DurableSubscriptions.info(row);
+            source.report(ReportType.SUBSCRIPTIONS.name(), "", row -> {
+                DurableSubscriptionInfo info = DurableSubscriptions.info(ReportType.SUBSCRIPTIONS.read(row));
                 if (isWanted.test(info.topic(), false)) {
                     subscriptions.putIfAbsent(List.of(info.clientId(), info.name()), info);
                 }

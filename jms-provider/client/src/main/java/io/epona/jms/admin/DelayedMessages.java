@@ -1,5 +1,6 @@
 package io.epona.jms.admin;
 
+import io.epona.protocol.report.ReportType;
 import jakarta.jms.JMSException;
 import java.time.Instant;
 import java.util.Map;
@@ -27,7 +28,7 @@ public final class DelayedMessages {
      * other columns that the manual lists.
      */
     public void forEach(Consumer<Map<String, Object>> consumer) throws JMSException {
-        listings.report("delayedMessages", "queue://" + queue, consumer);
+        listings.report(ReportType.DELAYED_MESSAGES.name(), "queue://" + queue, consumer);
     }
 
     /**

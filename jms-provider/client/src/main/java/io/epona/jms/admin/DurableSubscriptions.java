@@ -5,6 +5,8 @@ import io.epona.jms.link.AdminRequest;
 import io.epona.jms.link.MinVersion;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.report.ReportType;
+import io.epona.protocol.report.SubscriptionRow;
 import io.epona.protocol.text.StartPosition;
 import io.epona.protocol.wire.DestinationKind;
 import jakarta.jms.JMSException;
@@ -12,7 +14,6 @@ import jakarta.jms.Message;
 import java.util.ArrayList;
 import java.util.Enumeration;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
@@ -38,7 +39,8 @@ public final class DurableSubscriptions {
      * @throws jakarta.jms.InvalidDestinationException if there is no such topic
      */
     public void forEach(String topic, Consumer<DurableSubscriptionInfo> consumer) throws JMSException {
-        listings.report("subscriptions", topic.isEmpty() ? "" : "topic://" + topic, row -> consumer.accept(info(row)));
+        listings.forEach(
+                ReportType.SUBSCRIPTIONS, topic.isEmpty() ? "" : "topic://" + topic, row -> consumer.accept(info(row)));
     }
 
     /** Returns the subscriptions of {@link #forEach}. */
@@ -51,26 +53,26 @@ public final class DurableSubscriptions {
     /** Returns one subscription, or null if there is none. The permission to receive from its topic is enough. */
     public DurableSubscriptionInfo find(String clientId, String name) throws JMSException {
         List<DurableSubscriptionInfo> found = new ArrayList<>();
-        listings.report("subscription", clientId + '\n' + name, row -> found.add(info(row)));
+        listings.forEach(ReportType.SUBSCRIPTION, SubscriptionRow.about(clientId, name), row -> found.add(info(row)));
         return found.isEmpty() ? null : found.get(0);
     }
 
-    static DurableSubscriptionInfo info(Map<String, Object> row) {
+    static DurableSubscriptionInfo info(SubscriptionRow row) {
         return new DurableSubscriptionInfo(
-                (String) row.get("topic"),
-                (String) row.get("clientId"),
-                (String) row.get("subscription"),
-                (String) row.get("selector"),
-                (Boolean) row.get("shared"),
-                (Boolean) row.get("noLocal"),
-                (Long) row.get("consumers"),
+                row.topic(),
+                row.clientId(),
+                row.subscription(),
+                row.selector(),
+                row.isShared(),
+                row.isNoLocal(),
+                row.consumers(),
                 new DurableSubscriptionInfo.Backlog(
-                        (Long) row.get("messages"),
-                        (Long) row.get("bytes"),
-                        (Long) row.get("inFlight"),
-                        (Long) row.get("delayed"),
-                        (Long) row.get("oldestMs"),
-                        (Boolean) row.get("catchingUp")));
+                        row.messages(),
+                        row.bytes(),
+                        row.inFlight(),
+                        row.delayed(),
+                        row.oldestMs(),
+                        row.isCatchingUp()));
     }
 
     /**

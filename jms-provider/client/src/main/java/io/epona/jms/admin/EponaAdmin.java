@@ -13,6 +13,9 @@ import io.epona.jms.shard.ShardedSession;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.report.ConsumerRow;
+import io.epona.protocol.report.DestinationRow;
+import io.epona.protocol.report.ReportType;
 import io.epona.protocol.shard.ShardSets;
 import io.epona.protocol.wire.DestinationKind;
 import jakarta.jms.JMSException;
@@ -350,8 +353,8 @@ public final class EponaAdmin implements AutoCloseable {
         if (info.isQueue()) {
             return info.messages() + info.consumers() > 0;
         }
-        List<Map<String, Object>> consumers = new ArrayList<>();
-        forEachRow("consumers", "topic://" + info.name(), consumers::add);
+        List<ConsumerRow> consumers = new ArrayList<>();
+        listings.forEach(ReportType.CONSUMERS, "topic://" + info.name(), consumers::add);
         return !consumers.isEmpty() || !durableSubscriptions().list(info.name()).isEmpty();
     }
 
@@ -390,10 +393,9 @@ public final class EponaAdmin implements AutoCloseable {
 
     /** Messages stay on their shard, so the target must belong on each one that has any that match. */
     private void checkMove(List<AdminSession> all, String queue, String target, String selector) throws JMSException {
-        List<Map<String, Object>> targets = new ArrayList<>();
-        listings.report("destinations", "queue://" + target, targets::add);
-        boolean isEverywhere =
-                targets.stream().anyMatch(row -> row.get("deadLetterQueue").equals(true));
+        List<DestinationRow> targets = new ArrayList<>();
+        listings.forEach(ReportType.DESTINATIONS, "queue://" + target, targets::add);
+        boolean isEverywhere = targets.stream().anyMatch(DestinationRow::isDeadLetterQueue);
         for (AdminSession shard : all) {
             List<AdminRequestSender.ListingRow> rows = new ArrayList<>();
             shard.list(DestinationRequests.list(DestinationKind.QUEUE, queue), rows::add);
@@ -507,8 +509,8 @@ public final class EponaAdmin implements AutoCloseable {
     /** A shard knows only its own schedules. */
     private void requireUnusedName(Schedule schedule) throws JMSException {
         for (AdminSession shard : shards.all()) {
-            if (shard.rows("schedules", "").stream()
-                    .anyMatch(row -> row.get("name").equals(schedule.name()))) {
+            if (shard.rows(ReportType.SCHEDULES, "").stream()
+                    .anyMatch(row -> row.name().equals(schedule.name()))) {
                 throw JmsExceptionFactory.of(
                         ErrorCode.ILLEGAL_STATE, "schedule exists, delete it first: name=" + schedule.name());
             }

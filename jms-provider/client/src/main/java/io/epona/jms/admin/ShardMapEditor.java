@@ -7,6 +7,8 @@ import io.epona.jms.session.SessionLink;
 import io.epona.jms.session.SessionLock;
 import io.epona.jms.shard.ShardedConnection;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.report.ReportType;
+import io.epona.protocol.report.ScheduleRow;
 import io.epona.protocol.shard.MovePhase;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.ShardRule;
@@ -15,7 +17,6 @@ import jakarta.jms.JMSException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -125,13 +126,13 @@ final class ShardMapEditor {
     /** A schedule sends on its own shard. */
     private void checkSchedules(ShardRule rule) throws JMSException {
         for (int shard : ShardSets.list(rule.shards() & ~rule.finalShards())) {
-            for (Map<String, Object> schedule : shards.on(shard).rows("schedules", "")) {
-                EponaDestination destination = EponaDestination.parse((String) schedule.get("destination"));
+            for (ScheduleRow schedule : shards.on(shard).rows(ReportType.SCHEDULES, "")) {
+                EponaDestination destination = EponaDestination.parse(schedule.destination());
                 if (rule.concerns(destination.name(), destination.isQueue())) {
                     throw JmsExceptionFactory.of(
                             ErrorCode.ILLEGAL_STATE,
-                            "a schedule cannot move, delete it and create it again afterwards: name="
-                                    + schedule.get("name") + " shard=" + shard);
+                            "a schedule cannot move, delete it and create it again afterwards: name=" + schedule.name()
+                                    + " shard=" + shard);
                 }
             }
         }

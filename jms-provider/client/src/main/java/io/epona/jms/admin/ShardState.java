@@ -4,10 +4,11 @@ import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.link.MinVersion;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.report.ReportType;
+import io.epona.protocol.report.ShardRow;
 import io.epona.protocol.shard.ShardMap;
 import jakarta.jms.JMSException;
 import java.util.List;
-import java.util.Map;
 
 /**
  * A broker's own report of itself as a shard.
@@ -31,18 +32,18 @@ record ShardState(
         if (broker.session().protocolVersion() != 0) {
             broker.require(MinVersion.of(Protocol.SHARD_VERSION));
         }
-        Map<String, Object> row =
-                broker.session().administration().firstRow("shard", "").orElseThrow();
-        String map = (String) row.get("map");
+        ShardRow row =
+                broker.session().administration().firstRow(ReportType.SHARD, "").orElseThrow();
+        String map = row.map();
         return new ShardState(
-                ((Long) row.get("shard")).intValue(),
+                row.shard(),
                 map.isEmpty() ? null : ShardMap.parse(map),
-                (String) row.get("unfit"),
-                (Long) row.get("lastMessage"),
-                (Long) row.get("messages"),
-                (Long) row.get("inDoubt"),
-                (Long) row.get("behind"),
-                (String) row.get("firstBehind"));
+                row.unfit(),
+                row.lastMessage(),
+                row.messages(),
+                row.inDoubt(),
+                row.behind(),
+                row.firstBehind());
     }
 
     /**
@@ -51,8 +52,14 @@ record ShardState(
      * @param lastMessage the last message number that counts; empty for all that the broker has
      */
     static List<String> backlog(AdminSession broker, String lastMessage) throws JMSException {
-        return broker.session().administration().page("shardBacklog", lastMessage, 0, Short.MAX_VALUE).rows().stream()
-                .map(row -> row.get("kind") + " " + row.get("subject"))
+        return broker
+                .session()
+                .administration()
+                .page(ReportType.SHARD_BACKLOG.name(), lastMessage, 0, Short.MAX_VALUE)
+                .rows()
+                .stream()
+                .map(ReportType.SHARD_BACKLOG::read)
+                .map(row -> row.kind() + " " + row.subject())
                 .toList();
     }
 

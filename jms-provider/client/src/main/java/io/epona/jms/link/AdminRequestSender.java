@@ -9,6 +9,9 @@ import io.epona.jms.session.RequestsAwaitingResponse;
 import io.epona.jms.session.SessionLock;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.report.ReceivedRow;
+import io.epona.protocol.report.ReportType;
+import io.epona.protocol.row.Row;
 import io.epona.protocol.text.StartPosition;
 import io.epona.protocol.text.Utf8;
 import io.epona.protocol.wire.DestinationKind;
@@ -142,8 +145,8 @@ public final class AdminRequestSender {
     }
 
     /** The row of a report that has at most one. Blocks. */
-    public Optional<Map<String, Object>> firstRow(String report, String about) throws JMSException {
-        return page(report, about, 0, 1).rows().stream().findFirst();
+    public <R extends Row> Optional<R> firstRow(ReportType<R> report, String about) throws JMSException {
+        return page(report.name(), about, 0, 1).rows().stream().findFirst().map(report::read);
     }
 
     /**
@@ -225,7 +228,7 @@ public final class AdminRequestSender {
         int request = (int) frame.request();
         boolean isComplete = frame.complete() != 0;
         long next = frame.next();
-        onResponse(request, new ReportPage(MonitoringReportRow.all(frame), next, isComplete));
+        onResponse(request, new ReportPage(ReceivedRow.all(frame), next, isComplete));
     }
 
     void onHandled(MessagesHandledDecoder frame) {

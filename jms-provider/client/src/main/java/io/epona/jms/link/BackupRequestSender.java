@@ -4,8 +4,9 @@ import io.epona.protocol.Protocol;
 import io.epona.protocol.backup.BackupChunk;
 import io.epona.protocol.backup.BackupRange;
 import io.epona.protocol.backup.BackupSnapshot;
+import io.epona.protocol.report.ReportType;
+import io.epona.protocol.report.ShardRow;
 import jakarta.jms.JMSException;
-import java.util.Map;
 import java.util.Optional;
 
 /** Sends the requests of a backup. Any thread; each method blocks until the broker responds, through a reconnect too. */
@@ -21,10 +22,10 @@ public final class BackupRequestSender {
     }
 
     /** The broker's row of the report {@code shard}; empty if it is too old to be one. */
-    public Optional<Map<String, Object>> shardReport() throws JMSException {
+    public Optional<ShardRow> shardReport() throws JMSException {
         return connection.protocolVersion() < Protocol.SHARD_VERSION
                 ? Optional.empty()
-                : requests.firstRow("shard", "");
+                : requests.firstRow(ReportType.SHARD, "");
     }
 
     /**

@@ -7,6 +7,8 @@ import io.epona.jms.receive.ConsumerLifecycle;
 import io.epona.jms.receive.SubscriptionOptions;
 import io.epona.jms.session.SessionLock;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.report.ReportType;
+import io.epona.protocol.report.SubscriptionRow;
 import io.epona.protocol.shard.ShardRule;
 import io.epona.protocol.shard.ShardSets;
 import io.epona.protocol.text.StartPosition;
@@ -14,7 +16,6 @@ import io.epona.protocol.wire.DestinationKind;
 import jakarta.jms.JMSException;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -75,20 +76,20 @@ public final class ShardedConsumers {
         if (shards.of(spec.destination()).size() == 1) {
             return false;
         }
-        Map<String, Object> known =
+        SubscriptionRow known =
                 find(shards.first(), clientId, spec.subscription()).orElse(null);
         if (known != null
-                && known.get("topic").equals(spec.destination())
-                && known.get("selector").equals(spec.selector())
-                && known.get("shared").equals(spec.options().isShared())
-                && known.get("noLocal").equals(spec.options().isNoLocal())) {
+                && known.topic().equals(spec.destination())
+                && known.selector().equals(spec.selector())
+                && known.isShared() == spec.options().isShared()
+                && known.isNoLocal() == spec.options().isNoLocal()) {
             return true;
         }
         if (known == null) {
             // Do not require the subscription to be idle on the other shards: another consumer may be creating it right
             // now.
             awaitAllLinked("create subscription=" + spec.subscription());
-        } else if (known.get("shared").equals(spec.options().isShared())) {
+        } else if (known.isShared() == spec.options().isShared()) {
             checkIdle(clientId, spec.subscription());
         }
         ConsumerLifecycle home = homeOf(spec.destination(), false).consumers();
@@ -97,9 +98,10 @@ public final class ShardedConsumers {
         return false;
     }
 
-    private static Optional<Map<String, Object>> find(ClientSession session, String clientId, String subscription)
+    private static Optional<SubscriptionRow> find(ClientSession session, String clientId, String subscription)
             throws JMSException {
-        return session.administration().firstRow("subscription", clientId + '\n' + subscription);
+        return session.administration()
+                .firstRow(ReportType.SUBSCRIPTION, SubscriptionRow.about(clientId, subscription));
     }
 
     /**
@@ -109,7 +111,7 @@ public final class ShardedConsumers {
     private void checkIdle(String clientId, String subscription) throws JMSException {
         for (ClientSession session : shards.all()) {
             if (find(session, clientId, subscription)
-                    .filter(row -> (Long) row.get("consumers") + (Long) row.get("inFlight") > 0)
+                    .filter(row -> row.consumers() + row.inFlight() > 0)
                     .isPresent()) {
                 throw JmsExceptionFactory.of(
                         ErrorCode.SUBSCRIPTION_IN_USE,

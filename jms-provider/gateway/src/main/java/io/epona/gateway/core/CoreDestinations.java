@@ -4,8 +4,11 @@ import io.epona.gateway.message.Address;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.gateway.GatewayPlatform;
+import io.epona.protocol.report.ReportType;
+import io.epona.protocol.report.SubscriptionRow;
 import io.epona.protocol.wire.DestinationKind;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /** A connection's requests about destinations and durable subscriptions. */
@@ -18,8 +21,8 @@ public final class CoreDestinations {
     /** The destinations that the latest bare names resolve to, until the core revokes them. */
     private final Map<String, DestinationKind> resolvedKinds = new HashMap<>();
 
-    /** The only row of a report; without cells if there is none. */
-    record ReportRow(Map<String, String> cells) {}
+    /** The rows of a report, as received. */
+    record ReportPage(List<Map<String, Object>> rows) {}
 
     CoreDestinations(CoreFrameWriter frames, PendingRequests requests, GatewayPlatform platform) {
         this.frames = frames;
@@ -86,24 +89,29 @@ public final class CoreDestinations {
 
     /** Looks up the definition of a durable subscription. */
     public void findSubscription(String clientId, String name, Result<ConsumerSpec> result) {
-        int request = requests.add(ReportRow.class, (row, error) -> {
+        int request = requests.add(ReportPage.class, (page, error) -> {
             if (error != null) {
                 result.done(null, error);
-            } else if (row.cells().isEmpty()) {
+            } else if (page.rows().isEmpty()) {
                 result.done(null, new CoreError(ErrorCode.NO_SUCH_SUBSCRIPTION, "no such subscription: name=" + name));
             } else {
-                result.done(subscription(clientId, name, row.cells()), null);
+                result.done(
+                        subscription(
+                                clientId,
+                                name,
+                                ReportType.SUBSCRIPTION.read(page.rows().get(0))),
+                        null);
             }
         });
-        frames.inspect(request, "subscription", clientId + "\n" + name);
+        frames.inspect(request, ReportType.SUBSCRIPTION.name(), SubscriptionRow.about(clientId, name));
     }
 
-    private static ConsumerSpec subscription(String clientId, String name, Map<String, String> cells) {
+    private static ConsumerSpec subscription(String clientId, String name, SubscriptionRow row) {
         return new ConsumerSpec(
-                new Address(DestinationKind.TOPIC, cells.get("topic").replaceFirst("^topic://", "")),
-                cells.get("selector"),
-                "1".equals(cells.get("noLocal")),
-                new ConsumerSpec.Subscription(clientId, name, true, "1".equals(cells.get("shared"))));
+                new Address(DestinationKind.TOPIC, row.topic().replaceFirst("^topic://", "")),
+                row.selector(),
+                row.isNoLocal(),
+                new ConsumerSpec.Subscription(clientId, name, true, row.isShared()));
     }
 
     /** Deletes a durable subscription that has no consumer. */

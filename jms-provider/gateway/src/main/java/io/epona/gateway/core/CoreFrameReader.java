@@ -4,6 +4,7 @@ import io.epona.protocol.MessageBatch;
 import io.epona.protocol.MessageChecksum;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.compression.MessageCompression;
+import io.epona.protocol.report.ReceivedRow;
 import io.epona.protocol.wire.AcknowledgeConfirmedDecoder;
 import io.epona.protocol.wire.AuthenticatedDecoder;
 import io.epona.protocol.wire.BrowseResponseDecoder;
@@ -21,12 +22,7 @@ import io.epona.protocol.wire.ResponseDecoder;
 import io.epona.protocol.wire.SendConfirmedDecoder;
 import io.epona.protocol.wire.SendRejectedDecoder;
 import io.epona.protocol.wire.SessionOpenedDecoder;
-import io.epona.protocol.wire.ValueKind;
 import io.epona.protocol.wire.WelcomeDecoder;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
 import org.agrona.DirectBuffer;
 
 /** Decodes the frames from the core, and passes each to the part of the connection that it concerns. */
@@ -182,19 +178,6 @@ final class CoreFrameReader {
     }
 
     private void on(InspectedDecoder frame) {
-        List<String> names = new ArrayList<>();
-        List<ValueKind> kinds = new ArrayList<>();
-        for (InspectedDecoder.ColumnsDecoder column : frame.columns()) {
-            kinds.add(column.kind());
-            names.add(column.name());
-        }
-        Map<String, String> cells = new HashMap<>();
-        for (InspectedDecoder.CellsDecoder cell : frame.cells()) {
-            int column = cells.size();
-            long number = cell.number();
-            String text = cell.text();
-            cells.put(names.get(column), kinds.get(column) == ValueKind.TEXT ? text : Long.toString(number));
-        }
-        requests.complete(frame.request(), new CoreDestinations.ReportRow(cells), null);
+        requests.complete(frame.request(), new CoreDestinations.ReportPage(ReceivedRow.all(frame)), null);
     }
 }

@@ -42,9 +42,8 @@ final class RemoteBackupSource implements ShardBackupSource, AutoCloseable {
     Optional<Membership> membership() throws IOException {
         try {
             return requests.shardReport()
-                    .filter(row -> !"".equals(row.get("map")))
-                    .map(row -> new Membership(
-                            ((Long) row.get("shard")).intValue(), ShardMap.parse((String) row.get("map"))));
+                    .filter(row -> !row.map().isEmpty())
+                    .map(row -> new Membership(row.shard(), ShardMap.parse(row.map())));
         } catch (JMSException e) {
             throw new IOException(e.getMessage(), e);
         }

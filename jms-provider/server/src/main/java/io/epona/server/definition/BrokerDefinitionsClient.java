@@ -6,9 +6,12 @@ import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.Schedule;
 import io.epona.jms.destination.EponaTopic;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.report.ReportType;
+import io.epona.protocol.report.ScheduleRow;
 import io.epona.protocol.text.JmsNameValidator;
 import io.epona.protocol.text.Utf8;
 import io.epona.server.shell.BrokerLogin;
+import io.epona.server.shell.BrokerReports;
 import io.epona.tools.transfer.BrokerDefinition;
 import io.epona.tools.transfer.BrokerDefinitions;
 import io.epona.tools.transfer.DefinitionsPlan;
@@ -49,9 +52,7 @@ public final class BrokerDefinitionsClient implements AutoCloseable {
                 each -> definitions.put(new DestinationDefinition(
                         new DestinationUri(each.isQueue(), each.name()), new TreeMap<>(each.properties()))));
         admin.durableSubscriptions().forEach("", each -> definitions.put(definition(each)));
-        List<Map<String, Object>> schedules = new ArrayList<>();
-        admin.forEachRow("schedules", "", schedules::add);
-        for (Map<String, Object> row : schedules) {
+        for (ScheduleRow row : BrokerReports.list(admin, ReportType.SCHEDULES, "")) {
             definitions.put(schedule(row));
         }
         return definitions;
@@ -82,21 +83,21 @@ public final class BrokerDefinitionsClient implements AutoCloseable {
                 info.isNoLocal());
     }
 
-    private ScheduleDefinition schedule(Map<String, Object> row) throws JMSException {
+    private ScheduleDefinition schedule(ScheduleRow row) throws JMSException {
         StringBuilder body = new StringBuilder();
         SortedMap<String, String> properties = new TreeMap<>();
-        admin.forEachRow("scheduleMessage", (String) row.get("name"), part -> {
-            if ((Boolean) part.get("isProperty")) {
-                properties.put((String) part.get("name"), (String) part.get("text"));
+        BrokerReports.forEach(admin, ReportType.SCHEDULE_MESSAGE, row.name(), part -> {
+            if (part.isProperty()) {
+                properties.put(part.name(), part.text());
             } else {
-                body.append(part.get("text"));
+                body.append(part.text());
             }
         });
         return new ScheduleDefinition(
-                (String) row.get("name"),
-                (String) row.get("cron"),
-                ZoneId.of((String) row.get("zone")),
-                DestinationUri.parse((String) row.get("destination")),
+                row.name(),
+                row.cron(),
+                ZoneId.of(row.zone()),
+                DestinationUri.parse(row.destination()),
                 body.toString(),
                 properties);
     }
@@ -115,7 +116,7 @@ public final class BrokerDefinitionsClient implements AutoCloseable {
         List<DurableSubscriptionDefinition> withClientId = plan.changed(DurableSubscriptionDefinition.class).stream()
                 .filter(each -> !each.key().clientId().isEmpty())
                 .toList();
-        Set<Object> inUse = withClientId.isEmpty() ? Set.of() : connectedClientIds();
+        Set<String> inUse = withClientId.isEmpty() ? Set.of() : connectedClientIds();
         for (DurableSubscriptionDefinition subscription : withClientId) {
             String clientId = subscription.key().clientId();
             String problem = inUse.contains(clientId)
@@ -137,12 +138,12 @@ public final class BrokerDefinitionsClient implements AutoCloseable {
     }
 
     /** Empty if the user may not list connections. */
-    private Set<Object> connectedClientIds() throws JMSException {
-        Set<Object> clientIds = new HashSet<>();
+    private Set<String> connectedClientIds() throws JMSException {
+        Set<String> clientIds = new HashSet<>();
         try {
-            admin.forEachRow("connections", "", row -> {
-                if (!(Boolean) row.get("lost")) {
-                    clientIds.add(row.get("clientId"));
+            BrokerReports.forEach(admin, ReportType.CONNECTIONS, "", row -> {
+                if (!row.isLost()) {
+                    clientIds.add(row.clientId());
                 }
             });
         } catch (JMSSecurityException e) {

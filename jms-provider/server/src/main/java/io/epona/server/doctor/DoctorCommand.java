@@ -158,9 +158,7 @@ public final class DoctorCommand implements Callable<Integer> {
     private void print(PrintWriter out) {
         if (isJson) {
             Map<String, Object> fields = new LinkedHashMap<>(report.facts());
-            fields.put(
-                    "findings",
-                    report.findings().stream().map(finding -> finding.fields()).toList());
+            fields.put("findings", report.findings());
             out.println(JsonWriter.of(fields));
         } else {
             CliTextTable table = new CliTextTable("SEEN", "");

@@ -3,7 +3,9 @@ package io.epona.server.journal;
 import io.epona.broker.destination.SubscriptionKey;
 import io.epona.broker.settings.Route;
 import io.epona.jms.admin.EponaAdmin;
+import io.epona.protocol.report.ReportType;
 import io.epona.server.shell.BrokerLogin;
+import io.epona.server.shell.BrokerReports;
 import io.epona.tools.transfer.DestinationUri;
 import io.epona.tools.transfer.ImportedMessage;
 import jakarta.jms.JMSException;
@@ -53,7 +55,7 @@ final class OnlineImportLosses implements AutoCloseable {
     /** Only a monitor can tell a destination that does not exist from one that it may not list. */
     private static boolean isMonitor(EponaAdmin admin) throws JMSException {
         try {
-            admin.forEachRow("connections", "", row -> {});
+            admin.forEachRow(ReportType.CONNECTIONS.name(), "", row -> {});
             return true;
         } catch (JMSSecurityException e) {
             return false;
@@ -63,13 +65,11 @@ final class OnlineImportLosses implements AutoCloseable {
     /** By visible destination, how many messages its limits have evicted. A partitioned one has a row for each shard. */
     private Map<DestinationUri, Long> readEvicted() throws JMSException {
         Map<DestinationUri, Long> counts = new HashMap<>();
-        admin.forEachRow(
-                "destinations",
+        BrokerReports.forEach(
+                admin,
+                ReportType.DESTINATIONS,
                 "",
-                row -> counts.merge(
-                        DestinationUri.parse((String) row.get("destination")),
-                        (Long) row.getOrDefault("limited", 0L),
-                        Long::sum));
+                row -> counts.merge(DestinationUri.parse(row.destination()), row.limited(), Long::sum));
         return counts;
     }
 

@@ -1,4 +1,4 @@
-package io.epona.jms.link;
+package io.epona.protocol.report;
 
 import io.epona.protocol.wire.InspectedDecoder;
 import java.util.AbstractMap;
@@ -11,19 +11,20 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
- * A report row: values by column name, in column order. All rows share one array of names, since there may be very
- * many. Immutable.
+ * A row as a broker has sent it, with the columns of that release; {@link ReportType#read} makes a record of it. The rows of a
+ * page share one array of names, since there may be very many. Immutable.
  */
-final class MonitoringReportRow extends AbstractMap<String, Object> {
+public final class ReceivedRow extends AbstractMap<String, Object> {
     private final String[] names;
     private final Object[] values;
 
-    private MonitoringReportRow(String[] names, Object[] values) {
+    private ReceivedRow(String[] names, Object[] values) {
         this.names = names;
         this.values = values;
     }
 
-    static List<Map<String, Object>> all(InspectedDecoder frame) {
+    /** Decodes the rows of a frame. */
+    public static List<Map<String, Object>> all(InspectedDecoder frame) {
         InspectedDecoder.ColumnsDecoder columns = frame.columns();
         String[] names = new String[columns.count()];
         Class<?>[] kinds = new Class<?>[names.length];
@@ -40,7 +41,7 @@ final class MonitoringReportRow extends AbstractMap<String, Object> {
                 String text = cells.text();
                 values[i] = kinds[i] == String.class ? text : kinds[i] == Boolean.class ? number != 0 : (Object) number;
             }
-            rows.add(new MonitoringReportRow(names, values));
+            rows.add(new ReceivedRow(names, values));
         }
         return rows;
     }
