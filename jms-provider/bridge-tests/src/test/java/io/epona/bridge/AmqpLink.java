@@ -4,12 +4,19 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.apache.qpid.proton.Proton;
 import org.apache.qpid.proton.amqp.Symbol;
 import org.apache.qpid.proton.amqp.messaging.Accepted;
+import org.apache.qpid.proton.amqp.messaging.Header;
+import org.apache.qpid.proton.amqp.messaging.Section;
 import org.apache.qpid.proton.amqp.messaging.Source;
 import org.apache.qpid.proton.amqp.messaging.Target;
+import org.apache.qpid.proton.codec.AMQPDefinedTypes;
+import org.apache.qpid.proton.codec.DecoderImpl;
+import org.apache.qpid.proton.codec.EncoderImpl;
 import org.apache.qpid.proton.engine.Connection;
 import org.apache.qpid.proton.engine.Delivery;
 import org.apache.qpid.proton.engine.Link;
@@ -25,6 +32,10 @@ final class AmqpLink implements AutoCloseable {
     private final Link link;
 
     AmqpLink(int port, String queue, boolean isSender) throws IOException {
+        this(port, queue, "queue", isSender);
+    }
+
+    AmqpLink(int port, String queue, String kind, boolean isSender) throws IOException {
         socket = new Socket("127.0.0.1", port);
         socket.setSoTimeout((int) Await.TIMEOUT_MS);
         transport.sasl().client();
@@ -37,14 +48,28 @@ final class AmqpLink implements AutoCloseable {
         session.open();
         Source source = new Source();
         source.setAddress(queue);
-        source.setCapabilities(Symbol.valueOf("queue"));
+        source.setCapabilities(Symbol.valueOf(kind));
         Target target = new Target();
         target.setAddress(queue);
-        target.setCapabilities(Symbol.valueOf("queue"));
+        target.setCapabilities(Symbol.valueOf(kind));
         link = isSender ? session.sender(queue) : session.receiver(queue);
         link.setSource(source);
         link.setTarget(target);
         link.open();
+    }
+
+    /** A durable message with this body. */
+    static byte[] encode(Section... body) {
+        DecoderImpl decoder = new DecoderImpl();
+        EncoderImpl encoder = new EncoderImpl(decoder);
+        AMQPDefinedTypes.registerAllTypes(decoder, encoder);
+        ByteBuffer buffer = ByteBuffer.allocate(1 << 19);
+        encoder.setByteBuffer(buffer);
+        Header header = new Header();
+        header.setDurable(true);
+        encoder.writeObject(header);
+        Stream.of(body).forEach(encoder::writeObject);
+        return Arrays.copyOf(buffer.array(), buffer.position());
     }
 
     void send(byte[] sections) throws IOException {

@@ -6,9 +6,13 @@ import io.epona.broker.EponaBroker;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.testing.Extended;
 import io.epona.testing.production.Login;
+import io.epona.testing.production.LoopbackTls;
 import io.epona.testing.production.ProductionConditions;
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.qpid.jms.JmsConnectionFactory;
 import org.junit.jupiter.api.Test;
 
 /** The user lacks the permission {@code manage}. */
@@ -17,6 +21,28 @@ class ArtemisBalanceSystemTest extends OldBrokerBalanceTest {
     @Override
     OldBroker.Product product() {
         return OldBroker.Product.ARTEMIS;
+    }
+
+    @Test
+    void shouldMoveAnAmqpDataSectionOnlyThroughAnAcceptorThatServesAmqp() throws Exception {
+        Numbers.send(source(), "data", 0, 2);
+        JmsConnectionFactory amqp =
+                new JmsConnectionFactory(OldBroker.USER, OldBroker.PASSWORD, "amqps://127.0.0.1:" + old.tlsPort());
+        amqp.setSslContext(LoopbackTls.clientContext());
+        try (JMSContext context = amqp.createContext()) {
+            context.createProducer().send(context.createQueue("data"), new byte[] {1});
+        }
+
+        Migrate coreOnly = migrate("queue://data");
+        coreOnly.expect(4, "acceptor must serve AMQP");
+        coreOnly.expect(4, "found=3 moved=2 parked=0 left=1");
+
+        List<String> options = new ArrayList<>(sourceOptions());
+        options.set(
+                options.indexOf("--from") + 1,
+                Peer.url(old.tlsPort()) + "?sslEnabled=true&trustStorePath=" + LoopbackTls.keyStore()
+                        + "&trustStorePassword=" + LoopbackTls.STORE_PASSWORD);
+        Migrate.run(options, "--to", target.uri(), "queue://data").expect(0, "found=1 moved=1 parked=0 left=0");
     }
 
     @Test

@@ -9,7 +9,6 @@ import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
 import jakarta.jms.Message;
 import jakarta.jms.TextMessage;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -24,22 +23,15 @@ import org.apache.qpid.proton.amqp.messaging.AmqpSequence;
 import org.apache.qpid.proton.amqp.messaging.AmqpValue;
 import org.apache.qpid.proton.amqp.messaging.Data;
 import org.apache.qpid.proton.amqp.messaging.Section;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.io.TempDir;
 
 /** What Epona's consumers get of the messages that have entered Artemis with AMQP or STOMP. */
 @Extended
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
-class ArtemisProtocolsSystemTest {
+class ArtemisProtocolsSystemTest extends ArtemisCoreFixture {
     private static final String JSON = "{\"a\":\"\u00e9\"}";
     private static final Binary BINARY = new Binary(new byte[] {0x1f, -117, 0});
     private static final Set<String> BRIDGE_PROPERTIES =
             Set.of("EponaBridgePath", "EponaBridgeTimestamp", "JMS_Epona_DuplicateId");
-
-    private BrokerPair pair;
 
     /** Each part may be null. */
     private record Content(Section body, String type, String encoding) {
@@ -52,17 +44,6 @@ class ArtemisProtocolsSystemTest {
             byte[] bytes = new byte[1024];
             return Arrays.copyOf(bytes, message.encode(bytes, 0, bytes.length));
         }
-    }
-
-    @BeforeAll
-    void start(@TempDir Path directory) throws Exception {
-        pair = new BrokerPair(Peer.ARTEMIS, directory);
-        pair.process.awaitReady();
-    }
-
-    @AfterAll
-    void stop() {
-        pair.close();
     }
 
     @Test

@@ -23,7 +23,7 @@ final class SecuredArtemis implements ActiveMQSecurityManager {
         return validateUser(user, password) && type != CheckType.MANAGE;
     }
 
-    /** Takes its directory, its port without TLS, that with TLS, and its key store. */
+    /** Takes its directory, its port without TLS and for the core protocol only, that with TLS, and its key store. */
     public static void main(String[] arguments) throws Exception {
         ConfigurationImpl configuration = new ConfigurationImpl();
         configuration.setBrokerInstance(new File(arguments[0]));
@@ -31,7 +31,7 @@ final class SecuredArtemis implements ActiveMQSecurityManager {
                 .setJMXManagementEnabled(false)
                 .setJournalType(JournalType.NIO)
                 .setMaxDiskUsage(-1)
-                .addAcceptorConfiguration("tcp", "tcp://127.0.0.1:" + arguments[1])
+                .addAcceptorConfiguration("tcp", "tcp://127.0.0.1:" + arguments[1] + "?protocols=CORE")
                 .addAcceptorConfiguration(
                         "tls",
                         "tcp://127.0.0.1:" + arguments[2] + "?sslEnabled=true&keyStorePath=" + arguments[3]

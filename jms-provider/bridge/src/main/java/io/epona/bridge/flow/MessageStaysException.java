@@ -11,7 +11,7 @@ final class MessageStaysException extends Exception {
         this.awaitsParkingQueue = awaitsParkingQueue;
     }
 
-    /** Whether the flow can resume when the parking queue passes its check. */
+    /** Whether another try costs no delivery attempt, so that the flow can resume when the parking queue passes its check. */
     boolean awaitsParkingQueue() {
         return awaitsParkingQueue;
     }

@@ -136,6 +136,9 @@ final class ParkingQueue {
     /** Asks the broker to move the messages, and counts them. The flow must have no consumer. */
     int park(UndeliverableMessageException undeliverable) throws MessageStaysException {
         String reason = undeliverable.getMessage();
+        if (!undeliverable.isToBeParked()) {
+            throw new MessageStaysException(reason, true);
+        }
         requireUsable(reason);
         int count;
         try {

@@ -7,34 +7,42 @@ import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.QueueBrowser;
 import jakarta.jms.Session;
+import java.io.IOException;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /** Receives through Artemis's core API, because its JMS consumer fails the whole transaction at a body that it cannot decode. */
 final class ArtemisFeed implements MessageFeed {
-    /** Receiving, converting and sending a body each take a copy. */
-    private static final long MAX_BODY_SIZE = Runtime.getRuntime().maxMemory() / 4;
+    private static final String TRUNCATED =
+            "AMQP body has several sections, of which Artemis gives its own client only the first";
 
-    /** A browser skips a message that the broker cannot convert, and reports the end of the queue instead. */
-    private static final int MAX_SKIPS_IN_A_ROW = 20;
+    /** Each check of a message takes twice the effort of the one before. */
+    private static final int MAX_CHECKS = 5;
 
     private static final long POLL_MS = 10;
 
     private final Session session;
-    private final Object consumer;
     private final boolean isBrowser;
     private final long queueLength;
+    private final ArtemisSectionCheck sections;
+    private Object consumer;
     private long receivedCount;
 
     /** The last message. If it is left out of the transaction, it returns to the queue without a failed delivery. */
     private Object unacknowledged;
 
+    /** Why the broker cannot be browsed with AMQP; null unless that has failed. */
+    private String amqpProblem;
+
     private ArtemisFeed(Session session, Object consumer, boolean isBrowser) throws JMSException {
         this.session = session;
         this.consumer = consumer;
         this.isBrowser = isBrowser;
-        queueLength = (Long) call(queryQueue(), "getMessageCount");
+        Object query = queryQueue();
+        queueLength = (Long) call(query, "getMessageCount");
+        sections = new ArtemisSectionCheck(
+                session, queue().contains("::") ? queue() : call(query, "getAddress") + "::" + queue(), filter());
     }
 
     static ArtemisFeed of(MessageConsumer consumer, Session session) throws JMSException {
@@ -50,20 +58,82 @@ final class ArtemisFeed implements MessageFeed {
     public Message receive(long timeoutMs) throws JMSException {
         acknowledge();
         Object core = isBrowser ? browse() : consume(timeoutMs);
+        long checkedId = -1;
+        int checkCount = 0;
+        for (int round = 0; core != null && !isComplete(core); round++) {
+            long id = (Long) call(core, "getMessageID");
+            checkCount = id == checkedId ? checkCount + 1 : 0;
+            checkedId = id;
+            if (checkCount == MAX_CHECKS) {
+                throw new UndeliverableMessageException(
+                        "AMQP body may have several sections, and no browser shows it", queue(), filter(), id);
+            } else if (isBrowser) {
+                // Unlike a consumer, a browser moves away from the head, so the check takes the whole queue.
+                check(id, Integer.MAX_VALUE);
+            } else {
+                requeueAndCheck(id, 1 << checkCount);
+                // Other consumers may keep taking the checked messages, and the caller may hold a batch.
+                core = round < 2 * MAX_CHECKS ? consume(0) : null;
+            }
+        }
         if (core == null) {
             return null;
-        }
-        long size = ArtemisMessages.bodySize(core);
-        if (size > MAX_BODY_SIZE) {
-            throw new UndeliverableMessageException(
-                    "body is too large for the bridge's heap: size=" + size + " limit=" + MAX_BODY_SIZE,
-                    queue(),
-                    filter(),
-                    (Long) call(core, "getMessageID"));
         }
         Message message = ArtemisMessages.toJms(core, session);
         unacknowledged = isBrowser ? null : core;
         return message;
+    }
+
+    /** False if that takes a {@link #check}. */
+    private boolean isComplete(Object core) throws JMSException {
+        long id = (Long) call(core, "getMessageID");
+        long size = ArtemisMessages.bodySize(core);
+        if (size > ArtemisMessages.MAX_BODY_SIZE) {
+            throw new UndeliverableMessageException(
+                    "body is too large for the bridge's heap: size=" + size + " limit=" + ArtemisMessages.MAX_BODY_SIZE,
+                    queue(),
+                    filter(),
+                    id);
+        } else if (!ArtemisMessages.mayBeTruncated(core) || sections.isComplete(id)) {
+            return true;
+        } else if (sections.isTruncated(id)) {
+            throw new UndeliverableMessageException(
+                    TRUNCATED, queue(), filter(), isBrowser ? new long[] {id} : sections.truncatedIds());
+        }
+        return false;
+    }
+
+    /**
+     * Returns the messages in flight to the queue, where the check can see them. Closing a consumer counts no failed delivery, and
+     * leaves the transaction as it is.
+     */
+    private void requeueAndCheck(long id, int effort) throws JMSException {
+        Object coreSession = call(session, "getCoreSession");
+        Object former = consumer;
+        call(coreSession, "stop");
+        // Otherwise the two overlap, since the broker may purge or delete a queue that has no consumer.
+        if ((Integer) call(queryQueue(), "getMaxConsumers") >= 0) {
+            call(former, "close");
+        }
+        consumer = call(coreSession, "createConsumer", call(former, "getQueueName"), call(former, "getFilterString"), false);
+        call(former, "close");
+        check(id, effort);
+        call(coreSession, "start");
+    }
+
+    private void check(long id, int effort) throws JMSException {
+        if (amqpProblem == null) {
+            try {
+                sections.run(id, effort);
+                return;
+            } catch (IOException e) {
+                // Fails if the broker is down, which is no fault of the message.
+                queryQueue();
+                amqpProblem = String.valueOf(e.getMessage());
+            }
+        }
+        throw UndeliverableMessageException.staying("AMQP body may have several sections, and cannot be checked; the"
+                + " URL's acceptor must serve AMQP, and the user must be allowed to browse: " + amqpProblem);
     }
 
     @Override
@@ -74,7 +144,7 @@ final class ArtemisFeed implements MessageFeed {
     private Object browse() throws JMSException {
         Object core = call(consumer, "receiveImmediate");
         for (int skips = 0;
-                core == null && skips < Math.min(MAX_SKIPS_IN_A_ROW, queueLength - receivedCount);
+                core == null && skips < Math.min(ArtemisMessages.MAX_SKIPS_IN_A_ROW, queueLength - receivedCount);
                 skips++) {
             core = call(consumer, "receiveImmediate");
         }

@@ -2,26 +2,41 @@ package io.epona.bridge.provider;
 
 import static io.epona.bridge.provider.Reflection.call;
 
+import jakarta.jms.BytesMessage;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageFormatException;
+import jakarta.jms.ObjectMessage;
 import jakarta.jms.Session;
 import jakarta.jms.StreamMessage;
+import jakarta.jms.TextMessage;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 /** Reads Artemis's core messages. Its JMS client shows only what a JMS producer could have written, and hides the rest. */
 final class ArtemisMessages {
+    /** Receiving, converting and sending a body each take a copy. */
+    static final long MAX_BODY_SIZE = Runtime.getRuntime().maxMemory() / 4;
+
+    /** A browser skips a message that the broker cannot convert, and reports the end of the queue instead. */
+    static final int MAX_SKIPS_IN_A_ROW = 20;
+
+    /** The body section that the broker has converted from AMQP for this delivery. Absent if the body is the encoded section. */
+    static final String AMQP_ENCODING = "JMS_AMQP_ORIGINAL_ENCODING";
+
     private static final String CLIENT_PACKAGE = ArtemisProvider.PACKAGE + "jms.client.";
     private static final byte UNTYPED = 0;
     private static final byte OBJECT = 2;
     private static final byte BYTES = 4;
 
-    /** The body section that the broker has converted from AMQP for this delivery. Absent if the body is the encoded section. */
-    private static final String AMQP_ENCODING = "JMS_AMQP_ORIGINAL_ENCODING";
+    /** The values of {@link #AMQP_ENCODING} for data and sequence sections, of which a body may have several. */
+    private static final Set<Integer> REPEATABLE_SECTIONS = Set.of(2, 3);
 
     private static final String AMQP_MESSAGE_ID = "NATIVE_MESSAGE_ID";
 
@@ -54,6 +69,36 @@ final class ArtemisMessages {
         return (Boolean) call(core, "isLargeMessage")
                 ? (Long) call(core, "getLongProperty", "_AMQ_LARGE_SIZE")
                 : (Integer) call(core, "getBodySize");
+    }
+
+    /** Whether the body may be only the first section of an AMQP body. See {@link ArtemisSectionCheck}. */
+    static boolean mayBeTruncated(Object core) throws JMSException {
+        return call(core, "getObjectProperty", AMQP_ENCODING) instanceof Number encoding
+                && REPEATABLE_SECTIONS.contains(encoding.intValue());
+    }
+
+    /** The {@linkplain AmqpBodyOutline#checksum checksum} of the section that the broker has converted. */
+    static long checksum(Object core, Session session) throws JMSException {
+        Message message = toJms(core, session);
+        if (message instanceof StreamMessage stream) {
+            List<Object> values = new ArrayList<>();
+            while (unread(call(core, "getBodyBuffer")) > 0) {
+                values.add(stream.readObject());
+            }
+            return AmqpBodyOutline.checksumOf(values);
+        }
+        Object body;
+        if (message instanceof ObjectMessage) {
+            body = Reflection.get(message, ArtemisProvider.OBJECT_FIELD);
+        } else if (message instanceof TextMessage text) {
+            body = Objects.toString(text.getText(), "").getBytes(StandardCharsets.UTF_8);
+        } else if (message instanceof BytesMessage bytes) {
+            body = new byte[(int) bytes.getBodyLength()];
+            bytes.readBytes((byte[]) body);
+        } else {
+            return AmqpBodyOutline.NONE;
+        }
+        return AmqpBodyOutline.checksumOf(body == null ? new byte[0] : (byte[]) body);
     }
 
     /**

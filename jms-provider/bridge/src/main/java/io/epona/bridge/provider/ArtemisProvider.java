@@ -28,7 +28,7 @@ record ArtemisProvider(ForeignClient client) implements ForeignProvider {
     private static final long MANAGEMENT_TIMEOUT_MS = 30_000;
 
     /** The field of an object message that holds the serialized object. */
-    private static final String OBJECT_FIELD = "data";
+    static final String OBJECT_FIELD = "data";
 
     private static final Pattern JSON_SPECIAL = Pattern.compile("[\"\\\\\\p{Cntrl}]");
     private static final Pattern INTERNAL_QUEUE =

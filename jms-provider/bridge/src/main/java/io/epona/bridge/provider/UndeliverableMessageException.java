@@ -22,6 +22,16 @@ public final class UndeliverableMessageException extends JMSException {
         this.enqueueIds = enqueueIds;
     }
 
+    /** For a message that may well be deliverable once the source is set up differently. */
+    static UndeliverableMessageException staying(String reason) {
+        return new UndeliverableMessageException(reason, null, null);
+    }
+
+    /** If not, the message stays in its queue. */
+    public boolean isToBeParked() {
+        return queue != null;
+    }
+
     String queue() {
         return queue;
     }

@@ -1,0 +1,146 @@
+package io.epona.bridge;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.epona.bridge.flow.Flow;
+import io.epona.bridge.flow.FlowEnds;
+import io.epona.bridge.flow.FlowSettings;
+import io.epona.testing.Extended;
+import jakarta.jms.JMSConsumer;
+import jakarta.jms.JMSContext;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.List;
+import org.apache.activemq.artemis.api.core.QueueConfiguration;
+import org.apache.activemq.artemis.api.core.RoutingType;
+import org.apache.qpid.proton.amqp.Binary;
+import org.apache.qpid.proton.amqp.messaging.AmqpSequence;
+import org.apache.qpid.proton.amqp.messaging.Data;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** AMQP bodies of several sections, of which Artemis gives its own client only the first. */
+@Extended
+class ArtemisSectionsSystemTest extends ArtemisCoreFixture {
+    private static final String LARGE = "x".repeat(300_000);
+
+    private static Data data(String text) {
+        return new Data(new Binary(text.getBytes(UTF_8)));
+    }
+
+    private void send(String queue, byte[]... messages) throws IOException {
+        try (AmqpLink sender = new AmqpLink(pair.port, queue, true)) {
+            for (byte[] message : messages) {
+                sender.send(message);
+            }
+        }
+    }
+
+    private void assertMoved(String queue, String... bodies) {
+        try (JMSContext context = pair.eponaFactory().createContext()) {
+            JMSConsumer consumer = context.createConsumer(context.createQueue(queue));
+            for (String body : bodies) {
+                assertArrayEquals(body.getBytes(UTF_8), consumer.receiveBody(byte[].class, Await.TIMEOUT_MS));
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"duplicate-id", "xa"})
+    void shouldParkEverySectionAndMoveTheOtherMessagesInOrder(String guarantee) throws Exception {
+        String queue = "strict.once.sections." + guarantee;
+        List<byte[]> split = List.of(
+                AmqpLink.encode(data("first"), data("!")),
+                AmqpLink.encode(new AmqpSequence(List.of(1, "a")), new AmqpSequence(List.of(2))),
+                AmqpLink.encode(data("small"), data(LARGE)));
+        try (JMSContext context = pair.peerFactory().createContext()) {
+            context.createProducer().send(context.createQueue(queue), "0".getBytes(UTF_8));
+        }
+        send(queue, AmqpLink.encode(data("1")), split.get(0), split.get(1));
+        send(queue, AmqpLink.encode(data(LARGE)), split.get(2), AmqpLink.encode(data("1")));
+
+        Migrate dryRun = Migrate.run(pair.inwards(), "--dry-run", "queue://" + queue);
+        dryRun.expect(INCOMPLETE, " 4 3 0");
+        dryRun.expect(INCOMPLETE, "has several sections");
+        Migrate.run(pair.inwards(), "--guarantee", guarantee, "queue://" + queue)
+                .expect(INCOMPLETE, "found=7 moved=4 parked=3 left=0\n");
+
+        assertMoved(queue, "0", "1", LARGE, "1");
+        try (AmqpLink parked = new AmqpLink(pair.port, "PARKED." + queue, false)) {
+            for (byte[] sent : split) {
+                // The broker adds annotations between the header and the body.
+                int bodySize = sent.length - AmqpLink.encode().length;
+                assertArrayEquals(tail(sent, bodySize), tail(parked.receive(), bodySize));
+            }
+        }
+    }
+
+    private static byte[] tail(byte[] bytes, int size) {
+        return Arrays.copyOfRange(bytes, bytes.length - size, bytes.length);
+    }
+
+    @Test
+    void shouldLeaveTheMessageOfASubscriptionIfTheUserMayNotMoveIt() throws Exception {
+        String queue = "strict.once.news::reader";
+        core.createQueue(QueueConfiguration.of(queue)
+                .setRoutingType(RoutingType.MULTICAST)
+                .setMaxConsumers(1));
+        try (AmqpLink sender = new AmqpLink(pair.port, "strict.once.news", "topic", true)) {
+            sender.send(AmqpLink.encode(data("1")));
+            sender.send(AmqpLink.encode(data("a"), data("b")));
+            sender.send(AmqpLink.encode(data("2")));
+        }
+
+        Migrate run = migrateAs(ArtemisPolicies.NARROW_USER, "queue://" + queue + "=queue://news");
+
+        run.expect(INCOMPLETE, "has several sections");
+        run.expect(INCOMPLETE, "found=3 moved=1 parked=0 left=2");
+        assertMoved("news", "1");
+    }
+
+    @Test
+    void shouldMoveAConvertedMessageThatACoreClientHasSentAgain() throws Exception {
+        send("first", AmqpLink.encode(data("1")));
+        try (JMSContext context = pair.peerFactory().createContext()) {
+            context.createProducer()
+                    .send(
+                            context.createQueue("forwarded"),
+                            context.createConsumer(context.createQueue("first")).receive(Await.TIMEOUT_MS));
+        }
+
+        Migrate.run(pair.inwards(), "queue://forwarded").expect(0, "moved=1 parked=0 left=0");
+    }
+
+    @Test
+    void shouldCheckTheMessagesThatArriveWhileItRuns() throws Exception {
+        String queue = "strict.once.arriving";
+        Flow flow = new Flow(
+                new FlowSettings(
+                        pair.peerProvider(""),
+                        pair.eponaProvider(),
+                        null,
+                        null,
+                        "color IS NULL",
+                        10,
+                        Long.MAX_VALUE,
+                        false,
+                        false),
+                FlowEnds.parse("queue://" + queue));
+        String[] numbers = new String[300];
+        Arrays.setAll(numbers, Integer::toString);
+        Bridge bridge = Bridge.start(List.of(flow));
+        try {
+            send(queue, Arrays.stream(numbers).map(each -> AmqpLink.encode(data(each))).toArray(byte[][]::new));
+            assertMoved(queue, numbers);
+            // Its first section has passed a check as a whole body.
+            send(queue, AmqpLink.encode(data("299"), data("more")), AmqpLink.encode(data("last")));
+            assertMoved(queue, "last");
+        } finally {
+            bridge.stop();
+        }
+        assertEquals(1, length("PARKED." + queue));
+    }
+}
