@@ -114,7 +114,8 @@ final class FlowTarget implements AutoCloseable {
         if (idKey == null) {
             idKey = provider.findApplicationIdKey(target).orElse("");
         }
-        return !idKey.isEmpty() && message.properties().containsKey(idKey);
+        return idKey.equals(Provider.UNKNOWN_ID_KEY)
+                || !idKey.isEmpty() && message.properties().containsKey(idKey);
     }
 
     private Destination destination(DestinationName name) throws JMSException {

@@ -12,7 +12,10 @@ import io.epona.jms.message.EponaMessage;
 import io.epona.jms.message.EponaObjectMessage;
 import io.epona.jms.shard.ShardedConnection;
 import io.epona.protocol.EponaUri;
+import io.epona.protocol.ErrorCode;
 import io.epona.protocol.UriOption;
+import io.epona.protocol.report.DuplicateDetectionRow;
+import io.epona.protocol.report.ReportType;
 import jakarta.jms.Connection;
 import jakarta.jms.InvalidDestinationException;
 import jakarta.jms.JMSException;
@@ -20,6 +23,7 @@ import jakarta.jms.JMSSecurityException;
 import jakarta.jms.Message;
 import jakarta.jms.ObjectMessage;
 import jakarta.jms.Session;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,6 +31,10 @@ import java.util.OptionalLong;
 
 /** Epona's own client. */
 record EponaProvider(ProviderSettings settings) implements Provider {
+    private static final String ID_KEY = "duplicateIdKey";
+    private static final String WINDOW = "duplicateWindow";
+    private static final String OWN_ID = "JMS_Epona_DuplicateId";
+
     EponaProvider {
         try {
             EponaUri.parse(settings.url());
@@ -165,26 +173,46 @@ record EponaProvider(ProviderSettings settings) implements Provider {
 
     @Override
     public Optional<String> findApplicationIdKey(DestinationName destination) throws JMSException {
-        return find(destination)
-                .map(DestinationInfo::properties)
-                .filter(properties -> !"0".equals(properties.get("duplicateWindow")))
-                .map(properties -> properties.get("duplicateIdKey"))
-                .filter(key -> !key.equals("JMS_Epona_DuplicateId"));
+        Map<String, String> detection = duplicateDetection(destination);
+        String key = detection.getOrDefault(ID_KEY, UNKNOWN_ID_KEY);
+        return "0".equals(detection.get(WINDOW)) || key.isEmpty() || key.equals(OWN_ID)
+                ? Optional.empty()
+                : Optional.of(key);
     }
 
     @Override
     public Optional<String> findDuplicateDetectionProblem(DestinationName destination, int minWindow)
             throws JMSException {
-        Map<String, String> properties =
-                find(destination).map(DestinationInfo::properties).orElse(Map.of());
-        String key = properties.get("duplicateIdKey");
-        String window = properties.get("duplicateWindow");
-        if (key != null && !key.equals("JMS_Epona_DuplicateId")) {
+        Map<String, String> detection = duplicateDetection(destination);
+        String key = detection.get(ID_KEY);
+        String window = detection.get(WINDOW);
+        if (key != null && !key.equals(OWN_ID)) {
             return Optional.of("it checks another property: duplicateIdKey=" + key);
         }
         return window != null && Long.parseLong(window) < minWindow
                 ? Optional.of("its window is smaller than a batch: duplicateWindow=" + window)
                 : Optional.empty();
+    }
+
+    /** The two settings in effect. An older broker shows at most those that are the destination's own properties. */
+    private Map<String, String> duplicateDetection(DestinationName destination) throws JMSException {
+        ReportType<DuplicateDetectionRow> report = ReportType.DUPLICATE_DETECTION;
+        List<DuplicateDetectionRow> rows = new ArrayList<>();
+        try (EponaAdmin admin = admin()) {
+            admin.forEachRow(report.name(), destination.toString(), report.reading(rows::add));
+        } catch (JMSException e) {
+            if (!(e instanceof JMSSecurityException)
+                    && !ErrorCode.NOT_SUPPORTED.label().equals(e.getErrorCode())) {
+                throw e;
+            }
+            return find(destination).map(DestinationInfo::properties).orElse(Map.of());
+        }
+        // Only a shard that has the destination knows its properties.
+        DuplicateDetectionRow row = rows.stream()
+                .filter(DuplicateDetectionRow::exists)
+                .findFirst()
+                .orElse(rows.get(0));
+        return Map.of(ID_KEY, row.duplicateIdKey(), WINDOW, Long.toString(row.duplicateWindow()));
     }
 
     /** Empty if the destination does not exist, or the user may not see it. */

@@ -5,11 +5,13 @@ import jakarta.jms.JMSException;
 import jakarta.jms.MapMessage;
 import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
+import jakarta.jms.MessageEOFException;
 import jakarta.jms.MessageFormatException;
 import jakarta.jms.MessageProducer;
 import jakarta.jms.ObjectMessage;
 import jakarta.jms.Queue;
 import jakarta.jms.Session;
+import jakarta.jms.StreamMessage;
 import java.util.Enumeration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,6 +21,9 @@ import java.util.OptionalLong;
 
 /** The JMS client of one broker. The default methods use only the specification. Thread-safe; methods may block. */
 public interface Provider {
+    /** In place of a {@code duplicateIdKey} that the broker does not report. */
+    String UNKNOWN_ID_KEY = "(unknown)";
+
     ProviderSettings settings();
 
     boolean hasXa();
@@ -96,6 +101,11 @@ public interface Provider {
             entries.put(name, message.getObject(name));
         }
         return entries;
+    }
+
+    /** Whether a received stream message has ended within a value, which its client reports like the regular end. */
+    default boolean isTruncated(StreamMessage message, MessageEOFException end) throws JMSException {
+        return false;
     }
 
     /** All properties of a received message. */
@@ -199,7 +209,7 @@ public interface Provider {
         return false;
     }
 
-    /** The property of an application by which a destination is known to drop duplicates. */
+    /** The property of an application by which a destination drops duplicates, or {@link #UNKNOWN_ID_KEY} if it may be any. */
     default Optional<String> findApplicationIdKey(DestinationName destination) throws JMSException {
         return Optional.empty();
     }

@@ -48,6 +48,8 @@ public record ReportType<R extends Row>(String name, Class<R> rowClass, Sharding
             new ReportType<>("pastMessages", HistoryMessageRow.class, Sharding.CONCATENATED);
     public static final ReportType<HistoryStartRow> HISTORY_START =
             new ReportType<>("historyStart", HistoryStartRow.class, Sharding.CONCATENATED);
+    public static final ReportType<DuplicateDetectionRow> DUPLICATE_DETECTION =
+            new ReportType<>("duplicateDetection", DuplicateDetectionRow.class, Sharding.CONCATENATED);
     public static final ReportType<TraceEventRow> MESSAGE_TRACE =
             new ReportType<>("messageTrace", TraceEventRow.class, Sharding.CONCATENATED);
     public static final ReportType<DestinationRow> DESTINATIONS =
@@ -80,6 +82,7 @@ public record ReportType<R extends Row>(String name, Class<R> rowClass, Sharding
             DELAYED_MESSAGES,
             PAST_MESSAGES,
             HISTORY_START,
+            DUPLICATE_DETECTION,
             MESSAGE_TRACE,
             DESTINATIONS,
             SUBSCRIPTIONS,

@@ -79,6 +79,7 @@ public final class ReportRequestHandler {
         with(ReportType.CONSUMERS, new ConsumerReport(state, connections, false));
         with(ReportType.SLOW_CONSUMERS, new ConsumerReport(state, connections, true));
         with(ReportType.BROWSABLE_QUEUE, new QueueExistenceReport(state.destinations()));
+        with(ReportType.DUPLICATE_DETECTION, new DuplicateDetectionReport(state.destinations(), policies));
         DurableSubscriptionReport subscriptions = new DurableSubscriptionReport(state.destinations(), catchUp, clock);
         with(ReportType.SUBSCRIPTIONS, subscriptions);
         with(ReportType.SUBSCRIPTION, new SingleSubscriptionReport(state.destinations(), subscriptions));
