@@ -46,7 +46,7 @@ record MessageBody(Kind kind, Object value) {
         } else if (message instanceof MapMessage map) {
             return new MessageBody(Kind.MAP, provider.entries(map));
         } else if (message instanceof StreamMessage stream) {
-            return new MessageBody(Kind.STREAM, read(stream));
+            return new MessageBody(Kind.STREAM, read(stream, provider));
         } else if (message instanceof ObjectMessage object) {
             return new MessageBody(Kind.OBJECT, provider.serializedObject(object));
         }
@@ -64,7 +64,7 @@ record MessageBody(Kind kind, Object value) {
         return bytes;
     }
 
-    private static List<Object> read(StreamMessage message) throws JMSException {
+    private static List<Object> read(StreamMessage message, Provider provider) throws JMSException {
         List<Object> values = new ArrayList<>();
         try {
             while (true) {
@@ -72,6 +72,9 @@ record MessageBody(Kind kind, Object value) {
             }
         } catch (MessageEOFException e) {
             // The interface offers no other way to find the end.
+            if (provider.isTruncated(message, e)) {
+                throw new MessageFormatException("stream body ends within a value: index=" + values.size());
+            }
             return values;
         }
     }

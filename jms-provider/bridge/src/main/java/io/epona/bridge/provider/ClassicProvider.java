@@ -5,19 +5,16 @@ import jakarta.jms.JMSException;
 import jakarta.jms.MapMessage;
 import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
-import jakarta.jms.MessageFormatException;
+import jakarta.jms.MessageEOFException;
 import jakarta.jms.ObjectMessage;
 import jakarta.jms.Queue;
 import jakarta.jms.Session;
-import java.io.ByteArrayInputStream;
-import java.io.IOException;
-import java.io.InputStream;
+import jakarta.jms.StreamMessage;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.zip.InflaterInputStream;
 
 /** The client of ActiveMQ Classic. */
 record ClassicProvider(ForeignClient client) implements ForeignProvider {
@@ -44,17 +41,17 @@ record ClassicProvider(ForeignClient client) implements ForeignProvider {
 
     @Override
     public byte[] serializedObject(ObjectMessage message) throws JMSException {
-        return content(message);
+        return ClassicBodies.content(message);
     }
 
-    /** OpenWire clients for other languages can give a plain message a body. */
     @Override
     public byte[] untypedBody(Message message) throws JMSException {
-        if (JavaxAdapter.unwrap(message).getClass().getSimpleName().endsWith("BlobMessage")) {
-            throw new MessageFormatException("body of a blob message is stored outside the broker");
-        }
-        byte[] content = content(message);
-        return content == null || content.length == 0 ? null : content;
+        return ClassicBodies.untyped(message);
+    }
+
+    @Override
+    public boolean isTruncated(StreamMessage message, MessageEOFException end) throws JMSException {
+        return ClassicBodies.isTruncation(end);
     }
 
     @Override
@@ -69,22 +66,6 @@ record ClassicProvider(ForeignClient client) implements ForeignProvider {
         Map<String, Object> properties = ForeignProvider.super.properties(message);
         properties.putAll(ClassicStrings.corrections(Reflection.call(message, "getProperties")));
         return properties;
-    }
-
-    private static byte[] content(Message message) throws JMSException {
-        Object content = Reflection.call(message, "getContent");
-        if (content == null) {
-            return null;
-        }
-        InputStream stored = new ByteArrayInputStream(
-                (byte[]) Reflection.call(content, "getData"), (Integer) Reflection.call(content, "getOffset"), (Integer)
-                        Reflection.call(content, "getLength"));
-        try (InputStream in =
-                (Boolean) Reflection.call(message, "isCompressed") ? new InflaterInputStream(stored) : stored) {
-            return in.readAllBytes();
-        } catch (IOException e) {
-            throw Reflection.failure(e);
-        }
     }
 
     @Override

@@ -3,18 +3,27 @@ package io.epona.bridge.provider;
 import io.epona.jms.message.EponaObjectMessage;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
+import jakarta.jms.MessageEOFException;
 import jakarta.jms.MessageFormatException;
 import jakarta.jms.ObjectMessage;
+import jakarta.jms.StreamMessage;
 
 /** A client of which only the specification is known. */
 record StandardProvider(ForeignClient client) implements ForeignProvider {
     @Override
     public byte[] untypedBody(Message message) throws JMSException {
-        if (hasBody(message)
+        if (ClassicBodies.isClassic(message)) {
+            return ClassicBodies.untyped(message);
+        } else if (hasBody(message)
                 || JavaxAdapter.unwrap(message).getClass().getSimpleName().endsWith("BlobMessage")) {
             throw new MessageFormatException("body has none of the types of JMS");
         }
         return null;
+    }
+
+    @Override
+    public boolean isTruncated(StreamMessage message, MessageEOFException end) throws JMSException {
+        return ClassicBodies.isClassic(message) && ClassicBodies.isTruncation(end);
     }
 
     private static boolean hasBody(Message message) throws JMSException {
