@@ -133,7 +133,11 @@ class ArtemisSectionsSystemTest extends ArtemisCoreFixture {
         Arrays.setAll(numbers, Integer::toString);
         Bridge bridge = Bridge.start(List.of(flow));
         try {
-            send(queue, Arrays.stream(numbers).map(each -> AmqpLink.encode(data(each))).toArray(byte[][]::new));
+            send(
+                    queue,
+                    Arrays.stream(numbers)
+                            .map(each -> AmqpLink.encode(data(each)))
+                            .toArray(byte[][]::new));
             assertMoved(queue, numbers);
             // Its first section has passed a check as a whole body.
             send(queue, AmqpLink.encode(data("299"), data("more")), AmqpLink.encode(data("last")));

@@ -128,7 +128,8 @@ class ClassicBodiesSystemTest {
         try (JMSContext context = pair.eponaFactory().createContext()) {
             assertArrayEquals(
                     new byte[] {1, 2},
-                    context.createConsumer(context.createQueue("sections")).receiveBody(byte[].class, Await.TIMEOUT_MS));
+                    context.createConsumer(context.createQueue("sections"))
+                            .receiveBody(byte[].class, Await.TIMEOUT_MS));
         }
     }
 }

@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
  * options of the URL apply. One thread at a time.
  */
 final class ArtemisChannel implements AutoCloseable {
-    private static final String REMOTING = ArtemisProvider.PACKAGE + "spi.core.remoting.";
+    private static final String REMOTING = ClientPackages.ARTEMIS + "spi.core.remoting.";
     private static final int MAX_CHUNKS = 64;
     private static final long POLL_MS = 20;
 
@@ -44,7 +44,7 @@ final class ArtemisChannel implements AutoCloseable {
                 },
                 (InvocationHandler) this::onCallback);
         Class<?> type =
-                Reflection.load(coreSession, ArtemisProvider.PACKAGE + "core.remoting.impl.netty.NettyConnector");
+                Reflection.load(coreSession, ClientPackages.ARTEMIS + "core.remoting.impl.netty.NettyConnector");
         Executor direct = Runnable::run;
         connector = Reflection.create(type, options, callbacks, callbacks, direct, direct, null, callbacks);
         call(connector, "start");

@@ -115,7 +115,8 @@ final class ArtemisFeed implements MessageFeed {
         if ((Integer) call(queryQueue(), "getMaxConsumers") >= 0) {
             call(former, "close");
         }
-        consumer = call(coreSession, "createConsumer", call(former, "getQueueName"), call(former, "getFilterString"), false);
+        consumer = call(
+                coreSession, "createConsumer", call(former, "getQueueName"), call(former, "getFilterString"), false);
         call(former, "close");
         check(id, effort);
         call(coreSession, "start");

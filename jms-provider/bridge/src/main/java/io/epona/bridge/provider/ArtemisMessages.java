@@ -30,7 +30,10 @@ final class ArtemisMessages {
     /** The body section that the broker has converted from AMQP for this delivery. Absent if the body is the encoded section. */
     static final String AMQP_ENCODING = "JMS_AMQP_ORIGINAL_ENCODING";
 
-    private static final String CLIENT_PACKAGE = ArtemisProvider.PACKAGE + "jms.client.";
+    /** The field of an object message that holds the serialized object. */
+    static final String OBJECT_FIELD = "data";
+
+    private static final String CLIENT_PACKAGE = ClientPackages.ARTEMIS + "jms.client.";
     private static final byte UNTYPED = 0;
     private static final byte OBJECT = 2;
     private static final byte BYTES = 4;
@@ -89,7 +92,7 @@ final class ArtemisMessages {
         }
         Object body;
         if (message instanceof ObjectMessage) {
-            body = Reflection.get(message, ArtemisProvider.OBJECT_FIELD);
+            body = Reflection.get(message, OBJECT_FIELD);
         } else if (message instanceof TextMessage text) {
             body = Objects.toString(text.getText(), "").getBytes(StandardCharsets.UTF_8);
         } else if (message instanceof BytesMessage bytes) {

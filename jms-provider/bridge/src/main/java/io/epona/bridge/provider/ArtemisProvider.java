@@ -22,13 +22,8 @@ import java.util.stream.Stream;
 
 /** The client of Apache Artemis. */
 record ArtemisProvider(ForeignClient client) implements ForeignProvider {
-    static final String PACKAGE = "org.apache.activemq.artemis.";
-
     private static final String MANAGEMENT_QUEUE = "activemq.management";
     private static final long MANAGEMENT_TIMEOUT_MS = 30_000;
-
-    /** The field of an object message that holds the serialized object. */
-    static final String OBJECT_FIELD = "data";
 
     private static final Pattern JSON_SPECIAL = Pattern.compile("[\"\\\\\\p{Cntrl}]");
     private static final Pattern INTERNAL_QUEUE =
@@ -183,12 +178,12 @@ record ArtemisProvider(ForeignClient client) implements ForeignProvider {
 
     @Override
     public byte[] serializedObject(ObjectMessage message) throws JMSException {
-        return (byte[]) Reflection.get(message, OBJECT_FIELD);
+        return (byte[]) Reflection.get(message, ArtemisMessages.OBJECT_FIELD);
     }
 
     @Override
     public void setSerializedObject(ObjectMessage message, byte[] bytes) throws JMSException {
-        Reflection.set(message, OBJECT_FIELD, bytes);
+        Reflection.set(message, ArtemisMessages.OBJECT_FIELD, bytes);
     }
 
     @Override
@@ -246,7 +241,7 @@ record ArtemisProvider(ForeignClient client) implements ForeignProvider {
             Object core = Reflection.call(connection.createSession(false, Session.AUTO_ACKNOWLEDGE), "getCoreSession");
             Object name = client.withLoader(() -> core.getClass()
                     .getClassLoader()
-                    .loadClass(PACKAGE + "api.core.SimpleString")
+                    .loadClass(ClientPackages.ARTEMIS + "api.core.SimpleString")
                     .getConstructor(String.class)
                     .newInstance(queue));
             return OptionalLong.of(
@@ -295,8 +290,8 @@ record ArtemisProvider(ForeignClient client) implements ForeignProvider {
 
     private Object resultOf(Object reply) throws JMSException {
         ClassLoader loader = reply.getClass().getClassLoader();
-        return client.withLoader(() -> loader.loadClass(PACKAGE + "api.core.management.ManagementHelper")
-                .getMethod("getResult", loader.loadClass(PACKAGE + "api.core.ICoreMessage"))
+        return client.withLoader(() -> loader.loadClass(ClientPackages.ARTEMIS + "api.core.management.ManagementHelper")
+                .getMethod("getResult", loader.loadClass(ClientPackages.ARTEMIS + "api.core.ICoreMessage"))
                 .invoke(null, reply));
     }
 }

@@ -77,7 +77,7 @@ final class ArtemisQueues {
 
     private static Object query(Session session, String method, String name) throws JMSException {
         Object core = call(session, "getCoreSession");
-        Class<?> string = Reflection.load(core, ArtemisProvider.PACKAGE + "api.core.SimpleString");
+        Class<?> string = Reflection.load(core, ClientPackages.ARTEMIS + "api.core.SimpleString");
         return call(core, method, call(string, "toSimpleString", name));
     }
 }

@@ -128,7 +128,8 @@ final class ArtemisSectionCheck {
         Map<Long, Boolean> hasMore = new HashMap<>();
         try (AmqpBrowser browser = new AmqpBrowser()) {
             browser.open(coreSession, queue, STORED_AS_AMQP + filter);
-            // Twice the window leaves room for messages that the core browser has skipped, or that have overtaken others.
+            // Twice the window leaves room for messages that the core browser has skipped, or that have overtaken
+            // others.
             for (int count = 0; !missing.isEmpty() && count < 2L * WINDOW_COUNT * effort; count++) {
                 int credit = Math.max(1, window.messageCount() - count);
                 AmqpBodyOutline outline = browser.next(credit, Math.min(MAX_IDLE_MS, IDLE_MS * effort));

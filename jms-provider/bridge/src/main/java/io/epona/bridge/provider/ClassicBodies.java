@@ -15,7 +15,7 @@ final class ClassicBodies {
 
     /** A factory that the bridge does not know may wrap Classic's client. */
     static boolean isClassic(Message message) {
-        return JavaxAdapter.unwrap(message).getClass().getName().startsWith(ClassicProvider.PACKAGE + "command.");
+        return JavaxAdapter.unwrap(message).getClass().getName().startsWith(ClientPackages.CLASSIC + "command.");
     }
 
     /** See {@link Provider#untypedBody}. OpenWire clients for other languages can give a plain message a body. */

@@ -18,8 +18,6 @@ import java.util.TreeSet;
 
 /** The client of ActiveMQ Classic. */
 record ClassicProvider(ForeignClient client) implements ForeignProvider {
-    static final String PACKAGE = "org.apache.activemq.";
-
     private static final String QUEUE_ADVISORIES = "ActiveMQ.Advisory.Queue";
 
     /** The broker sends an advisory for each existing queue at once, but does not mark the last. */
@@ -74,7 +72,7 @@ record ClassicProvider(ForeignClient client) implements ForeignProvider {
         Reflection.call(
                 message,
                 "setContent",
-                client.<Object>withLoader(() -> loader.loadClass(PACKAGE + "util.ByteSequence")
+                client.<Object>withLoader(() -> loader.loadClass(ClientPackages.CLASSIC + "util.ByteSequence")
                         .getConstructor(byte[].class)
                         .newInstance(bytes)));
     }

@@ -208,10 +208,8 @@ record EponaProvider(ProviderSettings settings) implements Provider {
             return find(destination).map(DestinationInfo::properties).orElse(Map.of());
         }
         // Only a shard that has the destination knows its properties.
-        DuplicateDetectionRow row = rows.stream()
-                .filter(DuplicateDetectionRow::exists)
-                .findFirst()
-                .orElse(rows.get(0));
+        DuplicateDetectionRow row =
+                rows.stream().filter(DuplicateDetectionRow::exists).findFirst().orElse(rows.get(0));
         return Map.of(ID_KEY, row.duplicateIdKey(), WINDOW, Long.toString(row.duplicateWindow()));
     }
 

@@ -14,16 +14,16 @@ import javax.naming.NamingException;
 
 /** The connection factories of another provider, from its jars. Thread-safe. */
 final class ForeignClient {
-    private static final String CLASSIC_FACTORY = ClassicProvider.PACKAGE + "ActiveMQConnectionFactory";
+    private static final String CLASSIC_FACTORY = ClientPackages.CLASSIC + "ActiveMQConnectionFactory";
 
     /** Unlike their superclasses, these two take trust and key stores from the URL. They also connect without TLS. */
-    private static final String CLASSIC_TLS_FACTORY = ClassicProvider.PACKAGE + "ActiveMQSslConnectionFactory";
+    private static final String CLASSIC_TLS_FACTORY = ClientPackages.CLASSIC + "ActiveMQSslConnectionFactory";
 
-    private static final String CLASSIC_XA_FACTORY = ClassicProvider.PACKAGE + "ActiveMQXASslConnectionFactory";
+    private static final String CLASSIC_XA_FACTORY = ClientPackages.CLASSIC + "ActiveMQXASslConnectionFactory";
 
     /** Artemis is first, since its distribution also contains Classic's client. */
     private static final List<String> KNOWN_FACTORIES =
-            List.of(ArtemisProvider.PACKAGE + "jms.client.ActiveMQConnectionFactory", CLASSIC_TLS_FACTORY);
+            List.of(ClientPackages.ARTEMIS + "jms.client.ActiveMQConnectionFactory", CLASSIC_TLS_FACTORY);
 
     private final ProviderSettings settings;
     private final ClassLoader loader;

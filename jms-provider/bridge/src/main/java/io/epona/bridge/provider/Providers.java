@@ -14,10 +14,10 @@ public final class Providers {
             return new EponaProvider(settings);
         }
         ForeignClient client = new ForeignClient(settings);
-        if (client.factoryClass().startsWith(ArtemisProvider.PACKAGE)) {
+        if (client.factoryClass().startsWith(ClientPackages.ARTEMIS)) {
             return new ArtemisProvider(client);
         }
-        return client.factoryClass().startsWith(ClassicProvider.PACKAGE)
+        return client.factoryClass().startsWith(ClientPackages.CLASSIC)
                 ? new ClassicProvider(client)
                 : new StandardProvider(client);
     }
