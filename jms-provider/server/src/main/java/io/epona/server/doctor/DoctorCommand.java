@@ -19,8 +19,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -157,9 +155,7 @@ public final class DoctorCommand implements Callable<Integer> {
 
     private void print(PrintWriter out) {
         if (isJson) {
-            Map<String, Object> fields = new LinkedHashMap<>(report.facts());
-            fields.put("findings", report.findings());
-            out.println(JsonWriter.of(fields));
+            out.println(JsonWriter.of(report.row()));
         } else {
             CliTextTable table = new CliTextTable("SEEN", "");
             report.facts().forEach(table::add);

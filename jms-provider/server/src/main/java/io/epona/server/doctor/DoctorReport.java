@@ -1,5 +1,7 @@
 package io.epona.server.doctor;
 
+import io.epona.protocol.row.Inline;
+import io.epona.protocol.row.Row;
 import io.epona.server.monitor.HealthFinding;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -11,6 +13,8 @@ final class DoctorReport {
     private final Map<String, Object> facts = new LinkedHashMap<>();
     private final List<HealthFinding> findings = new ArrayList<>();
 
+    private record Columns(@Inline Map<String, Object> facts, List<HealthFinding> findings) implements Row {}
+
     /** @param value a string, number or boolean; null if it is not available on this system */
     void addFact(String name, Object value) {
         if (value != null) {
@@ -20,6 +24,10 @@ final class DoctorReport {
 
     void addFinding(String subject, String problem, String remedy) {
         findings.add(new HealthFinding(subject, problem, remedy));
+    }
+
+    Row row() {
+        return new Columns(facts, findings);
     }
 
     Map<String, Object> facts() {
