@@ -1,5 +1,6 @@
 package io.epona.server.definition;
 
+import io.epona.protocol.row.Row;
 import io.epona.protocol.text.TextLineReader;
 import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.BrokerLogin;
@@ -132,7 +133,7 @@ final class DefinitionsApplyCommand implements Callable<Integer> {
         try (PrintWriter out = options.output()) {
             for (DefinitionsPlan.Step step : plan.steps()) {
                 if (options.isJson()) {
-                    out.println(JsonWriter.of(fields(step)));
+                    out.println(JsonWriter.of(row(step)));
                 } else if (step.action() != DefinitionsPlan.Action.UNCHANGED) {
                     out.println(label(step.action()) + " " + step.describe());
                 }
@@ -140,15 +141,17 @@ final class DefinitionsApplyCommand implements Callable<Integer> {
         }
     }
 
-    private static Map<String, Object> fields(DefinitionsPlan.Step step) {
+    /** @param current the broker's values of the fields that differ */
+    private record StepRow(String action, String kind, Row definition, Map<String, Object> current) implements Row {}
+
+    private static StepRow row(DefinitionsPlan.Step step) {
         Map<String, Object> current = new LinkedHashMap<>();
         step.differences().forEach(each -> current.put(each.field(), each.current()));
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("action", label(step.action()));
-        fields.put("kind", step.definition().kind());
-        fields.put("definition", step.definition().row());
-        fields.put("current", current);
-        return fields;
+        return new StepRow(
+                label(step.action()),
+                step.definition().kind(),
+                step.definition().row(),
+                current);
     }
 
     private static String label(DefinitionsPlan.Action action) {
