@@ -23,7 +23,17 @@ final class ConnectionsListCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
-        ReportPrinter<ConnectionRow> table = new ReportPrinter<>(ReportType.CONNECTIONS).column("CONNECTION", ConnectionRow::connection).column("CLIENT ID", ConnectionRow::clientId).column("USER", ConnectionRow::user).column("ADDRESS", ConnectionRow::address).time("SINCE", ConnectionRow::sinceMs).column("SESSIONS", ConnectionRow::sessions).column("CONSUMERS", ConnectionRow::consumers).column("LOST", ConnectionRow::isLost).column("NAME", ConnectionRow::name).protocol(ConnectionRow::protocol);
+        ReportPrinter<ConnectionRow> table = new ReportPrinter<>(ReportType.CONNECTIONS)
+                .column("CONNECTION", ConnectionRow::connection)
+                .column("CLIENT ID", ConnectionRow::clientId)
+                .column("USER", ConnectionRow::user)
+                .column("ADDRESS", ConnectionRow::address)
+                .time("SINCE", ConnectionRow::sinceMs)
+                .column("SESSIONS", ConnectionRow::sessions)
+                .column("CONSUMERS", ConnectionRow::consumers)
+                .column("LOST", ConnectionRow::isLost)
+                .column("NAME", ConnectionRow::name)
+                .protocol(ConnectionRow::protocol);
         try (EponaAdmin admin = options.connectForListing()) {
             table.print(admin, "", options);
         }

@@ -34,7 +34,19 @@ final class ConsumersListCommand implements Callable<Integer> {
         if (!destination.isEmpty()) {
             AdminCommandOptions.requireName(destination);
         }
-        ReportPrinter<ConsumerRow> table = new ReportPrinter<>(ReportType.CONSUMERS).column("DESTINATION", ConsumerRow::destination).column("CONNECTION", ConsumerRow::connection).column("CLIENT ID", ConsumerRow::clientId).column("USER", ConsumerRow::user).column("ADDRESS", ConsumerRow::address).column("NAME", ConsumerRow::name).time("SINCE", ConsumerRow::sinceMs).column("PREFETCHED", ConsumerRow::prefetched).column("UNACKNOWLEDGED", ConsumerRow::unacknowledged).time("LAST ACKNOWLEDGED", ConsumerRow::acknowledgedMs).column("SLOW", ConsumerRow::isSlow).protocol(ConsumerRow::protocol);
+        ReportPrinter<ConsumerRow> table = new ReportPrinter<>(ReportType.CONSUMERS)
+                .column("DESTINATION", ConsumerRow::destination)
+                .column("CONNECTION", ConsumerRow::connection)
+                .column("CLIENT ID", ConsumerRow::clientId)
+                .column("USER", ConsumerRow::user)
+                .column("ADDRESS", ConsumerRow::address)
+                .column("NAME", ConsumerRow::name)
+                .time("SINCE", ConsumerRow::sinceMs)
+                .column("PREFETCHED", ConsumerRow::prefetched)
+                .column("UNACKNOWLEDGED", ConsumerRow::unacknowledged)
+                .time("LAST ACKNOWLEDGED", ConsumerRow::acknowledgedMs)
+                .column("SLOW", ConsumerRow::isSlow)
+                .protocol(ConsumerRow::protocol);
         try (EponaAdmin admin = options.connectForListing()) {
             table.print(admin, destination, options);
         }

@@ -24,15 +24,32 @@ import java.util.Map;
 /** The API handlers for the broker's status, connections and consumers. */
 final class BrokerApi {
     /** @param shards null for a broker that has none */
-    private record Overview(String version, Map<String, Object> status, ProcessUsage process, long destinations, long messages, List<HealthFinding> findings, @Column(omit = IF_NULL) List<Row> shards) implements Row {}
+    private record Overview(
+            String version,
+            Map<String, Object> status,
+            ProcessUsage process,
+            long destinations,
+            long messages,
+            List<HealthFinding> findings,
+            @Column(omit = IF_NULL) List<Row> shards)
+            implements Row {}
 
     /** The actual usage and limits of the process, from which the broker's budgets are derived. Only Unix counts files. */
-    private record ProcessUsage(long heapUsedBytes, long heapMaxBytes, @Column(omit = IF_NULL) Long openFiles, @Column(omit = IF_NULL) Long maxOpenFiles) implements Row {
+    private record ProcessUsage(
+            long heapUsedBytes,
+            long heapMaxBytes,
+            @Column(omit = IF_NULL) Long openFiles,
+            @Column(omit = IF_NULL) Long maxOpenFiles)
+            implements Row {
         static ProcessUsage now() {
             Runtime runtime = Runtime.getRuntime();
             long usedBytes = runtime.totalMemory() - runtime.freeMemory();
             return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
-                    ? new ProcessUsage(usedBytes, runtime.maxMemory(), unix.getOpenFileDescriptorCount(), unix.getMaxFileDescriptorCount())
+                    ? new ProcessUsage(
+                            usedBytes,
+                            runtime.maxMemory(),
+                            unix.getOpenFileDescriptorCount(),
+                            unix.getMaxFileDescriptorCount())
                     : new ProcessUsage(usedBytes, runtime.maxMemory(), null, null);
         }
     }
@@ -44,11 +61,25 @@ final class BrokerApi {
         }
         DeploymentStatus deployment = DeploymentStatus.of(admin);
         request.missingShards().addAll(deployment.unreachable());
-        return HttpHandlerResponse.json(new Overview(BuildVersion.text(), BrokerStatusSnapshot.status(admin), ProcessUsage.now(), deployment.destinationCount(), deployment.messageCount(), deployment.findings(), deployment.shardRows()));
+        return HttpHandlerResponse.json(new Overview(
+                BuildVersion.text(),
+                BrokerStatusSnapshot.status(admin),
+                ProcessUsage.now(),
+                deployment.destinationCount(),
+                deployment.messageCount(),
+                deployment.findings(),
+                deployment.shardRows()));
     }
 
     static HttpHandlerResponse overview(BrokerStatusSnapshot status) {
-        return HttpHandlerResponse.json(new Overview(BuildVersion.text(), status.statusColumns(), ProcessUsage.now(), status.destinations().size(), status.messageCount(), HealthFinding.in(status), null));
+        return HttpHandlerResponse.json(new Overview(
+                BuildVersion.text(),
+                status.statusColumns(),
+                ProcessUsage.now(),
+                status.destinations().size(),
+                status.messageCount(),
+                HealthFinding.in(status),
+                null));
     }
 
     HttpHandlerResponse shards(HttpHandlerRequest request) throws HttpException, JMSException {

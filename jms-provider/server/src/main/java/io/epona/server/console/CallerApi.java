@@ -22,9 +22,21 @@ import java.util.function.Predicate;
  * authorizes nothing: the broker checks each request.
  */
 final class CallerApi {
-    private record Caller(@Column("authentication") boolean isAuthenticationOn, String user, List<String> roles, @Column("monitor") boolean isMonitor, @Column("administerBroker") boolean mayAdministerBroker, Map<String, Boolean> anyDestination, List<Permissions> destinations) implements Row {}
+    private record Caller(
+            @Column("authentication") boolean isAuthenticationOn,
+            String user,
+            List<String> roles,
+            @Column("monitor") boolean isMonitor,
+            @Column("administerBroker") boolean mayAdministerBroker,
+            Map<String, Boolean> anyDestination,
+            List<Permissions> destinations)
+            implements Row {}
 
-    private record Permissions(String destination, @Inline Map<String, Boolean> byPermission, @Column("readMessages") boolean mayReadMessages) implements Row {}
+    private record Permissions(
+            String destination,
+            @Inline Map<String, Boolean> byPermission,
+            @Column("readMessages") boolean mayReadMessages)
+            implements Row {}
 
     HttpHandlerResponse describe(HttpHandlerRequest request) throws HttpException {
         HttpCaller caller = request.caller();
@@ -42,14 +54,18 @@ final class CallerApi {
                 user == null ? "" : user.name(),
                 user == null ? List.of() : user.roles().stream().sorted().toList(),
                 users.isMonitor(user),
-                users.decide(user, Permission.ADMINISTER, PermissionScope.BROKER).isAllowed(),
+                users.decide(user, Permission.ADMINISTER, PermissionScope.BROKER)
+                        .isAllowed(),
                 byPermission(permission -> users.hasOnAnyDestination(user, permission)),
                 destinations));
     }
 
     private static Permissions permissionsOn(String destination, Users users, User user) throws HttpException {
         PermissionScope scope = scope(destination);
-        return new Permissions(destination, byPermission(permission -> users.decide(user, permission, scope).isAllowed()), users.mayReadMessages(user, scope));
+        return new Permissions(
+                destination,
+                byPermission(permission -> users.decide(user, permission, scope).isAllowed()),
+                users.mayReadMessages(user, scope));
     }
 
     private static PermissionScope scope(String destination) throws HttpException {

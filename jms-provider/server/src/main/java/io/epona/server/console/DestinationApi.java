@@ -31,8 +31,9 @@ final class DestinationApi {
     HttpHandlerResponse list(HttpHandlerRequest request) throws HttpException, JMSException {
         HttpUserBrokerConnection connection = request.connection();
         String search = request.text("search", "").toLowerCase(Locale.ROOT);
-        List<RatedDestination> found = new ArrayList<>(traffic.computeIfAbsent(connection, key -> new DestinationRateTracker())
-                .read(connection.admin(), request.missingShards()));
+        List<RatedDestination> found =
+                new ArrayList<>(traffic.computeIfAbsent(connection, key -> new DestinationRateTracker())
+                        .read(connection.admin(), request.missingShards()));
         found.removeIf(row -> !row.destination().toLowerCase(Locale.ROOT).contains(search));
         sort(found, request.text("sort", "destination"));
         int offset = Math.min(found.size(), request.number("offset", 0, MAX_OFFSET));

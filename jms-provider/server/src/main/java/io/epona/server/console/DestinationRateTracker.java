@@ -74,7 +74,10 @@ final class DestinationRateTracker {
                 rows.add(new RatedDestination(report, null, null));
             } else {
                 DestinationRow then = ReportType.DESTINATIONS.read(known);
-                rows.add(new RatedDestination(report, rate(now.received() - then.received(), seconds), rate(now.acknowledged() - then.acknowledged(), seconds)));
+                rows.add(new RatedDestination(
+                        report,
+                        rate(now.received() - then.received(), seconds),
+                        rate(now.acknowledged() - then.acknowledged(), seconds)));
             }
         });
         latest = new SoftReference<>(new Reading(nowNs, rows, Set.copyOf(missingShards)));

@@ -20,7 +20,14 @@ import java.util.stream.Stream;
 /** The API handlers for the settings of one destination: its own properties over the broker's configuration. */
 record DestinationSettingsApi(ServerConfiguration configuration) {
 
-    private record Setting(String key, String value, @Column("overridden") boolean isOverridden, String inherited, List<String> choices, String description) implements Row {}
+    private record Setting(
+            String key,
+            String value,
+            @Column("overridden") boolean isOverridden,
+            String inherited,
+            List<String> choices,
+            String description)
+            implements Row {}
 
     HttpHandlerResponse list(HttpHandlerRequest request) throws HttpException, JMSException {
         AdminDestination destination = DestinationApi.destination(request);
@@ -48,7 +55,13 @@ record DestinationSettingsApi(ServerConfiguration configuration) {
             DestinationInfo info, String key, String inherited, List<String> choices, String meaning) {
         // Plain text, without the manual's Markdown.
         String description = meaning.replaceAll("\\[(.*?)]\\(.*?\\)", "$1").replace("`", "");
-        return new Setting(key, info.properties().getOrDefault(key, inherited), info.properties().containsKey(key), inherited, choices, description);
+        return new Setting(
+                key,
+                info.properties().getOrDefault(key, inherited),
+                info.properties().containsKey(key),
+                inherited,
+                choices,
+                description);
     }
 
     /** Applies all changes or none. */

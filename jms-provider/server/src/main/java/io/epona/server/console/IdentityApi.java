@@ -23,7 +23,8 @@ record IdentityApi(ServerConfiguration configuration) {
     HttpHandlerResponse identity(HttpHandlerRequest request) throws HttpException {
         request.authenticate();
         String name = configuration.has(ConfigKey.NAME) ? configuration.text(ConfigKey.NAME) : hostName();
-        return HttpHandlerResponse.json(new Identity(name, ZoneId.systemDefault().getId(), BuildVersion.text()));
+        return HttpHandlerResponse.json(
+                new Identity(name, ZoneId.systemDefault().getId(), BuildVersion.text()));
     }
 
     private static String hostName() {

@@ -100,7 +100,14 @@ final class MessageApi {
         return Map.of("more", messages.hasMoreElements());
     }
 
-    private record MessageRow(@Inline MessageHeadersRow headers, Map<String, Object> properties, Map<String, NumericProperty> numericProperties, String bodyKind, long bodyLength, LazilyGeneratedText body) implements Row {}
+    private record MessageRow(
+            @Inline MessageHeadersRow headers,
+            Map<String, Object> properties,
+            Map<String, NumericProperty> numericProperties,
+            String bodyKind,
+            long bodyLength,
+            LazilyGeneratedText body)
+            implements Row {}
 
     private record NumericProperty(String type, String value) implements Row {}
 
@@ -115,7 +122,13 @@ final class MessageApi {
             properties = MessageDisplayFields.properties(message);
             body = isDecoded ? MessageBodyFormat.of(message) : LazilyGeneratedText.of("");
         }
-        return new MessageRow(headers, properties, numeric(properties), MessageDisplayFields.bodyKind(message), isDecoded ? body.length() : encodedLength, body.truncate(bodyLimit));
+        return new MessageRow(
+                headers,
+                properties,
+                numeric(properties),
+                MessageDisplayFields.bodyKind(message),
+                isDecoded ? body.length() : encodedLength,
+                body.truncate(bodyLimit));
     }
 
     /** Repeats numbers as text with their JMS type, because many JSON parsers round a long, and JSON has no NaN. */

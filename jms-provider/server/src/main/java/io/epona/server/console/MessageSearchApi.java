@@ -19,7 +19,8 @@ final class MessageSearchApi {
     private static final int DEFAULT_ROWS = 100;
     private static final int MAX_ROWS = 1_000;
 
-    private record Summary(long total, @Column(omit = IF_NULL) Long completeFromMs) implements Row {}
+    private record Summary(
+            long total, @Column(omit = IF_NULL) Long completeFromMs) implements Row {}
 
     HttpHandlerResponse find(HttpHandlerRequest request) throws HttpException, JMSException {
         String destination = request.text("destination", "*");
@@ -41,7 +42,9 @@ final class MessageSearchApi {
                     rows.accept(row);
                 }
             });
-            Long completeFromMs = HistorySearchArgument.gapUntil(admin, destination, from, now).map(Instant::toEpochMilli).orElse(null);
+            Long completeFromMs = HistorySearchArgument.gapUntil(admin, destination, from, now)
+                    .map(Instant::toEpochMilli)
+                    .orElse(null);
             return new Summary(found[0], completeFromMs).toMap();
         });
     }

@@ -20,7 +20,8 @@ import java.util.stream.Stream;
 final class SubscriptionApi {
     private static final int MAX_ROWS = 999_999_999;
 
-    private static final Comparator<SubscriptionRow> BY_NAME = Comparator.comparing(SubscriptionRow::clientId).thenComparing(SubscriptionRow::subscription);
+    private static final Comparator<SubscriptionRow> BY_NAME =
+            Comparator.comparing(SubscriptionRow::clientId).thenComparing(SubscriptionRow::subscription);
     private static final Comparator<SubscriptionRow> BY_BACKLOG = Comparator.comparingLong(row -> -row.messages());
 
     /** @param received the row for the response, with the columns of the broker's release */
@@ -36,13 +37,20 @@ final class SubscriptionApi {
         EponaAdmin admin = request.connection().admin();
         List<Map<String, Object>> all = name.isEmpty()
                 ? BrokerReports.received(admin, ReportType.SUBSCRIPTIONS, topic.isEmpty() ? "" : "topic://" + topic)
-                : BrokerReports.received(admin, ReportType.SUBSCRIPTION, SubscriptionRow.about(request.text("clientId", ""), name));
+                : BrokerReports.received(
+                        admin, ReportType.SUBSCRIPTION, SubscriptionRow.about(request.text("clientId", ""), name));
         List<Match> found = all.stream()
                 .map(received -> new Match(ReportType.SUBSCRIPTIONS.read(received), received))
-                .filter(each -> matches(each.row(), search) && (topic.isEmpty() || topic.equals(each.row().topic())))
+                .filter(each -> matches(each.row(), search)
+                        && (topic.isEmpty() || topic.equals(each.row().topic())))
                 .toList();
         return HttpHandlerResponse.rows(rows -> {
-            found.stream().sorted(Comparator.comparing(Match::row, order)).skip(offset).limit(limit).map(Match::received).forEach(rows);
+            found.stream()
+                    .sorted(Comparator.comparing(Match::row, order))
+                    .skip(offset)
+                    .limit(limit)
+                    .map(Match::received)
+                    .forEach(rows);
             return Map.of("total", found.size());
         });
     }
@@ -58,7 +66,8 @@ final class SubscriptionApi {
     }
 
     private static boolean matches(SubscriptionRow row, String search) {
-        return Stream.of(row.topic(), row.clientId(), row.subscription()).anyMatch(text -> text.toLowerCase(Locale.ROOT).contains(search));
+        return Stream.of(row.topic(), row.clientId(), row.subscription())
+                .anyMatch(text -> text.toLowerCase(Locale.ROOT).contains(search));
     }
 
     HttpHandlerResponse purge(HttpHandlerRequest request) throws HttpException, JMSException {

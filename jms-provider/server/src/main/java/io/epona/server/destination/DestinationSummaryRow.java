@@ -29,7 +29,16 @@ record DestinationSummaryRow(
     record Pause(String paused, String pauseReason) implements Row {}
 
     static DestinationSummaryRow of(DestinationInfo info) {
-        return new DestinationSummaryRow(uri(info), info.messages(), info.inFlight(), info.delayed(), info.bytes(), info.consumers(), info.isQueue() ? null : info.subscriptions(), info.paused().isEmpty() ? null : new Pause(info.paused(), info.pauseReason()), info.properties());
+        return new DestinationSummaryRow(
+                uri(info),
+                info.messages(),
+                info.inFlight(),
+                info.delayed(),
+                info.bytes(),
+                info.consumers(),
+                info.isQueue() ? null : info.subscriptions(),
+                info.paused().isEmpty() ? null : new Pause(info.paused(), info.pauseReason()),
+                info.properties());
     }
 
     static String uri(DestinationInfo info) {

@@ -37,8 +37,7 @@ final class DestinationsListCommand implements Callable<Integer> {
         try (EponaAdmin admin = options.connectForListing();
                 PrintWriter out = options.output()) {
             if (options.isJson()) {
-                admin.forEachDestination(
-                        pattern, info -> out.println(JsonWriter.of(DestinationSummaryRow.of(info))));
+                admin.forEachDestination(pattern, info -> out.println(JsonWriter.of(DestinationSummaryRow.of(info))));
             } else {
                 printTable(admin, out);
             }

@@ -39,13 +39,20 @@ final class DestinationsStatsCommand implements Callable<Integer> {
     @Mixin
     private AdminCommandOptions options;
 
-    private record Statistics(@Inline DestinationSummaryRow summary, @Inline Map<String, Object> limits, @Inline DuplicateWindow window) implements Row {}
+    private record Statistics(
+            @Inline DestinationSummaryRow summary,
+            @Inline Map<String, Object> limits,
+            @Inline DuplicateWindow window) implements Row {}
 
-    private record DuplicateWindow(long duplicateIds, long duplicateWindow, long effectiveDuplicateWindow) implements Row {}
+    private record DuplicateWindow(long duplicateIds, long duplicateWindow, long effectiveDuplicateWindow)
+            implements Row {}
 
-    private record Subscription(String clientId, String subscription, long messages, long inFlight, long bytes, long consumers) implements Row {
+    private record Subscription(
+            String clientId, String subscription, long messages, long inFlight, long bytes, long consumers)
+            implements Row {
         static Subscription of(SubscriptionInfo info) {
-            return new Subscription(info.clientId(), info.name(), info.messages(), info.inFlight(), info.bytes(), info.consumers());
+            return new Subscription(
+                    info.clientId(), info.name(), info.messages(), info.inFlight(), info.bytes(), info.consumers());
         }
     }
 
@@ -61,7 +68,15 @@ final class DestinationsStatsCommand implements Callable<Integer> {
             }
             List<SubscriptionInfo> subscriptions = target.isTopic() ? admin.subscriptions(target.name()) : List.of();
             Optional<DestinationRow> report = report(admin);
-            print(out, new Statistics(DestinationSummaryRow.of(info), report.map(DestinationsStatsCommand::limits).orElse(null), report.filter(row -> options.isJson() && row.duplicateIds() > 0).map(row -> new DuplicateWindow(row.duplicateIds(), row.duplicateWindow(), row.effectiveDuplicateWindow())).orElse(null)));
+            print(
+                    out,
+                    new Statistics(
+                            DestinationSummaryRow.of(info),
+                            report.map(DestinationsStatsCommand::limits).orElse(null),
+                            report.filter(row -> options.isJson() && row.duplicateIds() > 0)
+                                    .map(row -> new DuplicateWindow(
+                                            row.duplicateIds(), row.duplicateWindow(), row.effectiveDuplicateWindow()))
+                                    .orElse(null)));
             subscriptions.forEach(subscription -> print(out, Subscription.of(subscription)));
         }
         return options.listingExitCode();
@@ -85,7 +100,10 @@ final class DestinationsStatsCommand implements Callable<Integer> {
     /** Returns the limits that are set. It is a map because {@code atLimit} follows whichever comes first. */
     private static Map<String, Object> limits(DestinationRow row) {
         Map<String, Object> limits = new LinkedHashMap<>();
-        for (Map.Entry<String, Long> limit : List.of(Map.entry("maxMessages", row.maxMessages()), Map.entry("maxBytes", row.maxBytes()), Map.entry("maxAgeMs", row.maxAgeMs()))) {
+        for (Map.Entry<String, Long> limit : List.of(
+                Map.entry("maxMessages", row.maxMessages()),
+                Map.entry("maxBytes", row.maxBytes()),
+                Map.entry("maxAgeMs", row.maxAgeMs()))) {
             if (limit.getValue() > 0) {
                 limits.put(limit.getKey(), limit.getValue());
                 limits.put("atLimit", row.atLimit());

@@ -26,7 +26,8 @@ final class RoutesListCommand implements Callable<Integer> {
     @Mixin
     private AdminCommandOptions options;
 
-    private record RouteRow(String source, String route, String action, List<String> targets, String selector) implements Row {}
+    private record RouteRow(String source, String route, String action, List<String> targets, String selector)
+            implements Row {}
 
     @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {

@@ -14,7 +14,9 @@ import java.util.Map;
 
 /** Prints browsed messages, one per line: their headers or, as JSON, also their properties and bodies. */
 public final class BrowsedMessagePrinter {
-    private record MessageRow(@Inline MessageHeadersRow headers, Map<String, Object> properties, LazilyGeneratedText body) implements Row {}
+    private record MessageRow(
+            @Inline MessageHeadersRow headers, Map<String, Object> properties, LazilyGeneratedText body)
+            implements Row {}
 
     private BrowsedMessagePrinter() {}
 
@@ -25,7 +27,10 @@ public final class BrowsedMessagePrinter {
             Message message = (Message) messages.nextElement();
             MessageHeadersRow headers = MessageHeadersRow.of(message);
             if (isJson) {
-                JsonWriter.write(new MessageRow(headers, MessageDisplayFields.properties(message), MessageBodyFormat.of(message)), out::write);
+                JsonWriter.write(
+                        new MessageRow(
+                                headers, MessageDisplayFields.properties(message), MessageBodyFormat.of(message)),
+                        out::write);
                 out.println();
             } else {
                 out.println(KeyValueFormat.of(headers));

@@ -41,7 +41,9 @@ public final class HistorySearchArgument {
             throws JMSException {
         List<Long> startsMs = new ArrayList<>();
         try {
-            BrokerReports.forEach(admin, ReportType.HISTORY_START,
+            BrokerReports.forEach(
+                    admin,
+                    ReportType.HISTORY_START,
                     destination.equals("*") ? "" : destination,
                     row -> startsMs.add(row.completeFromMs()));
         } catch (JMSException e) {

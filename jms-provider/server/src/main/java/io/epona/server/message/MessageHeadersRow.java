@@ -26,6 +26,15 @@ public record MessageHeadersRow(
         @Column(omit = IF_NULL) String type)
         implements Row {
     public static MessageHeadersRow of(Message message) throws JMSException {
-        return new MessageHeadersRow(message.getJMSMessageID(), message.getJMSTimestamp(), message.getJMSPriority(), message.getJMSDeliveryMode() == DeliveryMode.PERSISTENT, message.getJMSExpiration(), message.getIntProperty("JMSXDeliveryCount"), message.getJMSDestination() instanceof Topic topic ? "topic://" + topic.getTopicName() : null, message.getJMSCorrelationID(), message.getJMSType());
+        return new MessageHeadersRow(
+                message.getJMSMessageID(),
+                message.getJMSTimestamp(),
+                message.getJMSPriority(),
+                message.getJMSDeliveryMode() == DeliveryMode.PERSISTENT,
+                message.getJMSExpiration(),
+                message.getIntProperty("JMSXDeliveryCount"),
+                message.getJMSDestination() instanceof Topic topic ? "topic://" + topic.getTopicName() : null,
+                message.getJMSCorrelationID(),
+                message.getJMSType());
     }
 }

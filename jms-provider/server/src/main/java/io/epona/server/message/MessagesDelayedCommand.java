@@ -30,7 +30,12 @@ final class MessagesDelayedCommand implements Callable<Integer> {
     public Integer call() throws CommandFailedException, JMSException, IOException {
         AdminCommandOptions.queueName(queue);
         try (EponaAdmin admin = options.connectForListing()) {
-            new ReportPrinter<>(ReportType.DELAYED_MESSAGES).column("MESSAGE", DelayedMessageRow::messageId).time("DUE", DelayedMessageRow::dueMs).time("SENT", DelayedMessageRow::timestampMs).column("DELIVERIES", DelayedMessageRow::deliveries).column("BYTES", DelayedMessageRow::bytes)
+            new ReportPrinter<>(ReportType.DELAYED_MESSAGES)
+                    .column("MESSAGE", DelayedMessageRow::messageId)
+                    .time("DUE", DelayedMessageRow::dueMs)
+                    .time("SENT", DelayedMessageRow::timestampMs)
+                    .column("DELIVERIES", DelayedMessageRow::deliveries)
+                    .column("BYTES", DelayedMessageRow::bytes)
                     .print(admin, queue, options);
         }
         return options.listingExitCode();

@@ -68,7 +68,12 @@ final class MessagesFindCommand implements Callable<Integer> {
     public Integer call() throws CommandFailedException, JMSException, IOException {
         String about = reportArgument();
         try (EponaAdmin admin = options.connectForListing()) {
-            new ReportPrinter<>(ReportType.PAST_MESSAGES).column("MESSAGE", HistoryMessageRow::messageId).column("DESTINATION", HistoryMessageRow::destination).time("CAME", HistoryMessageRow::arrivalMs).column("STATE", HistoryMessageRow::state).column("BYTES", HistoryMessageRow::bytes)
+            new ReportPrinter<>(ReportType.PAST_MESSAGES)
+                    .column("MESSAGE", HistoryMessageRow::messageId)
+                    .column("DESTINATION", HistoryMessageRow::destination)
+                    .time("CAME", HistoryMessageRow::arrivalMs)
+                    .column("STATE", HistoryMessageRow::state)
+                    .column("BYTES", HistoryMessageRow::bytes)
                     .print(admin, about, options);
             HistorySearchArgument.gapUntil(
                             admin, destination, from, InstantSource.system().instant())

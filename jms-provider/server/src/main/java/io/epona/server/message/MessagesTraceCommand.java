@@ -33,7 +33,11 @@ final class MessagesTraceCommand implements Callable<Integer> {
     @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
         try (EponaAdmin admin = options.connectForListing()) {
-            new ReportPrinter<>(ReportType.MESSAGE_TRACE).time("TIME", TraceEventRow::timeMs).column("EVENT", TraceEventRow::event).column("DESTINATION", TraceEventRow::destination).column("DETAIL", TraceEventRow::detail)
+            new ReportPrinter<>(ReportType.MESSAGE_TRACE)
+                    .time("TIME", TraceEventRow::timeMs)
+                    .column("EVENT", TraceEventRow::event)
+                    .column("DESTINATION", TraceEventRow::destination)
+                    .column("DETAIL", TraceEventRow::detail)
                     .print(admin, id, options);
         }
         return options.listingExitCode();

@@ -21,7 +21,10 @@ import java.util.Optional;
  * @param cluster empty for a single broker
  */
 public record BrokerStatusSnapshot(
-        Map<String, Object> statusColumns, List<DestinationRow> destinations, List<ConsumerRow> slowConsumers, Optional<ClusterView> cluster) {
+        Map<String, Object> statusColumns,
+        List<DestinationRow> destinations,
+        List<ConsumerRow> slowConsumers,
+        Optional<ClusterView> cluster) {
     /** Reads the reports from a broker. Blocks. */
     public static BrokerStatusSnapshot of(EponaAdmin admin) throws JMSException {
         return new BrokerStatusSnapshot(

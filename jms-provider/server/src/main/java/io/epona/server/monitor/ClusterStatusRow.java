@@ -21,17 +21,38 @@ public record ClusterStatusRow(
         @Metric(name = "node", help = "Number of this node") int node,
         String role,
         int leader,
-        @Column("majority") @Metric(name = "has_quorum", help = "1 while this node sees a leader and a quorum of healthy members") boolean hasQuorum,
-        @Metric(name = "quorum_size", help = "Members required to commit") long quorum,
-        @Metric(name = "healthy_members", help = "Members that this node sees as leader or follower") long healthy,
+
+        @Column("majority")
+        @Metric(name = "has_quorum", help = "1 while this node sees a leader and a quorum of healthy members")
+        boolean hasQuorum,
+
+        @Metric(name = "quorum_size", help = "Members required to commit")
+        long quorum,
+
+        @Metric(name = "healthy_members", help = "Members that this node sees as leader or follower")
+        long healthy,
+
         String clusterId,
         @Column("alarm") boolean hasAlarm,
         @Column(omit = IF_NULL) Integer effectsVersion,
-        @Metric(name = "elections_total", help = "Leader elections that this node has seen") long elections,
-        @Metric(name = "resyncs_total", help = "Resyncs of this node from another member") long resyncs,
-        @Metric(name = "resync_copied_bytes", help = "Bytes copied by the current resync; 0 if none is running") long resyncCopiedBytes,
-        @Metric(name = "resync_size_bytes", help = "Total bytes that the current resync must copy") long resyncTotalBytes,
-        @Metric(name = "dropped_datagrams_total", help = "Datagrams dropped because they were altered, replayed or not from a member") long droppedDatagrams,
+
+        @Metric(name = "elections_total", help = "Leader elections that this node has seen")
+        long elections,
+
+        @Metric(name = "resyncs_total", help = "Resyncs of this node from another member")
+        long resyncs,
+
+        @Metric(name = "resync_copied_bytes", help = "Bytes copied by the current resync; 0 if none is running")
+        long resyncCopiedBytes,
+
+        @Metric(name = "resync_size_bytes", help = "Total bytes that the current resync must copy")
+        long resyncTotalBytes,
+
+        @Metric(
+                name = "dropped_datagrams_total",
+                help = "Datagrams dropped because they were altered, replayed or not from a member")
+        long droppedDatagrams,
+
         List<MemberStatusRow> members,
         List<HealthFinding> findings)
         implements Row {
@@ -56,7 +77,9 @@ public record ClusterStatusRow(
                 counters.resyncCopiedBytes(),
                 counters.resyncTotalBytes(),
                 counters.droppedDatagrams(),
-                view.members().stream().map(member -> MemberStatusRow.of(view, member)).toList(),
+                view.members().stream()
+                        .map(member -> MemberStatusRow.of(view, member))
+                        .toList(),
                 ClusterHealthFindings.in(view));
     }
 

@@ -55,11 +55,15 @@ public record DeploymentStatus(ShardOverview overview, SortedMap<Integer, Broker
     /** The JSON form of each shard; a reachable one has its {@code status}. */
     public List<Row> shardRows() {
         return overview.status().shards().stream()
-                .<Row>map(shard -> new ShardStatusRow(ShardSummaryRow.of(shard), shard.isReachable() ? snapshots.get(shard.number()).statusColumns() : null))
+                .<Row>map(shard -> new ShardStatusRow(
+                        ShardSummaryRow.of(shard),
+                        shard.isReachable() ? snapshots.get(shard.number()).statusColumns() : null))
                 .toList();
     }
 
-    private record ShardStatusRow(@Inline ShardSummaryRow shard, @Column(omit = IF_NULL) Map<String, Object> status) implements Row {}
+    private record ShardStatusRow(
+            @Inline ShardSummaryRow shard,
+            @Column(omit = IF_NULL) Map<String, Object> status) implements Row {}
 
     /** The shards that have not responded. */
     public List<Integer> unreachable() {

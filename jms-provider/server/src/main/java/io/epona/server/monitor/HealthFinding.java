@@ -30,7 +30,11 @@ import java.util.stream.Collectors;
  * @param remedy the suggested action
  * @param sentence the problem and the remedy as prose that names the subject, for the console; may be empty
  */
-public record HealthFinding(String subject, String problem, String remedy, @Column(omit = IF_EMPTY) String sentence) implements Row {
+public record HealthFinding(
+        String subject,
+        String problem,
+        String remedy,
+        @Column(omit = IF_EMPTY) String sentence) implements Row {
     /** A working transaction manager resolves its prepared branches sooner than this. */
     private static final long OLD_BRANCH_MS = Duration.ofMinutes(10).toMillis();
 
@@ -69,8 +73,7 @@ public record HealthFinding(String subject, String problem, String remedy, @Colu
         }
         addBroker(brokerStatusSnapshot.status(), findings);
         brokerStatusSnapshot.slowConsumers().stream()
-                .collect(Collectors.groupingBy(
-                        ConsumerRow::destination, TreeMap::new, Collectors.toList()))
+                .collect(Collectors.groupingBy(ConsumerRow::destination, TreeMap::new, Collectors.toList()))
                 .forEach((destination, slow) -> findings.add(ofSlow(destination, slow)));
         for (DestinationRow destination : brokerStatusSnapshot.destinations()) {
             addDestination(destination, findings);
@@ -151,13 +154,23 @@ public record HealthFinding(String subject, String problem, String remedy, @Colu
     }
 
     private static void addBudgets(StatusRow.Budgets budgets, List<HealthFinding> findings) {
-        nearBudget("heap", new Figure("heapBudgetUsedBytes", budgets.heapBudgetUsedBytes()), new Figure("heapBudgetBytes", budgets.heapBudgetBytes()),
+        nearBudget(
+                        "heap",
+                        new Figure("heapBudgetUsedBytes", budgets.heapBudgetUsedBytes()),
+                        new Figure("heapBudgetBytes", budgets.heapBudgetBytes()),
                         "consume or purge messages, delete unused destinations, or raise limits.heap or -Xmx")
                 .ifPresent(findings::add);
-        nearBudget("direct memory", new Figure("socketBufferBytes", budgets.socketBufferBytes()), new Figure("socketBufferBudgetBytes", budgets.socketBufferBudgetBytes()),
+        nearBudget(
+                        "direct memory",
+                        new Figure("socketBufferBytes", budgets.socketBufferBytes()),
+                        new Figure("socketBufferBudgetBytes", budgets.socketBufferBudgetBytes()),
                         "look for slow clients, or raise -XX:MaxDirectMemorySize")
                 .ifPresent(findings::add);
-        nearBudget("open files", new Figure("sockets", budgets.sockets()), new Figure("socketBudget", budgets.socketBudget()), "close unused connections, or raise ulimit -n")
+        nearBudget(
+                        "open files",
+                        new Figure("sockets", budgets.sockets()),
+                        new Figure("socketBudget", budgets.socketBudget()),
+                        "close unused connections, or raise ulimit -n")
                 .ifPresent(findings::add);
     }
 
@@ -177,8 +190,8 @@ public record HealthFinding(String subject, String problem, String remedy, @Colu
                         subject,
                         "near the budget: " + used + " " + budget,
                         remedy,
-                        "The broker uses " + used.value() * 100 / budget.value() + "% of its budget for " + subject + ". "
-                                + FindingPhrases.sentence(remedy)));
+                        "The broker uses " + used.value() * 100 / budget.value() + "% of its budget for " + subject
+                                + ". " + FindingPhrases.sentence(remedy)));
     }
 
     private static HealthFinding ofSlow(String destination, List<ConsumerRow> slow) {

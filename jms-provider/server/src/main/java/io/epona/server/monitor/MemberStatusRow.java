@@ -16,17 +16,53 @@ public record MemberStatusRow(
         @Column(omit = IF_EMPTY) int supportedEffectsVersion,
         long term,
         long logPosition,
-        @Metric(name = "lag_bytes", help = "Replication lag of the member's commit position behind the leader's; 0 without a leader") long behind,
-        @Metric(name = "lag_seconds", help = "Time since the member had last acknowledged all of the leader's log and answered a full-size datagram") long lagMs,
-        @Metric(name = "silence_seconds", help = "Time since the member last responded to this node") long silentMs,
-        @Metric(name = "clock_offset_seconds", help = "How far the member's clock is ahead of the median of all members' clocks; 0 if it is not known") long clockOffsetMs,
-        @Column("healthy") @Metric(name = "healthy", help = "1 while the `member` is leader or follower") boolean isHealthy,
+
+        @Metric(
+                name = "lag_bytes",
+                help = "Replication lag of the member's commit position behind the leader's; 0 without a leader")
+        long behind,
+
+        @Metric(
+                name = "lag_seconds",
+                help =
+                        "Time since the member had last acknowledged all of the leader's log and answered a full-size datagram")
+        long lagMs,
+
+        @Metric(name = "silence_seconds", help = "Time since the member last responded to this node")
+        long silentMs,
+
+        @Metric(
+                name = "clock_offset_seconds",
+                help = "How far the member's clock is ahead of the median of all members' clocks; 0 if it is not known")
+        long clockOffsetMs,
+
+        @Column("healthy") @Metric(name = "healthy", help = "1 while the `member` is leader or follower")
+        boolean isHealthy,
+
         boolean canStop,
-        @Column("encrypted") @Metric(name = "encrypted", help = "1 if traffic with the member is encrypted") boolean isEncrypted,
+
+        @Column("encrypted") @Metric(name = "encrypted", help = "1 if traffic with the member is encrypted")
+        boolean isEncrypted,
+
         String alarm,
         String reloadError)
         implements Row {
     static MemberStatusRow of(ClusterView view, Member member) {
-        return new MemberStatusRow(member.node(), member.address(), member.role().label(), member.supportedEffectsVersion(), member.term(), member.logPosition(), view.lag(member), member.lagMs(), member.silentMs(), view.clockOffsetMs(member), member.role().isHealthy(), view.canRestart(member.node()), member.isEncrypted(), member.alarm(), member.reloadError());
+        return new MemberStatusRow(
+                member.node(),
+                member.address(),
+                member.role().label(),
+                member.supportedEffectsVersion(),
+                member.term(),
+                member.logPosition(),
+                view.lag(member),
+                member.lagMs(),
+                member.silentMs(),
+                view.clockOffsetMs(member),
+                member.role().isHealthy(),
+                view.canRestart(member.node()),
+                member.isEncrypted(),
+                member.alarm(),
+                member.reloadError());
     }
 }

@@ -23,30 +23,47 @@ import java.util.function.Function;
  * @param <R> the record
  */
 record MetricGroup<R extends Row>(String prefix, Class<R> rowClass) {
-    static final MetricGroup<DestinationRow> DESTINATION = new MetricGroup<>("epona_destination_", DestinationRow.class);
-    static final MetricGroup<SubscriptionRow> SUBSCRIPTION = new MetricGroup<>("epona_subscription_", SubscriptionRow.class);
+    static final MetricGroup<DestinationRow> DESTINATION =
+            new MetricGroup<>("epona_destination_", DestinationRow.class);
+    static final MetricGroup<SubscriptionRow> SUBSCRIPTION =
+            new MetricGroup<>("epona_subscription_", SubscriptionRow.class);
     static final MetricGroup<BrokerTotalsRow> TOTALS = new MetricGroup<>("epona_", BrokerTotalsRow.class);
     static final MetricGroup<StatusRow> STATUS = new MetricGroup<>("epona_", StatusRow.class);
     static final MetricGroup<ProtocolRow> PROTOCOL = new MetricGroup<>("epona_protocol_", ProtocolRow.class);
     static final MetricGroup<NodeRow> NODE = new MetricGroup<>("epona_cluster_", NodeRow.class);
     static final MetricGroup<RoleRow> ROLE = new MetricGroup<>("epona_cluster_", RoleRow.class);
-    static final MetricGroup<MemberStatusRow> MEMBER = new MetricGroup<>("epona_cluster_member_", MemberStatusRow.class);
+    static final MetricGroup<MemberStatusRow> MEMBER =
+            new MetricGroup<>("epona_cluster_member_", MemberStatusRow.class);
 
-    static final List<MetricGroup<?>> ALL = List.of(DESTINATION, SUBSCRIPTION, TOTALS, STATUS, PROTOCOL, NODE, ROLE, MEMBER);
+    static final List<MetricGroup<?>> ALL =
+            List.of(DESTINATION, SUBSCRIPTION, TOTALS, STATUS, PROTOCOL, NODE, ROLE, MEMBER);
 
     /** The metrics of a cluster node. */
     record NodeRow(
             @Inline ClusterStatusRow cluster,
-            @Metric(name = "term", help = "Current Raft term of this node; -1 if unknown") long term,
-            @Metric(name = "commit_position_bytes", help = "Commit position of the Raft log, as known to this node; without a leader, the end of its log") long logPosition,
-            @Metric(name = "members", help = "Configured cluster members") long memberCount,
-            @Metric(name = "diverged", help = "1 while this node holds committed data that the quorum lacks") String ownAlarm)
+
+            @Metric(name = "term", help = "Current Raft term of this node; -1 if unknown")
+            long term,
+
+            @Metric(
+                    name = "commit_position_bytes",
+                    help =
+                            "Commit position of the Raft log, as known to this node; without a leader, the end of its log")
+            long logPosition,
+
+            @Metric(name = "members", help = "Configured cluster members")
+            long memberCount,
+
+            @Metric(name = "diverged", help = "1 while this node holds committed data that the quorum lacks")
+            String ownAlarm)
             implements Row {}
 
     /** One of the roles that a node can have. */
     record RoleRow(
             String role,
-            @Column("current") @Metric(name = "role", help = "1 for the current `role` of this node, 0 for the others") boolean isCurrent)
+
+            @Column("current") @Metric(name = "role", help = "1 for the current `role` of this node, 0 for the others")
+            boolean isCurrent)
             implements Row {}
 
     List<PrometheusMetric> metrics() {
@@ -63,7 +80,8 @@ record MetricGroup<R extends Row>(String prefix, Class<R> rowClass) {
 
     /** @param labelling gives the labels of a row's series */
     List<MetricSnapshot> snapshots(List<R> rows, Function<R, Labels> labelling) {
-        List<List<Object>> values = rows.stream().map(RowType.of(rowClass)::values).toList();
+        List<List<Object>> values =
+                rows.stream().map(RowType.of(rowClass)::values).toList();
         // All metrics share the labels, to save heap.
         List<Labels> labels = rows.stream().map(labelling).toList();
         return metrics().stream().map(metric -> metric.snapshot(values, labels)).toList();

@@ -51,13 +51,16 @@ public final class PrometheusCollector {
         BrokerStatusSnapshot status = BrokerStatusSnapshot.of(admin);
         List<MetricSnapshot> snapshots = new ArrayList<>();
         ShardRow membership = BrokerReports.list(admin, ReportType.SHARD, "").get(0);
-        Labels shard = membership.map().isEmpty() ? Labels.EMPTY : Labels.of("shard", Integer.toString(membership.shard()));
+        Labels shard =
+                membership.map().isEmpty() ? Labels.EMPTY : Labels.of("shard", Integer.toString(membership.shard()));
         StatusRow broker = status.status();
-        snapshots.addAll(MetricGroup.DESTINATION.snapshots(topDestinations(status.destinations(), limit), row -> shard.add("destination", row.destination())));
+        snapshots.addAll(MetricGroup.DESTINATION.snapshots(
+                topDestinations(status.destinations(), limit), row -> shard.add("destination", row.destination())));
         snapshots.addAll(subscriptions(admin, limit, shard));
         snapshots.addAll(MetricGroup.TOTALS.snapshots(List.of(BrokerTotalsRow.of(status)), row -> shard));
         snapshots.addAll(MetricGroup.STATUS.snapshots(List.of(broker), row -> shard));
-        snapshots.addAll(MetricGroup.PROTOCOL.snapshots(BrokerReports.list(admin, ReportType.PROTOCOLS, ""), row -> shard.add("protocol", row.protocol())));
+        snapshots.addAll(MetricGroup.PROTOCOL.snapshots(
+                BrokerReports.list(admin, ReportType.PROTOCOLS, ""), row -> shard.add("protocol", row.protocol())));
         snapshots.add(HistogramSnapshot.builder()
                 .name(SYNC_SECONDS)
                 .help("Time to write to the journal and fsync it")
@@ -71,7 +74,8 @@ public final class PrometheusCollector {
     public static List<MetricSnapshot> ofStandby(ClusterView view) {
         List<MetricSnapshot> snapshots = new ArrayList<>(of(view));
         // Of a broker's status, such a node has only the result of its last reload.
-        StatusRow status = ReportType.STATUS.read(Map.of("reloadError", view.self().reloadError()));
+        StatusRow status =
+                ReportType.STATUS.read(Map.of("reloadError", view.self().reloadError()));
         MetricGroup.STATUS.snapshots(List.of(status), row -> Labels.EMPTY).stream()
                 .filter(metric -> metric.getMetadata().getName().equals(RELOAD_FAILED))
                 .forEach(snapshots::add);
@@ -82,20 +86,23 @@ public final class PrometheusCollector {
     public static List<MetricSnapshot> of(ClusterView view) {
         Member self = view.self();
         ClusterStatusRow cluster = ClusterStatusRow.of(view);
-        MetricGroup.NodeRow node = new MetricGroup.NodeRow(cluster, self.term(), self.logPosition(), view.members().size(), self.alarm());
+        MetricGroup.NodeRow node = new MetricGroup.NodeRow(
+                cluster, self.term(), self.logPosition(), view.members().size(), self.alarm());
         List<MetricGroup.RoleRow> roles = EnumSet.complementOf(EnumSet.of(Role.UNREACHABLE)).stream()
                 .map(role -> new MetricGroup.RoleRow(role.label(), role == self.role()))
                 .toList();
         List<MetricSnapshot> snapshots = new ArrayList<>();
         snapshots.addAll(MetricGroup.NODE.snapshots(List.of(node), row -> Labels.EMPTY));
         snapshots.addAll(MetricGroup.ROLE.snapshots(roles, row -> Labels.of("role", row.role())));
-        snapshots.addAll(MetricGroup.MEMBER.snapshots(cluster.members(), row -> Labels.of("member", Integer.toString(row.node()))));
+        snapshots.addAll(MetricGroup.MEMBER.snapshots(
+                cluster.members(), row -> Labels.of("member", Integer.toString(row.node()))));
         return snapshots;
     }
 
     /** The metrics of the durable subscriptions with the largest backlogs. */
     private static List<MetricSnapshot> subscriptions(EponaAdmin admin, int limit, Labels shard) throws JMSException {
-        PriorityQueue<SubscriptionRow> largest = new PriorityQueue<>(Comparator.comparingLong(SubscriptionRow::messages));
+        PriorityQueue<SubscriptionRow> largest =
+                new PriorityQueue<>(Comparator.comparingLong(SubscriptionRow::messages));
         BrokerReports.forEach(admin, ReportType.SUBSCRIPTIONS, "", row -> {
             if (largest.size() < limit) {
                 largest.add(row);
@@ -104,7 +111,9 @@ public final class PrometheusCollector {
                 largest.add(row);
             }
         });
-        return MetricGroup.SUBSCRIPTION.snapshots(List.copyOf(largest), row -> Labels.of(
+        return MetricGroup.SUBSCRIPTION.snapshots(
+                List.copyOf(largest),
+                row -> Labels.of(
                                 "destination", "topic://" + row.topic(),
                                 "client_id", row.clientId(),
                                 "subscription", row.subscription())
@@ -121,8 +130,7 @@ public final class PrometheusCollector {
         }
         Set<DestinationRow> first = new LinkedHashSet<>();
         Comparator<DestinationRow> byMessages = Comparator.comparingLong(row -> -row.messages());
-        Comparator<DestinationRow> byTraffic =
-                Comparator.comparingLong(row -> -row.received() - row.acknowledged());
+        Comparator<DestinationRow> byTraffic = Comparator.comparingLong(row -> -row.received() - row.acknowledged());
         destinations.stream().sorted(byMessages).limit((limit + 1) / 2).forEach(first::add);
         destinations.stream()
                 .sorted(byTraffic)
@@ -138,10 +146,10 @@ public final class PrometheusCollector {
                 .name(STAGE_SECONDS)
                 .help("Time that messages take from one stage to the next");
         Map<String, List<StageLatencyRow>> byStage = new LinkedHashMap<>();
-        rows.forEach(row -> byStage.computeIfAbsent(row.stage(), key -> new ArrayList<>())
-                .add(row));
-        byStage.forEach((stage, own) ->
-                histogram.dataPoint(histogram(own.stream().map(StageLatencyRow::bucket).toList(), own.get(0).sumNs(), shard.add("stage", stage))));
+        rows.forEach(row ->
+                byStage.computeIfAbsent(row.stage(), key -> new ArrayList<>()).add(row));
+        byStage.forEach((stage, own) -> histogram.dataPoint(histogram(
+                own.stream().map(StageLatencyRow::bucket).toList(), own.get(0).sumNs(), shard.add("stage", stage))));
         return histogram.build();
     }
 

@@ -27,13 +27,19 @@ record PrometheusMetric(String fullName, String help, int column) {
                     .name(fullName.substring(0, fullName.length() - COUNTER_SUFFIX.length()))
                     .help(help);
             for (int i = 0; i < rows.size(); i++) {
-                counter.dataPoint(CounterDataPointSnapshot.builder().value(valueIn(rows.get(i))).labels(labels.get(i)).build());
+                counter.dataPoint(CounterDataPointSnapshot.builder()
+                        .value(valueIn(rows.get(i)))
+                        .labels(labels.get(i))
+                        .build());
             }
             return counter.build();
         }
         GaugeSnapshot.Builder gauge = GaugeSnapshot.builder().name(fullName).help(help);
         for (int i = 0; i < rows.size(); i++) {
-            gauge.dataPoint(GaugeDataPointSnapshot.builder().value(valueIn(rows.get(i))).labels(labels.get(i)).build());
+            gauge.dataPoint(GaugeDataPointSnapshot.builder()
+                    .value(valueIn(rows.get(i)))
+                    .labels(labels.get(i))
+                    .build());
         }
         return gauge.build();
     }

@@ -42,7 +42,8 @@ public record ShardOverview(ShardStatus status, List<HealthFinding> findings) {
                         "version=" + shard.version() + " newest=" + newest,
                         "run epona shards resume"));
             }
-            BrokerReports.list(admin.shards(), shard.number(), ReportType.SHARD).forEach(row -> accessHashes.put(shard.number(), row.accessHash()));
+            BrokerReports.list(admin.shards(), shard.number(), ReportType.SHARD)
+                    .forEach(row -> accessHashes.put(shard.number(), row.accessHash()));
         }
         accessHashes.forEach((shard, hash) -> {
             if (!hash.equals(accessHashes.get(accessHashes.firstKey()))) {
@@ -69,12 +70,24 @@ public record ShardOverview(ShardStatus status, List<HealthFinding> findings) {
         return new OverviewRow(
                 status.version(),
                 status.shards().stream().map(ShardSummaryRow::of).toList(),
-                status.rules().stream().map(rule -> new RuleRow(rule.destinations(), rule.shards(), rule.isUnordered(), rule.move())).toList(),
+                status.rules().stream()
+                        .map(rule -> new RuleRow(rule.destinations(), rule.shards(), rule.isUnordered(), rule.move()))
+                        .toList(),
                 status.blockers(),
                 findings);
     }
 
-    private record OverviewRow(long version, List<ShardSummaryRow> shards, List<RuleRow> rules, List<String> blockers, List<HealthFinding> findings) implements Row {}
+    private record OverviewRow(
+            long version,
+            List<ShardSummaryRow> shards,
+            List<RuleRow> rules,
+            List<String> blockers,
+            List<HealthFinding> findings)
+            implements Row {}
 
-    private record RuleRow(String destinations, List<Integer> shards, @Column("unordered") boolean isUnordered, String move) implements Row {}
+    private record RuleRow(
+            String destinations,
+            List<Integer> shards,
+            @Column("unordered") boolean isUnordered,
+            String move) implements Row {}
 }

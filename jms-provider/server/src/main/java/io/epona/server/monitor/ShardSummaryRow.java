@@ -6,14 +6,15 @@ import io.epona.protocol.row.Row;
 
 /** A shard in JSON output. */
 record ShardSummaryRow(
-        int shard,
-        String address,
-        @Column("reachable") boolean isReachable,
-        long version,
-        long messages,
-        long inDoubt)
+        int shard, String address, @Column("reachable") boolean isReachable, long version, long messages, long inDoubt)
         implements Row {
     static ShardSummaryRow of(ShardStatus.Shard shard) {
-        return new ShardSummaryRow(shard.number(), shard.address(), shard.isReachable(), shard.version(), shard.messages(), shard.inDoubt());
+        return new ShardSummaryRow(
+                shard.number(),
+                shard.address(),
+                shard.isReachable(),
+                shard.version(),
+                shard.messages(),
+                shard.inDoubt());
     }
 }

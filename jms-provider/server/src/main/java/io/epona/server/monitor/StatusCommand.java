@@ -45,7 +45,10 @@ public final class StatusCommand implements Callable<Integer> {
     private AdminCommandOptions options;
 
     /** @param shards null for a broker that has none */
-    private record Result(@Inline Map<String, Object> status, @Column(omit = IF_NULL) List<Row> shards, List<HealthFinding> findings) implements Row {}
+    private record Result(
+            @Inline Map<String, Object> status,
+            @Column(omit = IF_NULL) List<Row> shards,
+            List<HealthFinding> findings) implements Row {}
 
     /** Formats timestamps for the table; JSON output keeps the numbers. */
     private static Object displayValue(String name, Object value) {

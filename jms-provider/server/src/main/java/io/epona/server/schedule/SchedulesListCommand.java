@@ -25,7 +25,12 @@ final class SchedulesListCommand implements Callable<Integer> {
     @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
         try (EponaAdmin admin = options.connectForListing()) {
-            new ReportPrinter<>(ReportType.SCHEDULES).column("NAME", ScheduleRow::name).column("CRON", ScheduleRow::cron).column("ZONE", ScheduleRow::zone).column("DESTINATION", ScheduleRow::destination).time("NEXT", ScheduleRow::nextMs)
+            new ReportPrinter<>(ReportType.SCHEDULES)
+                    .column("NAME", ScheduleRow::name)
+                    .column("CRON", ScheduleRow::cron)
+                    .column("ZONE", ScheduleRow::zone)
+                    .column("DESTINATION", ScheduleRow::destination)
+                    .time("NEXT", ScheduleRow::nextMs)
                     .print(admin, "", options);
         }
         return options.listingExitCode();

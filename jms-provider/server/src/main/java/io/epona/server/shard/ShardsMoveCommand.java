@@ -51,7 +51,10 @@ final class ShardsMoveCommand implements Callable<Integer> {
     @Mixin
     private AdminCommandOptions options;
 
-    private record Result(String destinations, List<Integer> shards, @Column("unordered") boolean isUnordered) implements Row {}
+    private record Result(
+            String destinations,
+            List<Integer> shards,
+            @Column("unordered") boolean isUnordered) implements Row {}
 
     @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {

@@ -18,7 +18,8 @@ public final class BrokerReports {
     private BrokerReports() {}
 
     /** Passes on each row as a record, page by page. */
-    public static <R extends Row> void forEach(EponaAdmin admin, ReportType<R> type, String about, Consumer<? super R> consumer) throws JMSException {
+    public static <R extends Row> void forEach(
+            EponaAdmin admin, ReportType<R> type, String about, Consumer<? super R> consumer) throws JMSException {
         admin.forEachRow(type.name(), about, type.reading(consumer));
     }
 
@@ -37,7 +38,8 @@ public final class BrokerReports {
     }
 
     /** Returns all rows as received. */
-    public static List<Map<String, Object>> received(EponaAdmin admin, ReportType<?> type, String about) throws JMSException {
+    public static List<Map<String, Object>> received(EponaAdmin admin, ReportType<?> type, String about)
+            throws JMSException {
         List<Map<String, Object>> rows = new ArrayList<>();
         admin.forEachRow(type.name(), about, rows::add);
         return rows;

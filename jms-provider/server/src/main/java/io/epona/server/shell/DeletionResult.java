@@ -7,7 +7,4 @@ import io.epona.protocol.row.Row;
  *
  * @param deleted the destination or subscription
  */
-public record DeletionResult(
-        String deleted,
-        long droppedMessages)
-        implements Row {}
+public record DeletionResult(String deleted, long droppedMessages) implements Row {}

@@ -24,6 +24,16 @@ public record XaBranchRow(
         @Column(omit = IF_NULL) Integer shard)
         implements Row {
     static XaBranchRow of(XaBranchInfo branch, Integer shard) {
-        return new XaBranchRow(branch.xid().toString(), branch.state().name(), branch.startedMs(), branch.preparedMs(), branch.timeoutMs(), branch.sent(), branch.consumed(), branch.connection().toString(), branch.clientId(), shard);
+        return new XaBranchRow(
+                branch.xid().toString(),
+                branch.state().name(),
+                branch.startedMs(),
+                branch.preparedMs(),
+                branch.timeoutMs(),
+                branch.sent(),
+                branch.consumed(),
+                branch.connection().toString(),
+                branch.clientId(),
+                shard);
     }
 }

@@ -129,13 +129,27 @@ final class UsersCheckCommand implements Callable<Integer> {
      *
      * @param isAllowed null in text output, which starts with yes or no instead
      */
-    private record Result(@Column(value = "allowed", omit = IF_NULL) Boolean isAllowed, String user, String right, String destination, @Inline DecidingRule rule, @Column(omit = IF_NULL) String reason) implements Row {}
+    private record Result(
+            @Column(value = "allowed", omit = IF_NULL) Boolean isAllowed,
+            String user,
+            String right,
+            String destination,
+            @Inline DecidingRule rule,
+            @Column(omit = IF_NULL) String reason)
+            implements Row {}
 
     private record DecidingRule(Path file, int line, String rule) implements Row {}
 
     private void print(AuthorizationDecision decision) {
-        DecidingRule rule = decision.line() > 0 ? new DecidingRule(rightsFile, decision.line(), decision.reason()) : null;
-        Result result = new Result(isJson ? decision.isAllowed() : null, name, right, destination, rule, rule == null ? decision.reason() : null);
+        DecidingRule rule =
+                decision.line() > 0 ? new DecidingRule(rightsFile, decision.line(), decision.reason()) : null;
+        Result result = new Result(
+                isJson ? decision.isAllowed() : null,
+                name,
+                right,
+                destination,
+                rule,
+                rule == null ? decision.reason() : null);
         PrintWriter out = spec.commandLine().getOut();
         out.println(
                 isJson ? JsonWriter.of(result) : (decision.isAllowed() ? "yes " : "no ") + KeyValueFormat.of(result));

@@ -37,7 +37,8 @@ final class UsersListCommand implements Callable<Integer> {
     public Integer call() throws CommandFailedException, IOException {
         PrintWriter out = spec.commandLine().getOut();
         for (User user : file.read()) {
-            Entry row = new Entry(user.name(), List.copyOf(user.roles()), user.verifier().iterations());
+            Entry row = new Entry(
+                    user.name(), List.copyOf(user.roles()), user.verifier().iterations());
             out.println(isJson ? JsonWriter.of(row) : KeyValueFormat.of(row));
         }
         out.flush();

@@ -40,7 +40,8 @@ class MonitoringFilesTest {
         List<String> ofBroker = rows.get(false);
         List<String> documented = metricRows(MANUAL);
 
-        assertEquals(ofBroker, documented.stream().limit(ofBroker.size()).sorted().toList());
+        assertEquals(
+                ofBroker, documented.stream().limit(ofBroker.size()).sorted().toList());
         assertEquals(
                 HISTOGRAMS,
                 documented.stream()
@@ -48,7 +49,8 @@ class MonitoringFilesTest {
                         .filter(row -> !processRows().contains(row))
                         .map(row -> row.split("`")[1])
                         .toList());
-        assertEquals(rows.get(true), metricRows(CLUSTER_MANUAL).stream().sorted().toList());
+        assertEquals(
+                rows.get(true), metricRows(CLUSTER_MANUAL).stream().sorted().toList());
     }
 
     private static Stream<PrometheusMetric> metrics() {
@@ -108,9 +110,7 @@ class MonitoringFilesTest {
 
     @Test
     void shouldUseOnlyExistingMetricsInAlertsAndDashboards() throws IOException {
-        Set<String> known = metrics()
-                .map(PrometheusMetric::fullName)
-                .collect(Collectors.toSet());
+        Set<String> known = metrics().map(PrometheusMetric::fullName).collect(Collectors.toSet());
         processRows().forEach(row -> known.add(row.split("`")[1]));
         HISTOGRAMS.forEach(name -> known.add(name + "_bucket"));
         for (String file : List.of("epona-alerts.yml", "epona-dashboard.json")) {

@@ -92,7 +92,11 @@ class ConsoleBrowserTest {
         letters.putAll(Map.of("destination", "queue://DLQ.orders", "messages", 48_211L, "deadLetterQueue", true));
         Map<String, Object> slow =
                 Map.of("destination", "queue://orders", "address", "10.0.0.7:40112", "unacknowledged", 1_000L);
-        return new BrokerStatusSnapshot(status, List.of(ReportType.DESTINATIONS.read(letters)), List.of(ReportType.SLOW_CONSUMERS.read(slow)), Optional.empty());
+        return new BrokerStatusSnapshot(
+                status,
+                List.of(ReportType.DESTINATIONS.read(letters)),
+                List.of(ReportType.SLOW_CONSUMERS.read(slow)),
+                Optional.empty());
     }
 
     @Test
