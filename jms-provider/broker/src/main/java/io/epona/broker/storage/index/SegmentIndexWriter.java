@@ -68,12 +68,12 @@ final class SegmentIndexWriter {
 
     private void add(DiskFile file, JournalRecordView record) throws IOException {
         IntArrayList found = keys.of(record);
-        long offset = record.position() - records.segment().basePosition();
+        long recordOffset = record.position() - records.segment().basePosition();
         for (int i = 0; i < found.size(); i++) {
             if (count == entries.length) {
                 writeTable(file, -1);
             }
-            entries[count++] = SegmentIndexTable.entry(found.getInt(i), offset);
+            entries[count++] = SegmentIndexTable.entry(found.getInt(i), recordOffset);
         }
     }
 
