@@ -29,7 +29,8 @@ final class DuplicateDetectionReport implements Report<DuplicateDetectionRow> {
     }
 
     @Override
-    public void fill(ReportPageBuilder<DuplicateDetectionRow> page, String about, long after) throws RequestRejectedException {
+    public void fill(ReportPageBuilder<DuplicateDetectionRow> page, String about, long after)
+            throws RequestRejectedException {
         if (about.isEmpty()) {
             return;
         }
