@@ -11,7 +11,6 @@ import io.epona.jms.link.AdminRequestSender.ReportPage;
 import io.epona.jms.link.ClientSession;
 import io.epona.jms.link.MinVersion;
 import io.epona.protocol.ErrorCode;
-import io.epona.protocol.Protocol;
 import io.epona.protocol.report.ReportType;
 import io.epona.protocol.row.Row;
 import jakarta.jms.JMSException;
@@ -45,7 +44,7 @@ final class AdminSession {
         return session;
     }
 
-    /** Checks the broker's version ahead of a request. Unlike {@link #call}, it fails for a shard that was never reached. */
+    /** Checks the broker's version ahead of a request. */
     void require(MinVersion version) throws JMSException {
         version.require(session.protocolVersion());
     }
@@ -64,7 +63,6 @@ final class AdminSession {
     }
 
     void report(String report, String about, Consumer<Map<String, Object>> consumer) throws JMSException {
-        require(MinVersion.of(Protocol.REPORT_VERSION));
         ReportPage page = null;
         while (page == null || !page.isComplete()) {
             long after = page == null ? 0 : page.next();

@@ -468,8 +468,9 @@ public final class EponaAdmin implements AutoCloseable {
         AdminSession shard = shards.select(request.routing()).get(0);
         shard.require(request.minVersion());
         Objects.requireNonNull(name, "name");
-        return new NamedReplay(
-                shard, shard.session().protocolVersion() < Protocol.REPLAY_NAME_VERSION ? "" : name, replay);
+        boolean keepsNames = MinVersion.of(Protocol.REPLAY_NAME_VERSION)
+                .isMetBy(shard.session().protocolVersion());
+        return new NamedReplay(shard, keepsNames ? name : "", replay);
     }
 
     /**

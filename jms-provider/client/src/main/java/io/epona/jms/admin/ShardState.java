@@ -29,9 +29,7 @@ record ShardState(
         long behind,
         String firstBehind) {
     static ShardState read(AdminSession broker) throws JMSException {
-        if (broker.session().protocolVersion() != 0) {
-            broker.require(MinVersion.of(Protocol.SHARD_VERSION));
-        }
+        broker.require(MinVersion.of(Protocol.SHARD_VERSION));
         ShardRow row =
                 broker.session().administration().firstRow(ReportType.SHARD, "").orElseThrow();
         String map = row.map();

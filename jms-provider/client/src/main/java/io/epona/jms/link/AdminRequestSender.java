@@ -38,6 +38,8 @@ public final class AdminRequestSender {
     private static final int FIXED_LENGTH = 64;
 
     private static final int QUOTED_LENGTH = 100;
+    private static final MinVersion START_POSITIONS = new MinVersion(
+            Protocol.START_POSITION_VERSION, "broker is too old for subscriptions with a start position");
 
     private final SessionLock lock;
     private final RequestsAwaitingResponse requests;
@@ -104,12 +106,8 @@ public final class AdminRequestSender {
 
     /** Returns the number of the message after which a subscription starts. Blocks like {@link #resolveStartPosition}. */
     public long position(DestinationKind kind, String destination, StartPosition startPosition) throws JMSException {
-        if (transport.protocolVersion() < Protocol.START_POSITION_VERSION) {
-            throw JmsExceptionFactory.of(
-                    ErrorCode.NOT_SUPPORTED,
-                    "broker is too old for subscriptions with a start position: protocolVersion="
-                            + transport.protocolVersion());
-        } else if (startPosition.messageId() == null) {
+        START_POSITIONS.require(transport.protocolVersion());
+        if (startPosition.messageId() == null) {
             return startPosition.position();
         }
         BulkStepResult handled = locate(kind, destination, startPosition.messageId());
@@ -124,9 +122,7 @@ public final class AdminRequestSender {
     }
 
     private BulkStepResult locate(DestinationKind kind, String destination, String messageId) throws JMSException {
-        AdminRequest<BulkStepResult> first = LookupRequests.locate(kind, destination, messageId, 0);
-        first.minVersion().require(transport.protocolVersion());
-        BulkStepResult handled = call(first);
+        BulkStepResult handled = call(LookupRequests.locate(kind, destination, messageId, 0));
         while (!handled.isComplete()) {
             long after = handled.cursor().afterMessage();
             handled = call(LookupRequests.locate(kind, destination, messageId, after));
@@ -182,11 +178,7 @@ public final class AdminRequestSender {
      * @return the decoded response; null if it has no data
      */
     public <R> R call(AdminRequest<R> request) throws JMSException {
-        int version = transport.protocolVersion();
-        // The version of a shard is 0 until it is first reached.
-        if (version != 0) {
-            request.minVersion().require(version);
-        }
+        request.minVersion().require(transport.protocolVersion());
         int length = measure(request);
         AdminRequest.Encoding encoding = request.encoding();
         IntFunction<OutgoingFrame> frame = number -> new OutgoingFrame(

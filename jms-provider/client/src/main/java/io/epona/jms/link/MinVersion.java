@@ -19,9 +19,14 @@ public record MinVersion(int version, String rejection) {
         return new MinVersion(version, null);
     }
 
-    /** Whether a broker of this protocol version has the request. */
+    /**
+     * Whether a broker of this protocol version has the request.
+     *
+     * @param brokerVersion 0 for a shard that was never reached. It counts as the oldest version that the handshake accepts from a
+     *     shard, so the request waits and fails as for any unreachable shard.
+     */
     public boolean isMetBy(int brokerVersion) {
-        return brokerVersion >= version;
+        return (brokerVersion == 0 ? Protocol.SHARD_VERSION : brokerVersion) >= version;
     }
 
     /** @throws JMSException with the code of {@link ErrorCode#NOT_SUPPORTED} if the broker is too old */

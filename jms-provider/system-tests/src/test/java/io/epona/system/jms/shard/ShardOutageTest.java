@@ -4,13 +4,18 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.epona.jms.EponaJms;
 import io.epona.jms.admin.DurableSubscriptionInfo;
+import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.MoveOptions;
+import io.epona.jms.admin.NamedReplay;
+import io.epona.jms.admin.Replay;
 import io.epona.jms.destination.EponaQueue;
 import io.epona.jms.destination.EponaTopic;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.ErrorCode;
 import io.epona.system.proxy.FrameProxy;
+import io.epona.testing.production.Login;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
@@ -20,6 +25,7 @@ import jakarta.jms.Session;
 import jakarta.jms.Topic;
 import jakarta.jms.TransactionRolledBackException;
 import jakarta.jms.XASession;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -141,6 +147,40 @@ class ShardOutageTest extends ShardedJmsTest {
         assertFails(ErrorCode.SHARD_UNAVAILABLE, "shard=1", () -> admin.createQueue("new"));
         assertNull(admin.queue("new"));
         assertEquals(List.of(List.of(1)), leftOut);
+    }
+
+    @Test
+    void shouldNotTakeAShardThatWasNeverReachedForAnOldOne() throws Exception {
+        stop(1);
+        Connection connection = connect(uri(0) + SHORT_OUTAGE);
+        ErrorCode unreachable = ErrorCode.OUTCOME_UNKNOWN;
+        Replay replay = Replay.ofQueue("remote", Instant.EPOCH);
+
+        assertFails(unreachable, "shard=1", () -> EponaJms.isStored(connection, "ID:none"));
+        try (EponaAdmin late = EponaAdmin.connect(uri(0) + SHORT_OUTAGE, Login.OPERATOR.user(), Login.PASSWORD)) {
+            assertFails(unreachable, "shard=1", () -> late.shards().forEachRow(1, "status", "", row -> {}));
+            assertFails(unreachable, "shard=1", () -> late.replay(replay, count -> {}));
+        }
+    }
+
+    @Test
+    void shouldKeepTheNameOfAReplayWhoseShardWasNeverReached() throws Exception {
+        admin.setQueueProperties("remote", true, Map.of("retentionMs", "3600000"));
+        Session session = connect(uri(0)).createSession();
+        Message message = session.createTextMessage("m");
+        session.createProducer(REMOTE).send(message);
+        Replay replay = Replay.ofQueue("remote", Instant.ofEpochMilli(message.getJMSTimestamp()));
+        stop(1);
+
+        try (EponaAdmin late = EponaAdmin.connect(uri(0), Login.OPERATOR.user(), Login.PASSWORD)) {
+            NamedReplay named = late.namedReplay("repair", replay);
+            restart(1);
+            long number = named.begin().number();
+
+            assertEquals(
+                    new NamedReplay.Start(number, true),
+                    late.namedReplay("repair", replay).begin());
+        }
     }
 
     @Test
