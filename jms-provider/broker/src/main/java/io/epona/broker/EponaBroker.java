@@ -2,6 +2,7 @@ package io.epona.broker;
 
 import io.epona.broker.BrokerStartException.Reason;
 import io.epona.broker.admin.backup.DataDirectoryLayout;
+import io.epona.broker.admin.report.RowTypePreloader;
 import io.epona.broker.core.BrokerCore;
 import io.epona.broker.core.transport.BrokerTransport;
 import io.epona.broker.message.page.TemporaryScratchFile;
@@ -73,6 +74,7 @@ public final class EponaBroker implements AutoCloseable {
     private final TemporaryScratchFile pageFile;
 
     private final ReloadErrorMonitor reloadErrors = new ReloadErrorMonitor();
+    private final RowTypePreloader rowTypes = new RowTypePreloader();
 
     private volatile Journal journal;
     /** Null if there is no users file. */
@@ -183,6 +185,7 @@ public final class EponaBroker implements AutoCloseable {
                     listeners.host());
         }
         listen(tls);
+        rowTypes.start();
     }
 
     private CoreSettings coreSettings() {
@@ -473,6 +476,7 @@ public final class EponaBroker implements AutoCloseable {
                     reloader.close();
                 }
                 closeJournal();
+                rowTypes.close();
             } finally {
                 if (pageFile != null) {
                     pageFile.close();
