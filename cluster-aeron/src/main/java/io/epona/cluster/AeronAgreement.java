@@ -1,11 +1,11 @@
 package io.epona.cluster;
 
 import io.epona.broker.replica.Agreement;
-import io.epona.broker.replica.BatchId;
 import io.epona.broker.replica.ClusterView;
 import io.epona.broker.replica.ClusterView.Role;
 import io.epona.broker.replica.NodeResyncRequiredException;
 import io.epona.broker.replica.PeerClocks;
+import io.epona.broker.replica.Place;
 import io.epona.broker.replica.ResyncJournalFile;
 import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.cluster.base.ClusterNodeCounters;
@@ -173,11 +173,11 @@ public final class AeronAgreement implements Agreement {
     }
 
     @Override
-    public void propose(BatchId batchId, byte[] batch) {
+    public void propose(Place place, byte[] batch) {
         ClusterMembershipRunner current = membership;
         if (current != null) {
             healthMonitor.disk().onProposed(batch.length);
-            current.propose(batchId, batch);
+            current.propose(place.batchId(), batch);
         }
     }
 

@@ -3,6 +3,7 @@ package io.epona.cluster;
 import io.epona.broker.replica.Agreement;
 import io.epona.broker.replica.BatchId;
 import io.epona.broker.replica.LastCommittedJournalBatch;
+import io.epona.broker.replica.Place;
 import io.epona.broker.replica.ResyncPinnedJournal;
 import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import java.io.IOException;
@@ -45,12 +46,12 @@ class RecordingNode implements Agreement.Member {
     }
 
     @Override
-    public void onCommitted(BatchId batchId) {
-        committed = batchId;
+    public void onCommitted(Place place) {
+        committed = place.batchId();
     }
 
     @Override
-    public void onBatch(BatchId batchId, DirectBuffer batch, int offset, int length, long logPosition) {
+    public void onBatch(Place batchId, DirectBuffer batch, int offset, int length, long logPosition) {
         burden.run();
         heard.add(new Heard(batch.getInt(offset), logPosition));
     }

@@ -6,6 +6,7 @@ import io.epona.broker.replica.ClusterView.Role;
 import io.epona.broker.replica.LastCommittedJournalBatch;
 import io.epona.broker.replica.NodeResyncReason;
 import io.epona.broker.replica.NodeResyncRequiredException;
+import io.epona.broker.replica.Place;
 import io.epona.cluster.base.ChangedConditionLogger;
 import io.epona.cluster.base.ClusterNodeCounters;
 import io.epona.cluster.base.ClusterNodeThreads;
@@ -311,7 +312,14 @@ public final class ClusterMembershipRunner implements AutoCloseable {
             snapshotPolicy =
                     new RaftSnapshotPolicy(settings.logLength(), NodeSettings.LOG_FILE_LENGTH, log.snapshots());
             AeronNodeLifecycle next = new AeronNodeLifecycle(
-                    settings, sockets, errors, counters, peers::echoesProbes, log, this::wake, member::onCommitted);
+                    settings,
+                    sockets,
+                    errors,
+                    counters,
+                    peers::echoesProbes,
+                    log,
+                    this::wake,
+                    batchId -> member.onCommitted(Place.of(batchId)));
             next.start();
             node = next;
             hasStarted = true;
@@ -421,7 +429,8 @@ public final class ClusterMembershipRunner implements AutoCloseable {
     }
 
     private void apply(AeronNodeLifecycle current, RaftCommittedEventQueue.Batch batch) {
-        member.onBatch(batch.batchId(), batch.fragments().join(joined), 0, batch.length(), batch.logPosition());
+        member.onBatch(
+                Place.of(batch.batchId()), batch.fragments().join(joined), 0, batch.length(), batch.logPosition());
         // After a restart of Aeron the log is replayed from a snapshot.
         logPosition = Math.max(logPosition, batch.logPosition());
         snapshotIfDue(current);

@@ -172,11 +172,9 @@ public final class BrokerNode implements AutoCloseable {
         return stateMachine.batchId();
     }
 
-    /** @deprecated use {@link #batchId} */
-    @Deprecated
+    /** Returns {@link #batchId} in the type that {@link Agreement} uses. */
     public Place place() {
-        BatchId batchId = batchId();
-        return new Place(batchId.term(), batchId.sequence());
+        return Place.of(batchId());
     }
 
     /** Blocks until the node is closed or has failed. */

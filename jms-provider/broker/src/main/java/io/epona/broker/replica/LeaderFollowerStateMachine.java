@@ -298,15 +298,16 @@ public final class LeaderFollowerStateMachine implements Agreement.Member, AutoC
     }
 
     @Override
-    public void onCommitted(BatchId committed) {
+    public void onCommitted(Place committed) {
         ReplicatingLeaderJournal journal = leaderJournal;
         if (journal != null) {
-            journal.confirm(committed);
+            journal.confirm(committed.batchId());
         }
     }
 
     @Override
-    public synchronized void onBatch(BatchId newBatchId, DirectBuffer batch, int offset, int length, long logPosition) {
+    public synchronized void onBatch(Place place, DirectBuffer batch, int offset, int length, long logPosition) {
+        BatchId newBatchId = place.batchId();
         if (!awaitOpenJournal()) {
             return;
         } else if (leaderJournal != null) {

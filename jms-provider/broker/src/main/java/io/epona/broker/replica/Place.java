@@ -1,14 +1,17 @@
 package io.epona.broker.replica;
 
-/**
- * The result of {@code BrokerNode.place()}, kept for programs that call it.
- *
- * @deprecated use {@link BatchId}
- */
-@Deprecated
+/** A {@link BatchId} in the signatures of {@link Agreement}, which applications implement, and of {@code BrokerNode}. */
 public record Place(long term, long sequence) implements Comparable<Place> {
     /** Before all batches. */
-    public static final Place START = new Place(BatchId.START.term(), BatchId.START.sequence());
+    public static final Place START = of(BatchId.START);
+
+    public static Place of(BatchId batchId) {
+        return new Place(batchId.term(), batchId.sequence());
+    }
+
+    public BatchId batchId() {
+        return new BatchId(term, sequence);
+    }
 
     @Override
     public int compareTo(Place other) {
@@ -18,9 +21,5 @@ public record Place(long term, long sequence) implements Comparable<Place> {
     @Override
     public String toString() {
         return batchId().toString();
-    }
-
-    private BatchId batchId() {
-        return new BatchId(term, sequence);
     }
 }

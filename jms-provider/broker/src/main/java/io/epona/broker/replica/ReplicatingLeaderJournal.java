@@ -185,7 +185,7 @@ final class ReplicatingLeaderJournal implements Journal {
         ProposedBatch proposal = new ProposedBatch(batchId.sequence(), sealedPosition, progress.logPosition());
         proposed.add(proposal);
         unconfirmed.add(proposal);
-        consensus.propose(batchId, content.bytes());
+        consensus.propose(Place.of(batchId), content.bytes());
     }
 
     /** The first leader whose effects version allows a cluster id chooses it. */

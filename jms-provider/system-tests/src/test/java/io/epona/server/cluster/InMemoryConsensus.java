@@ -4,6 +4,7 @@ import io.epona.broker.replica.Agreement;
 import io.epona.broker.replica.BatchId;
 import io.epona.broker.replica.ClusterView;
 import io.epona.broker.replica.ClusterView.Role;
+import io.epona.broker.replica.Place;
 import io.epona.broker.replica.ReplicationBatchAssembler;
 import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.buffer.NioBuffer;
@@ -273,7 +274,7 @@ public final class InMemoryConsensus {
                         if (assembler.accept(
                                 entry.batchId(), entry.part(), entry.isLast(), buffer, 0, entry.bytes().length)) {
                             DirectBuffer batch = assembler.take().join();
-                            member.onBatch(entry.batchId(), batch, 0, batch.capacity(), next);
+                            member.onBatch(Place.of(entry.batchId()), batch, 0, batch.capacity(), next);
                         }
                     }
                     if (snapshots.nextInt(SNAPSHOT_SPACING) == 0) {
@@ -295,8 +296,8 @@ public final class InMemoryConsensus {
         }
 
         @Override
-        public void propose(BatchId batchId, byte[] batch) {
-            InMemoryConsensus.this.propose(batchId, batch);
+        public void propose(Place place, byte[] batch) {
+            InMemoryConsensus.this.propose(place.batchId(), batch);
         }
 
         @Override
