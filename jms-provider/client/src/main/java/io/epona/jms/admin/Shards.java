@@ -110,15 +110,17 @@ public final class Shards {
      * @return its number; that of an existing shard if it has this address
      */
     public int add(String address, MoveOptions options) throws JMSException {
-        String canonical = ShardMapEditor.valid(() -> EponaUri.parse(address).address());
-        if (canonical == null || address.contains("?") || shards.map() == null && connection.address() == null) {
+        boolean isTcp = ShardMapEditor.valid(() -> EponaUri.parse(address).address()) != null;
+        if (!isTcp || address.contains("?") || shards.map() == null && connection.address() == null) {
             throw JmsExceptionFactory.of(ErrorCode.INVALID_URI, "a shard's address must be a TCP URI without options");
         }
+        // The console has no TLS of its own, so the stored address must say whether the port needs it.
+        String canonical = connection.effectiveAddress(address);
         ShardMapEditor editor = new ShardMapEditor(connection, shards, session.link(), options);
         ShardState first = ShardState.read(shards.on(0));
         ShardMap current = first.map() == null ? ShardMap.first(connection.newId(), connection.address()) : first.map();
         int shard = current.addresses().entrySet().stream()
-                .filter(each -> each.getValue().equals(canonical))
+                .filter(each -> connection.effectiveAddress(each.getValue()).equals(canonical))
                 .mapToInt(Map.Entry::getKey)
                 .findFirst()
                 .orElse(-1);

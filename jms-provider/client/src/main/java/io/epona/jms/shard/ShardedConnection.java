@@ -246,6 +246,11 @@ public final class ShardedConnection {
         return ResumableConnection.connect(targetAt(address), resources, ShardListener.NONE, failure -> {});
     }
 
+    /** The address that this connection uses for a shard's: with TLS, if either has it. */
+    public String effectiveAddress(String address) {
+        return targetAt(address).uri().address();
+    }
+
     /** The URI's scheme and hosts; null for a broker in this JVM. */
     public String address() {
         return target.uri().address();

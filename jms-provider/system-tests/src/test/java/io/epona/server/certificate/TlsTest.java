@@ -9,7 +9,10 @@ import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import io.epona.broker.BrokerStartException;
 import io.epona.broker.EponaBroker;
+import io.epona.harness.Ports;
 import io.epona.jms.EponaConnectionFactory;
+import io.epona.jms.admin.EponaAdmin;
+import io.epona.jms.admin.MoveOptions;
 import io.epona.protocol.tls.ServerTls.ClientCertificates;
 import io.epona.system.proxy.DroppingBalancer;
 import jakarta.jms.JMSConsumer;
@@ -79,6 +82,29 @@ class TlsTest {
 
     private static void assertContains(String part, String text) {
         assertTrue(text.contains(part), text);
+    }
+
+    @Test
+    void shouldStoreTheSchemeWithWhichANewShardWasReached(@TempDir Path data) throws Exception {
+        try (EponaBroker first = startIn(data.resolve("0"));
+                EponaBroker second = startIn(data.resolve("1"));
+                EponaAdmin admin = EponaAdmin.connect(trusting(first))) {
+            String plain = second.uri().replace("epona+tls:", "epona:");
+
+            assertEquals(1, admin.shards().add(plain, MoveOptions.DEFAULT));
+
+            assertEquals(second.uri(), admin.shards().addresses().get(1));
+            assertEquals(1, admin.shards().add(plain, MoveOptions.DEFAULT));
+            assertEquals(1, admin.shards().add(second.uri(), MoveOptions.DEFAULT));
+        }
+    }
+
+    private static EponaBroker startIn(Path data) throws BrokerStartException {
+        return EponaBroker.builder()
+                .dataDirectory(data)
+                .port(Ports.next())
+                .tls(certificates.tls(certificates.broker, ClientCertificates.NONE))
+                .start();
     }
 
     @Test
