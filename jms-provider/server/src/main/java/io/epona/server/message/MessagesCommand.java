@@ -5,7 +5,7 @@ import picocli.CommandLine.Command;
 /** Administers the messages of queues. */
 @Command(
         name = "messages",
-        description = "Browse, purge, move, reschedule, search, trace and replay the messages of a running broker.",
+        description = "Browse, purge, move, reschedule, find, trace and replay the messages of a running broker.",
         subcommands = {
             MessagesBrowseCommand.class,
             MessagesPurgeCommand.class,
