@@ -9,6 +9,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.apache.qpid.proton.Proton;
 import org.apache.qpid.proton.amqp.Symbol;
+import org.apache.qpid.proton.amqp.UnsignedByte;
 import org.apache.qpid.proton.amqp.messaging.Accepted;
 import org.apache.qpid.proton.amqp.messaging.Header;
 import org.apache.qpid.proton.amqp.messaging.Section;
@@ -60,6 +61,11 @@ final class AmqpLink implements AutoCloseable {
 
     /** A durable message with this body. */
     static byte[] encode(Section... body) {
+        return encode(null, body);
+    }
+
+    /** @param priority null for the default */
+    static byte[] encode(UnsignedByte priority, Section[] body) {
         DecoderImpl decoder = new DecoderImpl();
         EncoderImpl encoder = new EncoderImpl(decoder);
         AMQPDefinedTypes.registerAllTypes(decoder, encoder);
@@ -67,6 +73,7 @@ final class AmqpLink implements AutoCloseable {
         encoder.setByteBuffer(buffer);
         Header header = new Header();
         header.setDurable(true);
+        header.setPriority(priority);
         encoder.writeObject(header);
         Stream.of(body).forEach(encoder::writeObject);
         return Arrays.copyOf(buffer.array(), buffer.position());

@@ -11,11 +11,16 @@ import io.epona.testing.Extended;
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.RoutingType;
+import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.qpid.proton.amqp.Binary;
+import org.apache.qpid.proton.amqp.UnsignedByte;
 import org.apache.qpid.proton.amqp.messaging.AmqpSequence;
 import org.apache.qpid.proton.amqp.messaging.Data;
 import org.junit.jupiter.api.Test;
@@ -102,6 +107,49 @@ class ArtemisSectionsSystemTest extends ArtemisCoreFixture {
     }
 
     @Test
+    void shouldNotTakeAMessageForAnotherThatOvertakesItDuringTheCheck() throws Exception {
+        String queue = "strict.once.overtaken";
+        send(queue, AmqpLink.encode(data("a"), data("b")));
+        AtomicBoolean isSent = new AtomicBoolean();
+        try (InterceptingProxy proxy = new InterceptingProxy(pair.port, bytes -> {
+            if (bytes.startsWith("AMQP") && !isSent.getAndSet(true)) {
+                send(queue, AmqpLink.encode(UnsignedByte.valueOf("9"), new Data[] {data("a")}));
+            }
+            return bytes;
+        })) {
+            List<String> options = new ArrayList<>(pair.inwards());
+            options.set(1, Peer.url(proxy.port()) + "?useTopologyForLoadBalancing=false");
+
+            Migrate.run(options, "queue://" + queue).expect(INCOMPLETE, "moved=0 parked=2 left=0");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void shouldKeepAConsumerOnAQueueThatIsPurgedWithoutOneOrElseHalt(int maxConsumers) throws Exception {
+        String queue = "strict.once.purged." + maxConsumers;
+        core.createQueue(
+                ArtemisPolicies.queue(queue).setMaxConsumers(maxConsumers).setPurgeOnNoConsumers(true));
+        Flow flow = flow(queue);
+        Bridge bridge = Bridge.start(List.of(flow));
+        try {
+            Await.until(
+                    () -> core.queueQuery(SimpleString.of(queue)).getConsumerCount() > 0,
+                    Await.TIMEOUT_MS,
+                    () -> "no consumer");
+            send(queue, AmqpLink.encode(data("1")), AmqpLink.encode(data("2")));
+            if (maxConsumers == 1) {
+                Supplier<String> problem = () -> flow.status().problem().toString();
+                Await.until(() -> problem.get().contains("raise max-consumers"), Await.TIMEOUT_MS, problem);
+            } else {
+                assertMoved(queue, "1", "2");
+            }
+        } finally {
+            bridge.stop();
+        }
+    }
+
+    @Test
     void shouldMoveAConvertedMessageThatACoreClientHasSentAgain() throws Exception {
         send("first", AmqpLink.encode(data("1")));
         try (JMSContext context = pair.peerFactory().createContext()) {
@@ -114,10 +162,8 @@ class ArtemisSectionsSystemTest extends ArtemisCoreFixture {
         Migrate.run(pair.inwards(), "queue://forwarded").expect(0, "moved=1 parked=0 left=0");
     }
 
-    @Test
-    void shouldCheckTheMessagesThatArriveWhileItRuns() throws Exception {
-        String queue = "strict.once.arriving";
-        Flow flow = new Flow(
+    private Flow flow(String queue) throws Exception {
+        return new Flow(
                 new FlowSettings(
                         pair.peerProvider(""),
                         pair.eponaProvider(),
@@ -129,9 +175,14 @@ class ArtemisSectionsSystemTest extends ArtemisCoreFixture {
                         false,
                         false),
                 FlowEnds.parse("queue://" + queue));
+    }
+
+    @Test
+    void shouldCheckTheMessagesThatArriveWhileItRuns() throws Exception {
+        String queue = "strict.once.arriving";
         String[] numbers = new String[300];
         Arrays.setAll(numbers, Integer::toString);
-        Bridge bridge = Bridge.start(List.of(flow));
+        Bridge bridge = Bridge.start(List.of(flow(queue)));
         try {
             send(
                     queue,

@@ -111,8 +111,13 @@ final class ArtemisFeed implements MessageFeed {
         Object coreSession = call(session, "getCoreSession");
         Object former = consumer;
         call(coreSession, "stop");
-        // Otherwise the two overlap, since the broker may purge or delete a queue that has no consumer.
-        if ((Integer) call(queryQueue(), "getMaxConsumers") >= 0) {
+        // The two consumers overlap if there is room, since the broker may purge or delete a queue that has none.
+        Object query = queryQueue();
+        int maxConsumers = (Integer) call(query, "getMaxConsumers");
+        if (maxConsumers == 1 && (Boolean) call(query, "isPurgeOnNoConsumers")) {
+            throw UndeliverableMessageException.staying("AMQP body may have several sections, and the check needs a"
+                    + " second consumer: raise max-consumers, since the broker purges this queue whenever it has none");
+        } else if (maxConsumers >= 0 && (Integer) call(query, "getConsumerCount") >= maxConsumers) {
             call(former, "close");
         }
         consumer = call(
