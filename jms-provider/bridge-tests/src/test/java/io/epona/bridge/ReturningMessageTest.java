@@ -6,36 +6,32 @@ import io.epona.broker.EponaBroker;
 import io.epona.broker.settings.DestinationSettings;
 import io.epona.broker.settings.DuplicateDetection;
 import io.epona.jms.EponaConnectionFactory;
+import io.epona.jms.admin.EponaAdmin;
 import io.epona.testing.Extended;
 import io.epona.testing.production.Login;
 import io.epona.testing.production.ProductionConditions;
 import jakarta.jms.JMSContext;
+import java.io.File;
+import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** A target whose {@code duplicateIdKey} is in its configuration, and a user who may only send and receive. */
+/** Targets whose duplicate detection is in their configuration, where no property of the queue shows it. */
 @Extended
 class ReturningMessageTest {
     @Test
     void shouldParkOnlyTheMessageThatTheTargetWouldDrop(@TempDir Path directory) throws Exception {
-        DestinationSettings.Rule rule = DestinationSettings.DEFAULT
-                .with("orders", DestinationSettings.DEFAULT.policy("orders"))
-                .rules()
-                .get(0);
         try (EponaBroker home = EponaBroker.builder()
                         .dataDirectory(directory.resolve("home"))
                         .port(0)
                         .users(ProductionConditions.usersFile())
                         .rights(ProductionConditions.permissionsFile())
-                        .destinations(DestinationSettings.DEFAULT.with(new DestinationSettings.Rule(
-                                rule.pattern(),
-                                rule.policy(),
-                                rule.limits(),
-                                rule.retention(),
-                                rule.tracking(),
-                                new DuplicateDetection(1_000, "orderId"))))
+                        .destinations(orders(new DuplicateDetection(1_000, "orderId")))
                         .start();
                 EponaBroker away = EponaBroker.builder()
                         .dataDirectory(directory.resolve("away"))
@@ -59,6 +55,67 @@ class ReturningMessageTest {
                                 .receiveBody(String.class, Await.TIMEOUT_MS));
             }
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1000,orderId,duplicateIdKey=orderId", "1,JMS_Epona_DuplicateId,duplicateWindow=1"})
+    void shouldRefuseATargetWhoseConfigurationWouldMissRepeats(
+            int window, String key, String reason, @TempDir Path directory) throws Exception {
+        try (EponaBroker source = broker(directory.resolve("source"), DuplicateDetection.DEFAULT);
+                EponaBroker target = broker(directory.resolve("target"), new DuplicateDetection(window, key))) {
+            Numbers.send(new EponaConnectionFactory(source.uri()), "orders", 0, 1);
+
+            List<String> foreignSource = List.of(
+                    "--from=amqp://127.0.0.1:" + source.amqpPort(),
+                    "--from-factory=org.apache.qpid.jms.JmsConnectionFactory",
+                    "--from-classpath=" + String.join(File.pathSeparator, Peer.CLASSIC.classPath()));
+
+            Migrate.run(foreignSource, "--to", target.uri(), "queue://orders").expect(1, reason);
+
+            Numbers.assertReceived(new EponaConnectionFactory(source.uri()), "orders", 1, () -> "left in the source");
+        }
+    }
+
+    @Test
+    void shouldParkForABrokerWithoutTheReportUntilTheQueueNamesItsKey(@TempDir Path directory) throws Exception {
+        try (EponaBroker home = broker(directory.resolve("home"), DuplicateDetection.DEFAULT);
+                EponaBroker away = broker(directory.resolve("away"), DuplicateDetection.DEFAULT);
+                // The broker rejects the unknown name, as an older one rejects the real name.
+                InterceptingProxy proxy = new InterceptingProxy(
+                        URI.create(home.uri()).getPort(),
+                        bytes -> bytes.replace("duplicateDetection", "duplicateDetectioX"));
+                EponaAdmin admin = EponaAdmin.connect(home.uri())) {
+            String older = "epona://127.0.0.1:" + proxy.port();
+            Numbers.send(new EponaConnectionFactory(home.uri()), "orders", 0, 1);
+            migrate(older, away.uri(), "--guarantee=xa").expect(0, "moved=1");
+
+            migrate(away.uri(), older, "--dry-run").expect(4, "duplicateIdKey=(unknown)");
+
+            admin.setQueueProperties("orders", false, Map.of("duplicateIdKey", "JMS_Epona_DuplicateId"));
+            migrate(away.uri(), older, "--guarantee=xa").expect(0, "moved=1 parked=0");
+        }
+    }
+
+    private static Migrate migrate(String from, String to, String option) {
+        return Migrate.run(List.of("--from", from, "--to", to), option, "queue://orders");
+    }
+
+    private static EponaBroker broker(Path directory, DuplicateDetection detection) throws Exception {
+        return EponaBroker.builder()
+                .dataDirectory(directory)
+                .port(0)
+                .amqpPort(0)
+                .destinations(orders(detection))
+                .start();
+    }
+
+    private static DestinationSettings orders(DuplicateDetection detection) {
+        DestinationSettings.Rule rule = DestinationSettings.DEFAULT
+                .with("orders", DestinationSettings.DEFAULT.policy("orders"))
+                .rules()
+                .get(0);
+        return DestinationSettings.DEFAULT.with(new DestinationSettings.Rule(
+                rule.pattern(), rule.policy(), rule.limits(), rule.retention(), rule.tracking(), detection));
     }
 
     private static List<String> options(String side, EponaBroker broker) {

@@ -92,7 +92,8 @@ final class FlowTarget implements AutoCloseable {
         } else if (mayBeTakenForDuplicate(entry.portable())) {
             entry.park(
                     new MessageFormatException("the target has had this message before, and may drop it as a duplicate;"
-                            + " set its duplicateWindow to 0 before you retry: duplicateIdKey=" + idKey));
+                            + " if it has a duplicateIdKey, set its duplicateWindow to 0 and retry with --guarantee xa:"
+                            + " duplicateIdKey=" + idKey));
             return null;
         }
         // Only this call depends on the connection, so any later failure is due to the message.

@@ -173,17 +173,24 @@ record EponaProvider(ProviderSettings settings) implements Provider {
 
     @Override
     public Optional<String> findApplicationIdKey(DestinationName destination) throws JMSException {
-        Map<String, String> detection = duplicateDetection(destination);
-        String key = detection.getOrDefault(ID_KEY, UNKNOWN_ID_KEY);
-        return "0".equals(detection.get(WINDOW)) || key.isEmpty() || key.equals(OWN_ID)
-                ? Optional.empty()
-                : Optional.of(key);
+        List<String> keys = duplicateDetection(destination).stream()
+                .filter(detection -> !"0".equals(detection.get(WINDOW)))
+                .map(detection -> detection.getOrDefault(ID_KEY, UNKNOWN_ID_KEY))
+                .filter(key -> !key.isEmpty() && !key.equals(OWN_ID))
+                .distinct()
+                .toList();
+        return keys.size() > 1 ? Optional.of(UNKNOWN_ID_KEY) : keys.stream().findFirst();
     }
 
     @Override
     public Optional<String> findDuplicateDetectionProblem(DestinationName destination, int minWindow)
             throws JMSException {
-        Map<String, String> detection = duplicateDetection(destination);
+        return duplicateDetection(destination).stream()
+                .flatMap(detection -> findProblem(detection, minWindow).stream())
+                .findFirst();
+    }
+
+    private static Optional<String> findProblem(Map<String, String> detection, int minWindow) {
         String key = detection.get(ID_KEY);
         String window = detection.get(WINDOW);
         if (key != null && !key.equals(OWN_ID)) {
@@ -194,8 +201,11 @@ record EponaProvider(ProviderSettings settings) implements Provider {
                 : Optional.empty();
     }
 
-    /** The two settings in effect. An older broker shows at most those that are the destination's own properties. */
-    private Map<String, String> duplicateDetection(DestinationName destination) throws JMSException {
+    /**
+     * The two settings in effect on each shard that may get the messages. An older broker shows at most those that are the
+     * destination's own properties.
+     */
+    private List<Map<String, String>> duplicateDetection(DestinationName destination) throws JMSException {
         ReportType<DuplicateDetectionRow> report = ReportType.DUPLICATE_DETECTION;
         List<DuplicateDetectionRow> rows = new ArrayList<>();
         try (EponaAdmin admin = admin()) {
@@ -205,12 +215,14 @@ record EponaProvider(ProviderSettings settings) implements Provider {
                     && !ErrorCode.NOT_SUPPORTED.label().equals(e.getErrorCode())) {
                 throw e;
             }
-            return find(destination).map(DestinationInfo::properties).orElse(Map.of());
+            return List.of(find(destination).map(DestinationInfo::properties).orElse(Map.of()));
         }
         // Only a shard that has the destination knows its properties.
-        DuplicateDetectionRow row =
-                rows.stream().filter(DuplicateDetectionRow::exists).findFirst().orElse(rows.get(0));
-        return Map.of(ID_KEY, row.duplicateIdKey(), WINDOW, Long.toString(row.duplicateWindow()));
+        boolean exists = rows.stream().anyMatch(DuplicateDetectionRow::exists);
+        return rows.stream()
+                .filter(row -> row.exists() == exists)
+                .map(row -> Map.of(ID_KEY, row.duplicateIdKey(), WINDOW, Long.toString(row.duplicateWindow())))
+                .toList();
     }
 
     /** Empty if the destination does not exist, or the user may not see it. */

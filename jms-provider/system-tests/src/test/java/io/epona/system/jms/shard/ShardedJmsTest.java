@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.epona.broker.BrokerBuilder;
 import io.epona.broker.EponaBroker;
 import io.epona.broker.settings.Budgets;
+import io.epona.broker.settings.DestinationSettings;
 import io.epona.broker.settings.Limits;
 import io.epona.demo.ConditionPoller;
 import io.epona.harness.Ports;
@@ -91,6 +92,7 @@ abstract class ShardedJmsTest {
                 .users(ProductionConditions.usersFile())
                 .rights(ProductionConditions.permissionsFile())
                 .budgets(Budgets.ofProcess().withHeap(ProductionConditions.HEAP_BUDGET))
+                .destinations(destinations(shard))
                 .limits(limits(shard));
         brokers[shard] = (hasAmqp(shard) ? builder.amqpPort(0) : builder).start();
     }
@@ -105,6 +107,10 @@ abstract class ShardedJmsTest {
 
     Limits limits(int shard) {
         return Limits.defaults();
+    }
+
+    DestinationSettings destinations(int shard) {
+        return DestinationSettings.DEFAULT;
     }
 
     void stop(int shard) throws Exception {
