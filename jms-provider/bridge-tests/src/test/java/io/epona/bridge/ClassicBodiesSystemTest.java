@@ -2,6 +2,7 @@ package io.epona.bridge;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.testing.Extended;
 import jakarta.jms.BytesMessage;
@@ -15,8 +16,11 @@ import java.io.File;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.Hashtable;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import javax.naming.Context;
 import javax.naming.NamingException;
 import javax.naming.spi.InitialContextFactory;
@@ -43,7 +47,7 @@ class ClassicBodiesSystemTest {
     private BrokerPair pair;
 
     /** Hides the factory of Classic 5, a client for JMS 1.1, behind a class that the bridge does not know. */
-    public static final class WrappingContextFactory implements InitialContextFactory {
+    public static class WrappingContextFactory implements InitialContextFactory {
         @Override
         public Context getInitialContext(Hashtable<?, ?> environment) throws NamingException {
             ClassLoader loader = getClass().getClassLoader();
@@ -51,15 +55,44 @@ class ClassicBodiesSystemTest {
                 Object real = loader.loadClass("org.apache.activemq.ActiveMQConnectionFactory")
                         .getConstructor(String.class)
                         .newInstance(environment.get(Context.PROVIDER_URL));
-                Object wrapper = Proxy.newProxyInstance(
-                        loader,
-                        new Class<?>[] {loader.loadClass("javax.jms.ConnectionFactory")},
-                        (proxy, method, arguments) -> method.invoke(real, arguments));
+                Object wrapper = wrap(real, loader.loadClass("javax.jms.ConnectionFactory"));
                 return (Context) Proxy.newProxyInstance(
                         loader, new Class<?>[] {Context.class}, (proxy, method, arguments) -> wrapper);
             } catch (ReflectiveOperationException e) {
                 throw new NamingException(e.toString());
             }
+        }
+
+        Object wrap(Object real, Class<?> type) throws ReflectiveOperationException {
+            return Proxy.newProxyInstance(
+                    type.getClassLoader(),
+                    new Class<?>[] {type},
+                    (proxy, method, arguments) -> method.invoke(real, arguments));
+        }
+    }
+
+    /** Also hides the messages, and gives those with content a class of their own, as for a proprietary type. */
+    public static final class UnknownContextFactory extends WrappingContextFactory {
+        private final Map<Object, Object> originals = Collections.synchronizedMap(new IdentityHashMap<>());
+
+        @Override
+        Object wrap(Object real, Class<?> type) throws ReflectiveOperationException {
+            if (real == null || !type.getName().matches("javax.jms.(Connection(Factory)?|Session|Message.*)")) {
+                return real;
+            }
+            boolean hasContent = type.getSimpleName().equals("Message")
+                    && real.getClass().getMethod("getContent").invoke(real) != null;
+            Object wrapper = Proxy.newProxyInstance(
+                    type.getClassLoader(),
+                    hasContent ? new Class<?>[] {type, Cloneable.class} : new Class<?>[] {type},
+                    (proxy, method, arguments) -> {
+                        if (arguments != null) {
+                            arguments[0] = originals.getOrDefault(arguments[0], arguments[0]);
+                        }
+                        return wrap(method.invoke(real, arguments), method.getReturnType());
+                    });
+            originals.put(wrapper, real);
+            return wrapper;
         }
     }
 
@@ -75,10 +108,10 @@ class ClassicBodiesSystemTest {
         pair.close();
     }
 
-    private List<String> wrappedJms11() throws Exception {
+    private List<String> wrappedJms11(Class<?> factory) throws Exception {
         Path jndi = Files.writeString(
                 directory.resolve("jndi.properties"),
-                "java.naming.factory.initial=" + WrappingContextFactory.class.getName() + "\njava.naming.provider.url="
+                "java.naming.factory.initial=" + factory.getName() + "\njava.naming.provider.url="
                         + Peer.url(pair.port));
         String classPath = "target/test-classes" + File.pathSeparator + "target/classic5";
         return List.of("--from-jndi", jndi.toString(), "--from-classpath", classPath, "--to", pair.epona.uri());
@@ -102,7 +135,7 @@ class ClassicBodiesSystemTest {
             producer.send(session.createMessage());
             producer.send(withContent(session.createStreamMessage(), new byte[] {5, 0, 0, 0, 7}));
 
-            Migrate.run(isWrapped ? wrappedJms11() : pair.inwards(), "queue://" + queue)
+            Migrate.run(isWrapped ? wrappedJms11(WrappingContextFactory.class) : pair.inwards(), "queue://" + queue)
                     .expect(4, "moved=3 parked=1 left=0");
 
             ActiveMQMessage parked = (ActiveMQMessage) session.createConsumer(session.createQueue("PARKED." + queue))
@@ -114,6 +147,27 @@ class ClassicBodiesSystemTest {
             JMSConsumer consumer = context.createConsumer(context.createQueue(queue));
             assertArrayEquals(new byte[] {1, 2}, consumer.receiveBody(byte[].class, Await.TIMEOUT_MS));
             assertFalse(consumer.receive(Await.TIMEOUT_MS) instanceof BytesMessage);
+        }
+    }
+
+    @Test
+    void shouldMoveOnlyThePlainMessageOfAnUnknownJms11Client() throws Exception {
+        try (Connection connection = pair.peerFactory().createConnection()) {
+            connection.start();
+            Session session = connection.createSession(false, Session.AUTO_ACKNOWLEDGE);
+            MessageProducer producer = session.createProducer(session.createQueue("unknown"));
+            producer.send(withContent(session.createMessage(), new byte[] {1, 2}));
+            producer.send(session.createMessage());
+
+            Migrate.run(wrappedJms11(UnknownContextFactory.class), "queue://unknown")
+                    .expect(4, "moved=1 parked=1 left=0");
+
+            ActiveMQMessage parked = (ActiveMQMessage) session.createConsumer(session.createQueue("PARKED.unknown"))
+                    .receive(Await.TIMEOUT_MS);
+            String reason = parked.getStringProperty("EponaBridgeParkReason");
+            assertTrue(reason.contains("may have a body that JMS 1.1 cannot read"), reason);
+            parked.getContent().compact();
+            assertArrayEquals(new byte[] {1, 2}, parked.getContent().getData());
         }
     }
 

@@ -68,7 +68,7 @@ final class FlowSource {
         long startNs = System.nanoTime();
         long bytes = 0;
         while (message != null) {
-            BatchEntry entry = reader.read(message);
+            BatchEntry entry = reader.read(message, connection.session());
             batch.add(entry);
             bytes += entry.size();
             boolean isFull =

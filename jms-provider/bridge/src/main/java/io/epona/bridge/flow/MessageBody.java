@@ -36,7 +36,7 @@ record MessageBody(Kind kind, Object value) {
         OBJECT
     }
 
-    static MessageBody of(Message message, Provider provider) throws JMSException {
+    static MessageBody of(Message message, Session session, Provider provider) throws JMSException {
         if (message instanceof TextMessage text) {
             return new MessageBody(Kind.TEXT, text.getText());
         } else if (message instanceof BytesMessage bytes) {
@@ -50,7 +50,7 @@ record MessageBody(Kind kind, Object value) {
         } else if (message instanceof ObjectMessage object) {
             return new MessageBody(Kind.OBJECT, provider.serializedObject(object));
         }
-        byte[] untyped = provider.untypedBody(message);
+        byte[] untyped = provider.untypedBody(message, session);
         return new MessageBody(untyped == null ? Kind.NONE : Kind.BYTES, untyped);
     }
 

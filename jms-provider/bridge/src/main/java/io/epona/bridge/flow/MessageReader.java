@@ -5,6 +5,7 @@ import jakarta.jms.Destination;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageFormatException;
+import jakarta.jms.Session;
 import jakarta.jms.TemporaryQueue;
 import jakarta.jms.TemporaryTopic;
 import java.util.Map;
@@ -37,9 +38,9 @@ final class MessageReader {
     }
 
     /** Never fails: a message that cannot be read is to be parked. */
-    BatchEntry read(Message message) {
+    BatchEntry read(Message message, Session session) {
         try {
-            MessageBody body = MessageBody.of(message, settings.source());
+            MessageBody body = MessageBody.of(message, session, settings.source());
             BatchEntry entry = new BatchEntry(
                     message,
                     new PortableMessage(

@@ -23,7 +23,9 @@ public record QueueSurvey(Backlog backlog, long unconvertible, String firstParkR
         try (ProviderSession source = settings.source().connect(false, null);
                 FlowTarget target = new FlowTarget(settings, ends.target(), null)) {
             MessageFeed feed = settings.source().browse(source.session(), ends.source(), settings.selector());
-            for (BatchEntry entry = next(feed, reader); entry != null; entry = next(feed, reader), count++) {
+            for (BatchEntry entry = next(feed, reader, source);
+                    entry != null;
+                    entry = next(feed, reader, source), count++) {
                 if (entry.size() >= limit) {
                     entry.park(new MessageFormatException(
                             "message is too long for the target: bodySize=" + entry.size() + " limit=" + limit));
@@ -43,10 +45,10 @@ public record QueueSurvey(Backlog backlog, long unconvertible, String firstParkR
         return new QueueSurvey(Backlog.afterBrowsing(settings, ends, count), unconvertible, firstReason);
     }
 
-    private static BatchEntry next(MessageFeed feed, MessageReader reader) throws JMSException {
+    private static BatchEntry next(MessageFeed feed, MessageReader reader, ProviderSession source) throws JMSException {
         try {
             Message message = feed.receive(0);
-            return message == null ? null : reader.read(message);
+            return message == null ? null : reader.read(message, source.session());
         } catch (UndeliverableMessageException e) {
             BatchEntry entry = new BatchEntry(null, null);
             entry.park(e);

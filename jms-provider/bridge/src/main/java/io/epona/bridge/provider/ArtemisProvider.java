@@ -144,7 +144,7 @@ record ArtemisProvider(ForeignClient client) implements ForeignProvider {
     }
 
     @Override
-    public byte[] untypedBody(Message message) throws JMSException {
+    public byte[] untypedBody(Message message, Session session) throws JMSException {
         return ArtemisMessages.untypedBody(core(message));
     }
 

@@ -43,7 +43,7 @@ record ClassicProvider(ForeignClient client) implements ForeignProvider {
     }
 
     @Override
-    public byte[] untypedBody(Message message) throws JMSException {
+    public byte[] untypedBody(Message message, Session session) throws JMSException {
         return ClassicBodies.untyped(message);
     }
 

@@ -87,9 +87,10 @@ public interface Provider {
     /**
      * The body of a received message that has none of the five body types; null if it has no body.
      *
-     * @throws MessageFormatException if it has a body that cannot be moved as bytes
+     * @param session the one that has received it
+     * @throws MessageFormatException if it has a body that cannot be moved as bytes, or may have one
      */
-    default byte[] untypedBody(Message message) throws JMSException {
+    default byte[] untypedBody(Message message, Session session) throws JMSException {
         return null;
     }
 

@@ -6,15 +6,16 @@ import jakarta.jms.Message;
 import jakarta.jms.MessageEOFException;
 import jakarta.jms.MessageFormatException;
 import jakarta.jms.ObjectMessage;
+import jakarta.jms.Session;
 import jakarta.jms.StreamMessage;
 
 /** A client of which only the specification is known. */
 record StandardProvider(ForeignClient client) implements ForeignProvider {
     @Override
-    public byte[] untypedBody(Message message) throws JMSException {
+    public byte[] untypedBody(Message message, Session session) throws JMSException {
         if (ClassicBodies.isClassic(message)) {
             return ClassicBodies.untyped(message);
-        } else if (hasBody(message)
+        } else if (hasBody(message, session)
                 || JavaxAdapter.unwrap(message).getClass().getSimpleName().endsWith("BlobMessage")) {
             throw new MessageFormatException("body has none of the types of JMS");
         }
@@ -26,11 +27,16 @@ record StandardProvider(ForeignClient client) implements ForeignProvider {
         return ClassicBodies.isClassic(message) && ClassicBodies.isTruncation(end);
     }
 
-    private static boolean hasBody(Message message) throws JMSException {
+    private static boolean hasBody(Message message, Session session) throws JMSException {
         try {
             return message.getBody(Object.class) != null;
         } catch (UnsupportedOperationException | AbstractMethodError e) {
-            // JMS 1.1 has no way to ask.
+            // JMS 1.1 has no way to ask, but the messages that createMessage returns have no body.
+            Class<?> type = JavaxAdapter.unwrap(message).getClass();
+            if (type != JavaxAdapter.unwrap(session.createMessage()).getClass()) {
+                throw new MessageFormatException("message may have a body that JMS 1.1 cannot read, since its class is"
+                        + " not that of a plain message: class=" + type.getName());
+            }
             return false;
         }
     }
