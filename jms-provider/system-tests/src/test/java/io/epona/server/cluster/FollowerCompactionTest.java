@@ -41,8 +41,9 @@ class FollowerCompactionTest {
                     context.createProducer().send(context.createQueue("q"), new byte[BODY_LENGTH]);
                 }
             }
-            int full = fileCount(nodes, 0, ".epj");
             nodes.node(0).close();
+            // A node confirms sends before it has written them to its journal, so only a closed one has all its segments.
+            int full = fileCount(nodes, 0, ".epj");
             assertTrue(fileCount(nodes, 0, ".epc") > 0, "no checkpoint");
             nodes.start(0);
             nodes.elect(leader);
