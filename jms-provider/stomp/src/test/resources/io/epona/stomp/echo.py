@@ -1,5 +1,6 @@
 """Rejects the first request once, then echoes each request and acknowledges it in one transaction."""
 import queue
+import ssl
 import sys
 
 import stomp
@@ -19,6 +20,8 @@ class Listener(stomp.ConnectionListener):
 connect = stomp.Connection12 if version == "1.2" else stomp.Connection11
 connection = connect([("127.0.0.1", int(port))], heartbeats=(10000, 10000), auto_decode=False)
 connection.set_listener("", Listener())
+# With TLS 1.3, stomp.py hangs in about 1 % of its logins, whatever the server.
+stomp.transport.DEFAULT_SSL_VERSION = ssl.PROTOCOL_TLSv1_2
 connection.set_ssl([("127.0.0.1", int(port))], ca_certs=trust)
 connection.connect(login, passcode, wait=True)
 connection.subscribe(requests, id="0", ack="client-individual", headers={"prefetch-count": 1})
