@@ -42,7 +42,8 @@ class FollowerCompactionTest {
                 }
             }
             nodes.node(0).close();
-            // A node confirms sends before it has written them to its journal, so only a closed one has all its segments.
+            // A node confirms sends before it has written them to its journal, so only a closed one has all its
+            // segments.
             int full = fileCount(nodes, 0, ".epj");
             assertTrue(fileCount(nodes, 0, ".epc") > 0, "no checkpoint");
             nodes.start(0);
