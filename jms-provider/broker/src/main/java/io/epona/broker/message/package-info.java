@@ -1,8 +1,8 @@
 /**
  * Subsystem: messages and queues in memory. It knows nothing of the journal, the clients or the destinations' names.
  *
- * <p>This package decodes the fields of a message that the broker needs, wherever the message is stored; start at
- * {@link io.epona.broker.message.EncodedMessage}. {@code queue} orders messages and dispatches them to consumers,
+ * <p>Messages stay encoded, and {@link io.epona.protocol.message.EncodedMessage} reads the fields that the broker needs,
+ * wherever they are stored. {@code queue} orders messages and dispatches them to consumers,
  * {@code selector} filters them, and {@code collections} has the data structures for both.
  */
 package io.epona.broker.message;

@@ -1,6 +1,5 @@
 package io.epona.server.journal;
 
-import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.message.queue.QueueEntryDeadlines;
 import io.epona.broker.settings.Route;
 import io.epona.jms.destination.EponaQueue;
@@ -14,6 +13,7 @@ import io.epona.jms.shard.ShardedConnection;
 import io.epona.jms.shard.ShardedSession;
 import io.epona.protocol.ImportedMessageFlag;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.message.EncodedMessage;
 import io.epona.server.definition.BrokerDefinitionsClient;
 import io.epona.server.shell.BrokerLogin;
 import io.epona.server.shell.CommandErrorReporter;

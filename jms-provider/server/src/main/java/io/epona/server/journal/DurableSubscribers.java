@@ -2,9 +2,9 @@ package io.epona.server.journal;
 
 import io.epona.broker.destination.SelectorTextParser;
 import io.epona.broker.destination.SubscriptionKey;
-import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.message.selector.MessageSelector;
 import io.epona.broker.settings.NamePattern;
+import io.epona.protocol.message.EncodedMessage;
 import io.epona.tools.transfer.DestinationUri;
 import io.epona.tools.transfer.ImportedMessage;
 import java.util.ArrayList;

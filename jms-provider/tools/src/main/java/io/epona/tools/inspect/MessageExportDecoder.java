@@ -1,8 +1,8 @@
 package io.epona.tools.inspect;
 
-import io.epona.broker.message.EncodedMessage;
-import io.epona.broker.message.EncodedMessage.MessagePart;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.message.EncodedMessage;
+import io.epona.protocol.message.EncodedMessage.MessagePart;
 import io.epona.protocol.text.Utf8;
 import io.epona.protocol.wire.BodyKind;
 import io.epona.protocol.wire.DestinationKind;

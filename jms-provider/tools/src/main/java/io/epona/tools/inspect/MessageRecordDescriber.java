@@ -1,11 +1,11 @@
 package io.epona.tools.inspect;
 
-import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.storage.effect.EffectType;
 import io.epona.broker.storage.effect.JournalMessageRecord;
 import io.epona.broker.storage.effect.MessageTargets;
 import io.epona.journal.JournalRecordView;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.message.EncodedMessage;
 import io.epona.protocol.row.Row;
 import java.util.ArrayList;
 import java.util.List;

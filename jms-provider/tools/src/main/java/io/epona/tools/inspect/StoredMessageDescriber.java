@@ -1,10 +1,10 @@
 package io.epona.tools.inspect;
 
-import io.epona.broker.message.EncodedMessage;
-import io.epona.broker.message.EncodedMessage.MessagePart;
 import io.epona.broker.message.ExternalBody;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.protocol.compression.CompressedBody;
+import io.epona.protocol.message.EncodedMessage;
+import io.epona.protocol.message.EncodedMessage.MessagePart;
 import io.epona.protocol.text.Utf8;
 import io.epona.protocol.wire.BodyKind;
 import io.epona.protocol.wire.DestinationKind;

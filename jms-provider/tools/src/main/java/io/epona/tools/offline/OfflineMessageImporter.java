@@ -1,6 +1,5 @@
 package io.epona.tools.offline;
 
-import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.message.MessageNumbers;
 import io.epona.broker.message.queue.QueueEntryDeadlines;
 import io.epona.broker.recovery.BrokerRecovery;
@@ -20,6 +19,7 @@ import io.epona.journal.JournalFailedException;
 import io.epona.journal.JournalOpenException;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.message.EncodedMessage;
 import io.epona.shaded.org.agrona.collections.IntArrayList;
 import io.epona.shaded.org.agrona.collections.IntHashSet;
 import io.epona.shaded.org.agrona.collections.LongArrayList;

@@ -1,8 +1,8 @@
 package io.epona.tools.transfer;
 
 import io.epona.broker.destination.TemporaryDestinations;
-import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.settings.NamePattern;
+import io.epona.protocol.message.EncodedMessage;
 
 /** A queue or topic, written as {@code queue://name} or {@code topic://name}. The name is never parsed for options. */
 public record DestinationUri(boolean isQueue, String name) implements Comparable<DestinationUri> {

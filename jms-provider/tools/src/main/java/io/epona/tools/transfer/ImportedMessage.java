@@ -1,10 +1,10 @@
 package io.epona.tools.transfer;
 
-import io.epona.broker.message.EncodedMessage;
 import io.epona.buffer.NioBuffer;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.compression.MessageCompression;
+import io.epona.protocol.message.EncodedMessage;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;

@@ -1,12 +1,12 @@
 package io.epona.tools.transfer;
 
 import io.epona.broker.destination.SubscriptionKey;
-import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.buffer.NioBuffer;
 import io.epona.protocol.Durability;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.compression.MessageCompression;
+import io.epona.protocol.message.EncodedMessage;
 import io.epona.protocol.text.Utf8;
 import io.epona.protocol.wire.BodyKind;
 import io.epona.protocol.wire.DestinationKind;

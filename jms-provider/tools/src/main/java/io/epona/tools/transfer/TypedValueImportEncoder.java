@@ -1,7 +1,7 @@
 package io.epona.tools.transfer;
 
-import io.epona.broker.message.TypedValue;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.message.TypedValue;
 import io.epona.protocol.text.Utf8;
 import io.epona.protocol.wire.ValueKind;
 import java.util.ArrayList;

@@ -1,7 +1,5 @@
 package io.epona.broker.core.inbound;
 
-import io.epona.broker.message.EncodedMessage;
-import io.epona.broker.message.EncodedMessage.MessagePart;
 import io.epona.broker.message.ExternalBody;
 import io.epona.broker.runtime.ProtocolViolationException;
 import io.epona.broker.session.BrokerConnection;
@@ -13,6 +11,8 @@ import io.epona.buffer.NioBuffer;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.MessageChecksum;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.message.EncodedMessage;
+import io.epona.protocol.message.EncodedMessage.MessagePart;
 import io.epona.protocol.wire.MessageHeaderDecoder;
 import io.epona.protocol.wire.SendDecoder;
 import java.util.Arrays;

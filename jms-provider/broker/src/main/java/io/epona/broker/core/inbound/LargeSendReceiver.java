@@ -1,7 +1,6 @@
 package io.epona.broker.core.inbound;
 
 import io.epona.broker.destination.flow.ProducerThrottle;
-import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.runtime.CoreSettings;
 import io.epona.broker.session.BrokerConnection;
 import io.epona.broker.storage.body.ExternalBodyStore;
@@ -10,6 +9,7 @@ import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.compression.MessageCompression;
+import io.epona.protocol.message.EncodedMessage;
 import io.epona.protocol.wire.MessageHeaderDecoder;
 import io.epona.protocol.wire.SendDecoder;
 import org.agrona.DirectBuffer;

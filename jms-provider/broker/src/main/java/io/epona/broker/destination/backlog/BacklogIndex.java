@@ -1,7 +1,5 @@
 package io.epona.broker.destination.backlog;
 
-import io.epona.broker.message.EncodedMessage;
-import io.epona.broker.message.EncodedMessage.MessagePart;
 import io.epona.broker.message.MessageAges;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueEntryChunk;
@@ -11,6 +9,8 @@ import io.epona.broker.message.queue.QueueName;
 import io.epona.broker.message.queue.QueueObserverView;
 import io.epona.broker.runtime.ObjectSizeEstimates;
 import io.epona.broker.storage.memory.HeapBudget;
+import io.epona.protocol.message.EncodedMessage;
+import io.epona.protocol.message.EncodedMessage.MessagePart;
 import io.epona.shaded.org.agrona.collections.Long2LongHashMap;
 import io.epona.shaded.org.agrona.collections.Long2ObjectHashMap;
 import io.epona.shaded.org.agrona.collections.LongArrayQueue;

@@ -1,8 +1,8 @@
 package io.epona.broker.destination.backlog;
 
-import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.message.queue.QueueObserverView;
 import io.epona.broker.message.selector.MessagePropertyReader;
+import io.epona.protocol.message.EncodedMessage;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;

@@ -2,7 +2,6 @@ package io.epona.broker.destination.delivery;
 
 import io.epona.broker.destination.backlog.BacklogIndex;
 import io.epona.broker.destination.backlog.BacklogIndexRegistry;
-import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.message.MessageAges;
 import io.epona.broker.message.MessageNumbers;
 import io.epona.broker.message.queue.MessageQueue;
@@ -13,6 +12,7 @@ import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.broker.storage.memory.HeapBudget;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.Durability;
+import io.epona.protocol.message.EncodedMessage;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.epona.broker.destination.delivery;
 
 import io.epona.broker.destination.SendDestination;
-import io.epona.broker.message.EncodedMessage;
-import io.epona.broker.message.EncodedMessage.MessagePart;
 import io.epona.broker.message.selector.MessagePropertyReader;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
+import io.epona.protocol.message.EncodedMessage;
+import io.epona.protocol.message.EncodedMessage.MessagePart;
 import java.util.HashSet;
 import java.util.Set;
 

@@ -1,11 +1,11 @@
 package io.epona.broker.destination.delivery;
 
-import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.message.queue.MessageGroupKey;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueEntryAttributes;
 import io.epona.broker.message.selector.MessageGroupReader;
 import io.epona.broker.storage.memory.JournalReferenceCounts;
+import io.epona.protocol.message.EncodedMessage;
 import java.util.List;
 
 /** The fields of a message that its queue entries keep, from its decoding until it is stored. Reused; event loop only. */

@@ -1,7 +1,6 @@
 package io.epona.broker.destination.delivery;
 
 import io.epona.broker.destination.SendDestination;
-import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.selector.MessageGroupReader;
 import io.epona.broker.storage.archive.HistoryGaps;
@@ -12,6 +11,7 @@ import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournalEffectWriter.ProducerSequence;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.broker.storage.memory.JournalReferenceCounts;
+import io.epona.protocol.message.EncodedMessage;
 import io.epona.shaded.org.agrona.collections.IntArrayList;
 import java.util.ArrayList;
 import java.util.List;

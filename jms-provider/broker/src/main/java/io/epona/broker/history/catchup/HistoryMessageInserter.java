@@ -1,7 +1,6 @@
 package io.epona.broker.history.catchup;
 
 import io.epona.broker.destination.delivery.MessageNumberSequence;
-import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.OrderedQueueInserter;
 import io.epona.broker.message.queue.QueueEntryAttributes;
@@ -12,6 +11,7 @@ import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.broker.storage.memory.JournalReferenceCounts;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.message.EncodedMessage;
 import io.epona.shaded.org.agrona.collections.IntArrayList;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 

@@ -1,6 +1,5 @@
 package io.epona.broker.history.retention;
 
-import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.storage.archive.HistoryArchive;
 import io.epona.broker.storage.archive.HistoryRun;
 import io.epona.broker.storage.archive.MessageHistoryMetadata;
@@ -15,6 +14,7 @@ import io.epona.journal.Journal;
 import io.epona.journal.JournalFailedException;
 import io.epona.journal.JournalRecordView;
 import io.epona.logging.AsyncLogger;
+import io.epona.protocol.message.EncodedMessage;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 
 /**

@@ -1,8 +1,6 @@
 package io.epona.broker.history.search;
 
 import io.epona.broker.destination.SendDestination;
-import io.epona.broker.message.EncodedMessage;
-import io.epona.broker.message.EncodedMessage.MessagePart;
 import io.epona.broker.message.MessageNumbers;
 import io.epona.broker.message.selector.MessageSelector;
 import io.epona.broker.runtime.RequestRejectedException;
@@ -14,6 +12,8 @@ import io.epona.broker.storage.index.JournalReadBudget;
 import io.epona.broker.storage.index.JournalReaderPins;
 import io.epona.journal.JournalFailedException;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.message.EncodedMessage;
+import io.epona.protocol.message.EncodedMessage.MessagePart;
 import java.time.Instant;
 
 /**

@@ -1,13 +1,13 @@
 package io.epona.broker.history.search;
 
-import io.epona.broker.message.EncodedMessage;
-import io.epona.broker.message.EncodedMessage.MessagePart;
 import io.epona.broker.storage.archive.MessageHistoryMetadata;
 import io.epona.broker.storage.archive.RetainedDestination;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.broker.storage.index.IndexedJournal;
 import io.epona.broker.storage.index.JournalReadBudget;
 import io.epona.broker.storage.index.MessageIndexQuery;
+import io.epona.protocol.message.EncodedMessage;
+import io.epona.protocol.message.EncodedMessage.MessagePart;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Predicate;

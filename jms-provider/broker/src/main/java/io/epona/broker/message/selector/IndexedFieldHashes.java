@@ -1,8 +1,8 @@
 package io.epona.broker.message.selector;
 
-import io.epona.broker.message.EncodedMessage;
-import io.epona.broker.message.EncodedMessage.MessagePart;
 import io.epona.buffer.NioBuffer;
+import io.epona.protocol.message.EncodedMessage;
+import io.epona.protocol.message.EncodedMessage.MessagePart;
 import io.epona.shaded.org.agrona.collections.IntArrayList;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;

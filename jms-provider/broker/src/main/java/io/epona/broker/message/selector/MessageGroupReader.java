@@ -1,9 +1,9 @@
 package io.epona.broker.message.selector;
 
-import io.epona.broker.message.EncodedMessage;
-import io.epona.broker.message.EncodedMessage.MessagePart;
 import io.epona.broker.message.queue.MessageGroupKey;
 import io.epona.protocol.GroupHash;
+import io.epona.protocol.message.EncodedMessage;
+import io.epona.protocol.message.EncodedMessage.MessagePart;
 import java.util.List;
 
 /** Reads a message's group from its JMSXGroupID and JMSXGroupSeq properties. Not thread-safe. */

@@ -1,7 +1,7 @@
 package io.epona.broker.message.selector;
 
-import io.epona.broker.message.EncodedMessage;
-import io.epona.broker.message.EncodedMessage.MessagePart;
+import io.epona.protocol.message.EncodedMessage;
+import io.epona.protocol.message.EncodedMessage.MessagePart;
 import java.util.List;
 
 /** Reads one property of messages. Not thread-safe. */

@@ -1,7 +1,5 @@
 package io.epona.broker.recovery.integrity;
 
-import io.epona.broker.message.EncodedMessage;
-import io.epona.broker.message.EncodedMessage.MessagePart;
 import io.epona.broker.message.ExternalBody;
 import io.epona.broker.message.queue.QueueName;
 import io.epona.broker.settings.DestinationSettings;
@@ -9,6 +7,8 @@ import io.epona.broker.storage.effect.GeneratedMessageEncoder;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.buffer.NioBuffer;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.message.EncodedMessage;
+import io.epona.protocol.message.EncodedMessage.MessagePart;
 import io.epona.protocol.wire.BodyKind;
 import java.util.LinkedHashMap;
 import java.util.Map;

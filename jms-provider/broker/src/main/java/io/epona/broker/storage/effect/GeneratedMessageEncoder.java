@@ -1,8 +1,8 @@
 package io.epona.broker.storage.effect;
 
-import io.epona.broker.message.TypedValue;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.buffer.NioBuffer;
+import io.epona.protocol.message.TypedValue;
 import io.epona.protocol.wire.BodyKind;
 import io.epona.protocol.wire.DestinationKind;
 import io.epona.protocol.wire.MessageEncoder;

@@ -2,7 +2,6 @@ package io.epona.broker.storage.effect;
 
 import io.epona.broker.effects.MessageHeaderEncoder;
 import io.epona.broker.effects.NumbersGivenEncoder;
-import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.message.ExternalBody;
 import io.epona.broker.message.queue.PackedEntries;
 import io.epona.broker.message.queue.QueueEntryChunk;
@@ -16,6 +15,7 @@ import io.epona.journal.Journal;
 import io.epona.protocol.Durability;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.MessageChecksum;
+import io.epona.protocol.message.EncodedMessage;
 import io.epona.shaded.org.agrona.collections.IntArrayList;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.util.Map;

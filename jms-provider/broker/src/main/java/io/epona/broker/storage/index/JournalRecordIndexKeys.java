@@ -3,13 +3,13 @@ package io.epona.broker.storage.index;
 import io.epona.broker.effects.MessageHeaderDecoder;
 import io.epona.broker.effects.MessagesRemovedDecoder;
 import io.epona.broker.effects.MessagesReturnedDecoder;
-import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.message.selector.IndexedFieldHashes;
 import io.epona.broker.storage.effect.EffectType;
 import io.epona.broker.storage.effect.HistoryRunRecord;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.broker.storage.effect.JournalMessageRecord;
 import io.epona.journal.JournalRecordView;
+import io.epona.protocol.message.EncodedMessage;
 import io.epona.shaded.org.agrona.collections.IntArrayList;
 import java.util.List;
 

@@ -1,7 +1,6 @@
 package io.epona.broker.transaction.large;
 
 import io.epona.broker.destination.SendDestination;
-import io.epona.broker.message.EncodedMessage;
 import io.epona.broker.message.queue.MessageGroupKey;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueEntryAttributes;
@@ -24,6 +23,7 @@ import io.epona.broker.storage.memory.HeapBudget;
 import io.epona.broker.storage.memory.JournalReferenceCounts;
 import io.epona.broker.storage.memory.ReferenceCountCheck;
 import io.epona.broker.transaction.large.LargeTransaction.DestinationSends;
+import io.epona.protocol.message.EncodedMessage;
 import io.epona.shaded.org.agrona.collections.IntArrayList;
 import io.epona.shaded.org.agrona.collections.Long2LongHashMap;
 import io.epona.shaded.org.agrona.collections.Long2ObjectHashMap;

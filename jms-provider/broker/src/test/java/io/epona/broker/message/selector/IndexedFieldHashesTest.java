@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.broker.message.EncodedMessage;
 import io.epona.buffer.NioBuffer;
+import io.epona.protocol.message.EncodedMessage;
 import io.epona.shaded.org.agrona.collections.IntArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -1,4 +1,4 @@
-package io.epona.broker.message;
+package io.epona.protocol.message;
 
 import io.epona.protocol.Durability;
 import io.epona.protocol.Protocol;

@@ -1,4 +1,4 @@
-package io.epona.broker.message;
+package io.epona.protocol.message;
 
 import io.epona.buffer.NioBuffer;
 import io.epona.protocol.Protocol;
