@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.epona.broker.BrokerBuilder;
+import io.epona.broker.settings.DeliveryPolicy;
+import io.epona.broker.settings.DestinationSettings;
 import io.epona.broker.settings.Limits;
 import io.epona.jms.EponaXAConnectionFactory;
 import io.epona.system.jms.SmallSegmentsTest;
@@ -61,7 +63,11 @@ class LargeTransactionRandomTest extends SmallSegmentsTest {
 
     @Override
     protected BrokerBuilder store(BrokerBuilder builder) {
-        return super.store(builder).limits(Limits.defaults().withTransaction(TRANSACTION_MEMORY));
+        // The model has no dead letters, and a message may be rolled back any number of times.
+        DeliveryPolicy neverDeadLettered = new DeliveryPolicy(0, 0, 1, 0, 0, "DLQ.*", "");
+        return super.store(builder)
+                .limits(Limits.defaults().withTransaction(TRANSACTION_MEMORY))
+                .destinations(DestinationSettings.DEFAULT.with("#", neverDeadLettered));
     }
 
     @Test
