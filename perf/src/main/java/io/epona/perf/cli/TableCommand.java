@@ -45,6 +45,12 @@ final class TableCommand implements Callable<Integer> {
     private List<String> peers;
 
     @Option(
+            names = "--baseline",
+            paramLabel = "DIR",
+            description = "Another built checkout of Epona, whose runs alternate with this one's; may be repeated.")
+    private List<Path> baselines = new ArrayList<>();
+
+    @Option(
             names = "--rounds",
             defaultValue = "1",
             description = "Runs per provider and row (default: ${DEFAULT-VALUE}).")
@@ -123,20 +129,8 @@ final class TableCommand implements Callable<Integer> {
         }
         PrintWriter err = spec.commandLine().getErr();
         Path target = out == null ? Path.of("perf-results", BenchmarkClock.fileStamp() + "-table") : out;
-        TableSettings settings = new TableSettings(
-                rows,
-                List.of(NO_PEERS).equals(peers) ? List.of() : peers,
-                rounds,
-                new TableSettings.RunLengths(
-                        warmupS == null && isQuick ? Double.valueOf(QUICK_WARMUP_S) : warmupS,
-                        maxWarmupS,
-                        durationS != null ? durationS : isQuick ? QUICK_DURATION_S : DURATION_S),
-                isInTurns,
-                rates,
-                new TableSettings.TablePaths(data, target, rabbitMq),
-                isResumed);
         try {
-            String table = new TableRun(settings, PerfCli.class.getName(), line -> {
+            String table = new TableRun(settings(target), PerfCli.class.getName(), line -> {
                         err.println(line);
                         err.flush();
                     })
@@ -148,5 +142,20 @@ final class TableCommand implements Callable<Integer> {
         } catch (IllegalArgumentException e) {
             throw new PerfCommandException(PerfExitCode.USAGE, e.getMessage(), e);
         }
+    }
+
+    private TableSettings settings(Path target) {
+        return new TableSettings(
+                rows,
+                List.of(NO_PEERS).equals(peers) ? List.of() : peers,
+                rounds,
+                new TableSettings.RunLengths(
+                        warmupS == null && isQuick ? Double.valueOf(QUICK_WARMUP_S) : warmupS,
+                        maxWarmupS,
+                        durationS != null ? durationS : isQuick ? QUICK_DURATION_S : DURATION_S),
+                isInTurns,
+                rates,
+                new TableSettings.TablePaths(data, target, rabbitMq, baselines),
+                isResumed);
     }
 }

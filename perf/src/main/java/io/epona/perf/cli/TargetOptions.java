@@ -89,11 +89,11 @@ final class TargetOptions {
     BenchmarkTarget openFor(List<BenchmarkWorkload> workloads)
             throws PerfCommandException, ProviderException, IOException {
         for (BenchmarkWorkload workload : workloads) {
-            if (!preset().isJms() && !workload.jmsOnlyOptions().isEmpty()) {
+            List<String> unsupported = preset().unsupportedOptions(workload);
+            if (!unsupported.isEmpty()) {
                 throw new PerfCommandException(
                         PerfExitCode.USAGE,
-                        "these options need a JMS provider: options=" + workload.jmsOnlyOptions() + " provider="
-                                + provider,
+                        "these options need a JMS provider: options=" + unsupported + " provider=" + provider,
                         null);
             }
         }

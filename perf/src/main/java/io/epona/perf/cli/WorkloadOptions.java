@@ -123,6 +123,13 @@ final class WorkloadOptions {
     private int customers;
 
     @Option(
+            names = "--properties",
+            defaultValue = "0",
+            description = "Number of further properties, strings and longs, which consumers also read (default:"
+                    + " ${DEFAULT-VALUE}).")
+    private int properties;
+
+    @Option(
             names = "--selectors",
             description = "Give each consumer a selector that matches its share of the messages.")
     private boolean usesSelectors;
@@ -230,7 +237,13 @@ final class WorkloadOptions {
                     new ConsumerSettings(consumers, chosen, settled, !usesReceive && !settlesItself, usesSelectors),
                     new BenchmarkDestinationSettings(isTopic, destinationCount, isPartitioned),
                     new MessageSettings(
-                            MessageSizeDistribution.parse(size), priorities, groups, hotPercent, customers, body),
+                            MessageSizeDistribution.parse(size),
+                            priorities,
+                            groups,
+                            hotPercent,
+                            customers,
+                            properties,
+                            body),
                     durations(),
                     isXa,
                     cutIntervalS,

@@ -55,8 +55,12 @@ final class EponaBenchmarkPreset implements ProviderPreset {
 
     @Override
     public String description() {
-        return "Epona of " + (checkout == null ? "this checkout" : checkout) + ", as `epona run` starts it: level "
-                + level();
+        return build() + ", as `epona run` starts it: level " + level();
+    }
+
+    /** Names the build, for a description. */
+    String build() {
+        return "Epona of " + (checkout == null ? "this checkout" : checkout);
     }
 
     String level() {

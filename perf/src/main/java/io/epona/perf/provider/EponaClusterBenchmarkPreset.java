@@ -29,6 +29,11 @@ final class EponaClusterBenchmarkPreset implements ProviderPreset {
     }
 
     @Override
+    public ProviderPreset withCheckout(Path checkout) throws ProviderException {
+        return new EponaClusterBenchmarkPreset(single.withCheckout(checkout));
+    }
+
+    @Override
     public String durability() {
         return single.level().equals("memory") ? single.durability() : "fsync on 2 of 3 nodes";
     }
@@ -40,7 +45,7 @@ final class EponaClusterBenchmarkPreset implements ProviderPreset {
 
     @Override
     public String description() {
-        return "Epona of this checkout as a cluster of " + NODES + " nodes on this machine";
+        return single.build() + " as a cluster of " + NODES + " nodes on this machine";
     }
 
     @Override

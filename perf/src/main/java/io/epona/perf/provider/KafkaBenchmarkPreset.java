@@ -1,5 +1,7 @@
 package io.epona.perf.provider;
 
+import io.epona.perf.workload.BenchmarkWorkload;
+import io.epona.perf.workload.ConsumerSettings.Acknowledge;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -64,6 +66,20 @@ record KafkaBenchmarkPreset(int nodes, boolean isSynced) implements ProviderPres
         return false;
     }
 
+    /** Properties are headers, and groups are keys. A transacted consumer commits its offsets after each batch. */
+    @Override
+    public List<String> unsupportedOptions(BenchmarkWorkload workload) {
+        List<String> options = new ArrayList<>(workload.jmsOnlyOptions());
+        options.removeAll(List.of("--properties", "--groups", "--batch"));
+        if (workload.consuming().acknowledge() == Acknowledge.TRANSACTED) {
+            options.remove("--ack");
+        }
+        if (workload.cutIntervalS() > 0) {
+            options.add("--cut-every");
+        }
+        return options;
+    }
+
     @Override
     public List<Path> jars() throws ProviderException {
         return ARTIFACTS.files();
@@ -98,6 +114,17 @@ record KafkaBenchmarkPreset(int nodes, boolean isSynced) implements ProviderPres
         settings.put("min.insync.replicas", nodes / 2 + 1);
         settings.put("offsets.topic.replication.factor", nodes);
         settings.put("offsets.topic.num.partitions", 1);
+        settings.put("transaction.state.log.replication.factor", nodes);
+        settings.put("transaction.state.log.min.isr", nodes / 2 + 1);
+        settings.put("transaction.state.log.num.partitions", 1);
+        // A transaction that begins while the previous one is being completed would wait for 20 ms.
+        settings.put("add.partitions.to.txn.retry.backoff.ms", 1);
+        // The operating system sizes the socket buffers, as it does Epona's. Kafka's defaults are 64 and 100 KiB.
+        settings.put("socket.send.buffer.bytes", -1);
+        settings.put("socket.receive.buffer.bytes", -1);
+        settings.put("replica.socket.receive.buffer.bytes", -1);
+        // A follower that fetches several batches at once also fsyncs them at once.
+        settings.put("replica.fetch.max.bytes", 8 << 20);
         settings.put("auto.create.topics.enable", false);
         // A deleted topic's files must not be removed during the next run.
         settings.put("log.segment.delete.delay.ms", 1);

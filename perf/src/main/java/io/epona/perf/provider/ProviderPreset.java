@@ -1,6 +1,7 @@
 package io.epona.perf.provider;
 
 import io.epona.perf.driver.BenchmarkDriver;
+import io.epona.perf.workload.BenchmarkWorkload;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -25,6 +26,11 @@ public interface ProviderPreset {
         return true;
     }
 
+    /** The options of a workload for which the provider has no equivalent. */
+    default List<String> unsupportedOptions(BenchmarkWorkload workload) {
+        return isJms() ? List.of() : workload.jmsOnlyOptions();
+    }
+
     /** The URL option without which the client would confirm an asynchronous send before the broker has. */
     default Optional<String> asyncSendOption() {
         return Optional.empty();
@@ -38,10 +44,10 @@ public interface ProviderPreset {
     /**
      * Returns a preset that takes Epona's broker and client from another checkout, which must be built.
      *
-     * @throws ProviderException if this is not a preset for a single Epona broker
+     * @throws ProviderException if this is not a preset for Epona
      */
     default ProviderPreset withCheckout(Path checkout) throws ProviderException {
-        throw new ProviderException("provider is not a single Epona broker: name=" + name());
+        throw new ProviderException("provider is not a single Epona broker or a cluster: name=" + name());
     }
 
     /**

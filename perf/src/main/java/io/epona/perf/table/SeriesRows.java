@@ -29,9 +29,17 @@ final class SeriesRows {
     private static final Load SMALL = new Load("100b", "100 B, window 16,384", "--size 100 --window 16384");
     private static final Load BLOCKING = new Load("1k-blocking", "1 KiB, blocking send", "");
     private static final Load LARGE = new Load("64k", "64 KiB, window 64", "--size 64k --window 64");
+    private static final Load PROPERTIES = SMALL.with("properties", "five properties", "--properties 5");
+    private static final Load GROUPS = SMALL.with("groups", "1,000 groups", "--groups 1000");
+    private static final Load CONSUMERS = SMALL.with("consumers", "four consumers", "--consumers 4");
+    private static final Load TRANSACTED = new Load("tx", "100 B, transactions of 1,000", "--size 100 --batch 1000");
 
-    /** A workload of one producer and one consumer that several rows share. */
+    /** A workload that several rows share. It has one producer and one consumer unless its arguments say otherwise. */
     private record Load(String suffix, String work, String arguments) {
+        Load with(String newSuffix, String moreWork, String moreArguments) {
+            return new Load(newSuffix, work + ", " + moreWork, arguments + " " + moreArguments);
+        }
+
         TableRow row(String number, String kind, List<String> providers, PerformanceGoal... goals) {
             return TableRow.of(number + "-" + suffix, kind + ", " + work, UNTHROTTLED + arguments, goals)
                     .inSeriesOf(providers);
@@ -54,6 +62,8 @@ final class SeriesRows {
                 PerformanceGoal.ratioAtMost("end to end p99.9, ms", 1)));
         rows.add(BLOCKING.row("17", "replicated", REPLICATED_JMS, PerformanceGoal.ratioAtMost("send p50, ms", 1)));
         rows.addAll(overload());
+        rows.addAll(aheadOfAll("20", "fsync", List.of("epona", "kafka"), PROPERTIES, GROUPS, CONSUMERS, TRANSACTED));
+        rows.addAll(aheadOfAll("21", "no fsync", NO_FSYNC, PROPERTIES, GROUPS, CONSUMERS, TRANSACTED));
         return rows;
     }
 

@@ -152,6 +152,7 @@ final class TableReport {
         MedianAndRange theirs = goal.kind().isLimit() ? result.limit(goal.kind()) : result.spread(peer, goal.figure());
         double measure = goal.measure(mine.median(), theirs.median());
         boolean isSure = result.marks(own).isEmpty() && result.marks(peer).isEmpty();
+        boolean hasGoal = !TableSettings.isBaseline(peer);
         table.add(List.of(
                 result.row().id(),
                 result.row().variants().isEmpty()
@@ -162,8 +163,8 @@ final class TableReport {
                 peer,
                 theirs.text(goal.figure()),
                 goal.text(measure),
-                goal.text(),
-                verdict(goal, measure, isSure)));
+                hasGoal ? goal.text() : "-",
+                hasGoal ? verdict(goal, measure, isSure) : isSure ? "baseline" : "baseline, not to be quoted"));
     }
 
     private static String verdict(PerformanceGoal goal, double measure, boolean isSure) {

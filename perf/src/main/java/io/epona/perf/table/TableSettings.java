@@ -31,6 +31,9 @@ public record TableSettings(
     /** The provider to which the goals apply. */
     static final String OWN = "epona";
 
+    /** Joins a preset and a baseline's directory name to the name of a contender. */
+    private static final String AT = "@";
+
     private static final List<String> DEFAULT_PEERS = List.of("artemis-best");
 
     /**
@@ -85,8 +88,19 @@ public record TableSettings(
      * @param data the data directory for brokers
      * @param out the output directory
      * @param rabbitMq the {@code rabbitmq-server}, or null for the one on the PATH
+     * @param baselines other built checkouts of Epona, which run beside this one
      */
-    public record TablePaths(Path data, Path out, Path rabbitMq) {}
+    public record TablePaths(Path data, Path out, Path rabbitMq, List<Path> baselines) {
+        /** @throws IllegalArgumentException if the baselines' directories cannot be told apart by name */
+        public TablePaths {
+            baselines = baselines.stream()
+                    .map(baseline -> baseline.toAbsolutePath().normalize())
+                    .toList();
+            if (baselines.stream().map(Path::getFileName).distinct().count() < baselines.size()) {
+                throw new IllegalArgumentException("baselines need different directory names: baselines=" + baselines);
+            }
+        }
+    }
 
     /** Makes defensive copies. */
     public TableSettings {
@@ -95,8 +109,19 @@ public record TableSettings(
         rates = Map.copyOf(rates);
     }
 
-    /** The providers that run a row, Epona first. */
+    /** The providers that run a row: Epona, its peers, and then its baselines, such as {@code epona-os@previous}. */
     List<String> providers(TableRow row) {
+        List<String> providers = new ArrayList<>(presets(row));
+        paths.baselines.forEach(baseline -> providers.add(providers.get(0) + AT + baseline.getFileName()));
+        return providers;
+    }
+
+    /** Whether a provider is another build of Epona. */
+    static boolean isBaseline(String provider) {
+        return provider.contains(AT);
+    }
+
+    private List<String> presets(TableRow row) {
         if (!row.isInSeries()) {
             return Stream.concat(Stream.of(OWN), (peers == null ? DEFAULT_PEERS : peers).stream())
                     .distinct()
@@ -109,7 +134,13 @@ public record TableSettings(
 
     /** The start of a command that measures a provider. */
     List<String> command(String name, String provider) {
-        List<String> command = new ArrayList<>(List.of(name, "--provider", provider, "--data", paths.data.toString()));
+        String preset = provider.split(AT)[0];
+        List<String> command = new ArrayList<>(List.of(name, "--provider", preset, "--data", paths.data.toString()));
+        for (Path baseline : paths.baselines) {
+            if (provider.equals(preset + AT + baseline.getFileName())) {
+                command.addAll(List.of("--epona", baseline.toString()));
+            }
+        }
         if (paths.rabbitMq != null && provider.startsWith("rabbitmq")) {
             command.addAll(List.of("--rabbitmq", paths.rabbitMq.toString()));
         }

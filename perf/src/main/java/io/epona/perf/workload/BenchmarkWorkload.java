@@ -108,7 +108,7 @@ public record BenchmarkWorkload(
         return destinations.isTopic() ? (double) consuming.consumers() / partitions() : 1;
     }
 
-    /** The options of this workload that only JMS providers support. */
+    /** The options of this workload that a provider without JMS may not support. */
     public List<String> jmsOnlyOptions() {
         Map<String, Boolean> isUsed = new LinkedHashMap<>();
         isUsed.put("--batch", producerSettings.batch() > 0);
@@ -118,6 +118,7 @@ public record BenchmarkWorkload(
         isUsed.put("--priorities", messageSettings.priorities().size() > 1);
         isUsed.put("--groups", messageSettings.groups() > 0);
         isUsed.put("--customers", messageSettings.customers() > 0);
+        isUsed.put("--properties", messageSettings.properties() > 0);
         isUsed.put("--selectors", consuming.usesSelectors());
         isUsed.put("--ack", consuming.acknowledge() != ConsumerSettings.Acknowledge.AUTO);
         return isUsed.keySet().stream().filter(isUsed::get).toList();

@@ -11,6 +11,7 @@ import java.util.Map;
  * @param groups the number of JMSXGroupID values, used round-robin; 0: none
  * @param hotPercent the percentage of the messages that go to the first group instead
  * @param customers the number of values of the property {@value #CUSTOMER}, used round-robin; 0: none
+ * @param properties the number of further {@link MessageProperties}
  * @param body what the bodies are filled with
  */
 public record MessageSettings(
@@ -19,6 +20,7 @@ public record MessageSettings(
         int groups,
         int hotPercent,
         int customers,
+        int properties,
         BodyContent body) {
     /** The content of a body after its header. */
     public enum BodyContent {
@@ -40,11 +42,12 @@ public record MessageSettings(
         OptionRangeCheck.require("groups", groups, 0, 1_000_000);
         OptionRangeCheck.require("hot-group", hotPercent, 0, groups == 0 ? 0 : 100);
         OptionRangeCheck.require("customers", customers, 0, 1_000_000);
+        OptionRangeCheck.require("properties", properties, 0, 100);
     }
 
-    /** For random bodies without the customer property. */
+    /** For random bodies without properties. */
     public MessageSettings(MessageSizeDistribution sizes, List<Integer> priorities, int groups) {
-        this(sizes, priorities, groups, 0, 0, BodyContent.RANDOM);
+        this(sizes, priorities, groups, 0, 0, 0, BodyContent.RANDOM);
     }
 
     void describeTo(Map<String, Object> map) {
@@ -53,6 +56,9 @@ public record MessageSettings(
         map.put("groups", groups);
         map.put("hotGroupPercent", hotPercent);
         map.put("customers", customers);
+        if (properties > 0) {
+            map.put("properties", properties);
+        }
         map.put("body", body.name());
     }
 }

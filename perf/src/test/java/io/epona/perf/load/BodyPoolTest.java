@@ -17,7 +17,7 @@ class BodyPoolTest {
     private final byte[] body = new byte[LENGTH];
 
     private static BodyPool pool(BodyContent content) {
-        return new BodyPool(new MessageSettings(MessageSizeDistribution.parse("1k"), List.of(4), 0, 0, 0, content));
+        return new BodyPool(new MessageSettings(MessageSizeDistribution.parse("1k"), List.of(4), 0, 0, 0, 0, content));
     }
 
     @Test

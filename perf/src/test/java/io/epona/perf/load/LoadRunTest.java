@@ -66,12 +66,13 @@ class LoadRunTest extends BrokerTest {
                         small.with(new MessageSettings(
                                 MessageSizeDistribution.parse("40-300:9,20k:1"), List.of(0, 4, 9), 0))),
                 Arguments.of(
-                        "customers and text",
+                        "customers, properties and text",
                         small.with(new MessageSettings(
                                 MessageSizeDistribution.parse("100"),
                                 List.of(4),
                                 0,
                                 0,
+                                5,
                                 5,
                                 MessageSettings.BodyContent.TEXT))),
                 Arguments.of(

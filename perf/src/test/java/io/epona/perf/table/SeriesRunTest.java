@@ -1,6 +1,7 @@
 package io.epona.perf.table;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.perf.provider.PresetRegistry;
@@ -22,6 +23,7 @@ class SeriesRunTest {
     private final List<String> commands = new ArrayList<>();
 
     private String broken = "";
+    private List<Path> baselines = List.of();
 
     private String run(List<String> peers, double durationS, boolean isResumed, String... rows) throws Exception {
         commands.clear();
@@ -32,7 +34,7 @@ class SeriesRunTest {
                 new TableSettings.RunLengths(null, null, durationS),
                 false,
                 Map.of(),
-                new TableSettings.TablePaths(directory, directory, null),
+                new TableSettings.TablePaths(directory, directory, null, baselines),
                 isResumed);
         return new TableRun(settings, (arguments, json, onStarted) -> fakeRun(arguments), line -> {}, null).run();
     }
@@ -41,7 +43,8 @@ class SeriesRunTest {
         String provider = arguments.get(2);
         List<String> steps =
                 arguments.stream().filter(word -> word.startsWith("row")).toList();
-        commands.add(provider + ":" + steps.size());
+        int checkout = arguments.indexOf("--epona");
+        commands.add(provider + ":" + steps.size() + (checkout < 0 ? "" : ":" + arguments.get(checkout + 1)));
         if (arguments.get(0).equals("run")) {
             return RunFigures.of(SampleResults.of(provider, 7_000, 2_000_000));
         }
@@ -92,6 +95,26 @@ class SeriesRunTest {
         assertEquals(List.of("epona:0", "epona:1"), commands);
         run(List.of(), 6, true, "2", "13-100b");
         assertEquals(List.of("epona:0", "epona:1"), commands);
+    }
+
+    @Test
+    void shouldRunEachBaselineWithThePresetOfTheRow() throws Exception {
+        Path old = directory.resolve("old");
+        baselines = List.of(old);
+
+        String table = run(List.of("kafka-nosync"), 5, false, "21", "16-100b");
+
+        assertEquals(
+                List.of("epona-cluster:1", "epona-cluster:1:" + old, "epona-os:4", "kafka-nosync:4", "epona-os:4:" + old),
+                commands);
+        assertTrue(table.contains("| 1,000 | epona-os@old | 1,000 | 1.00 x | - | baseline |"), table);
+    }
+
+    @Test
+    void shouldRefuseBaselinesWithTheSameName() {
+        baselines = List.of(directory.resolve("a/old"), directory.resolve("b/old"));
+
+        assertThrows(IllegalArgumentException.class, () -> run(List.of(), 5, false, "21"));
     }
 
     @Test

@@ -35,7 +35,7 @@ class TableRunTest {
                 new TableSettings.RunLengths(1.0, null, 2),
                 isInTurns,
                 rates,
-                new TableSettings.TablePaths(directory, directory.resolve("out"), null),
+                new TableSettings.TablePaths(directory, directory.resolve("out"), null, List.of()),
                 false);
         return new TableRun(
                         settings,
@@ -178,7 +178,7 @@ class TableRunTest {
         assertTrue(e.getMessage().contains("row=99 known=1,2,3,4,5,6,7-10,7-100"), e.getMessage());
         assertEquals(2, TableDefinition.selected(List.of("7")).size());
         assertEquals(1, TableDefinition.selected(List.of("1")).size());
-        assertEquals(44, TableDefinition.selected(List.of()).size());
+        assertEquals(52, TableDefinition.selected(List.of()).size());
     }
 
     @Test

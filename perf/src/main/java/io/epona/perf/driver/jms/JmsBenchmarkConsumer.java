@@ -3,8 +3,10 @@ package io.epona.perf.driver.jms;
 import io.epona.perf.driver.BenchmarkDeliveryListener;
 import io.epona.perf.driver.BenchmarkDriverConsumer;
 import io.epona.perf.driver.BenchmarkPollingConsumer;
+import io.epona.perf.workload.BenchmarkWorkload;
 import io.epona.perf.workload.ConsumerSettings;
 import io.epona.perf.workload.ConsumerSettings.Acknowledge;
+import io.epona.perf.workload.MessageProperties;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
@@ -18,16 +20,18 @@ final class JmsBenchmarkConsumer implements BenchmarkDriverConsumer {
     private final Connection connection;
     private final Transaction transaction;
     private final ConsumerSettings consuming;
+    private final MessageProperties properties;
     private final BenchmarkDeliveryListener listener;
     private BenchmarkPollingConsumer receiver;
     private byte[] body = new byte[0];
 
     /** Takes ownership of the connection. */
     JmsBenchmarkConsumer(
-            Connection connection, Session session, ConsumerSettings consuming, BenchmarkDeliveryListener listener) {
+            Connection connection, Session session, BenchmarkWorkload workload, BenchmarkDeliveryListener listener) {
         this.connection = connection;
-        this.consuming = consuming;
         this.listener = listener;
+        consuming = workload.consuming();
+        properties = new MessageProperties(workload);
         transaction = Transaction.of(session);
     }
 
@@ -65,6 +69,11 @@ final class JmsBenchmarkConsumer implements BenchmarkDriverConsumer {
                 body = new byte[length];
             }
             length = Math.max(0, bytes.readBytes(body, length));
+            for (int i = 0; i < properties.count(); i++) {
+                if (message.getObjectProperty(properties.name(i)) == null) {
+                    throw new JMSException("message lacks a property: name=" + properties.name(i));
+                }
+            }
         }
         listener.onMessage(body, length, destination);
     }

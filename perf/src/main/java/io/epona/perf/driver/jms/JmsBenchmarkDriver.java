@@ -63,7 +63,7 @@ public final class JmsBenchmarkDriver implements BenchmarkDriver {
         Session session = session(context, connection, mode(workload.consuming()));
         String selector =
                 workload.partitions() > 1 ? JmsBenchmarkProducer.PART + " = " + context.selectedPartOf(number) : null;
-        JmsBenchmarkConsumer consumer = new JmsBenchmarkConsumer(connection, session, workload.consuming(), listener);
+        JmsBenchmarkConsumer consumer = new JmsBenchmarkConsumer(connection, session, workload, listener);
         for (int index : context.destinationsOf(number)) {
             consumer.add(session.createConsumer(destination(context, session, index), selector), index);
         }

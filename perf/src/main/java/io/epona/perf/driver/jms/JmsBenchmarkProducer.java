@@ -3,6 +3,7 @@ package io.epona.perf.driver.jms;
 import io.epona.perf.driver.BenchmarkDriverProducer;
 import io.epona.perf.workload.BenchmarkWorkload;
 import io.epona.perf.workload.MessagePlan;
+import io.epona.perf.workload.MessageProperties;
 import io.epona.perf.workload.MessageSettings;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.CompletionListener;
@@ -25,6 +26,7 @@ final class JmsBenchmarkProducer implements BenchmarkDriverProducer {
     private final MessageProducer producer;
     private final Destination[] destinations;
     private final MessagePlan plan;
+    private final MessageProperties properties;
     private final int deliveryMode;
     private final int customers;
 
@@ -36,6 +38,7 @@ final class JmsBenchmarkProducer implements BenchmarkDriverProducer {
         this.destinations = destinations;
         transaction = Transaction.of(session);
         plan = new MessagePlan(workload);
+        properties = new MessageProperties(workload);
         producer = session.createProducer(destinations.length == 1 ? destinations[0] : null);
         deliveryMode =
                 workload.producerSettings().isPersistent() ? DeliveryMode.PERSISTENT : DeliveryMode.NON_PERSISTENT;
@@ -87,6 +90,13 @@ final class JmsBenchmarkProducer implements BenchmarkDriverProducer {
         }
         if (customers > 0) {
             message.setLongProperty(MessageSettings.CUSTOMER, sequence % customers);
+        }
+        for (int i = 0; i < properties.count(); i++) {
+            if (properties.isText(i)) {
+                message.setStringProperty(properties.name(i), properties.text(i, sequence));
+            } else {
+                message.setLongProperty(properties.name(i), properties.number(i, sequence));
+            }
         }
         return message;
     }

@@ -6,12 +6,14 @@ import io.epona.perf.driver.BenchmarkDriverConsumer;
 import io.epona.perf.driver.BenchmarkDriverProducer;
 import io.epona.perf.driver.BenchmarkPollingConsumer;
 import io.epona.perf.driver.BenchmarkRunContext;
+import io.epona.perf.workload.ConsumerSettings;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -25,16 +27,31 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
  * Kafka through its Java client. A queue is a topic that is replicated to every node, with one partition per consumer.
- * Consumers commit their offsets periodically, as Kafka's do by default.
+ * Consumers commit their offsets periodically, as Kafka's do by default, or after each batch if they are transacted.
  */
 public final class KafkaBenchmarkDriver implements BenchmarkDriver {
     private static final long REQUEST_LIMIT_S = 60;
-    private static final Map<String, Object> PRODUCER = Map.of("acks", "all", "linger.ms", "0", "batch.size", "262144");
+    /** The operating system sizes the socket buffers, as it does Epona's. Kafka's defaults are 64 and 128 KiB. */
+    private static final Map<String, Object> CLIENT =
+            Map.of("enable.metrics.push", "false", "send.buffer.bytes", -1, "receive.buffer.bytes", -1);
+
+    /** The largest batch that a broker accepts by default, since it fsyncs each batch separately. */
+    private static final int BATCH_SIZE = 1 << 20;
+
+    private static final int REQUEST_SIZE = 4 * BATCH_SIZE;
+    private static final int POLL_RECORDS = 10_000;
+    private static final Map<String, Object> PRODUCER = Map.of(
+            "acks", "all",
+            "linger.ms", 0,
+            "batch.size", BATCH_SIZE,
+            "max.request.size", REQUEST_SIZE,
+            "buffer.memory", 128L * BATCH_SIZE);
 
     private final String servers;
     private final int nodes;
@@ -54,7 +71,9 @@ public final class KafkaBenchmarkDriver implements BenchmarkDriver {
     }
 
     private Map<String, Object> configuration() {
-        return new HashMap<>(Map.of("bootstrap.servers", servers, "enable.metrics.push", "false"));
+        Map<String, Object> configuration = new HashMap<>(CLIENT);
+        configuration.put("bootstrap.servers", servers);
+        return configuration;
     }
 
     @Override
@@ -115,6 +134,11 @@ public final class KafkaBenchmarkDriver implements BenchmarkDriver {
     public BenchmarkDriverProducer openProducer(BenchmarkRunContext context, Consumer<Exception> onFailure) {
         Map<String, Object> configuration = configuration();
         configuration.putAll(PRODUCER);
+        if (context.workload().producerSettings().batch() > 0) {
+            configuration.put("transactional.id", UUID.randomUUID().toString());
+            // A commit that arrives while the previous one is being completed would wait for 100 ms.
+            configuration.put("retry.backoff.ms", 1);
+        }
         configuration.putAll(producerOptions);
         return new KafkaBenchmarkProducer(
                 new KafkaProducer<>(configuration, new ByteArraySerializer(), new ByteArraySerializer()), context);
@@ -126,6 +150,14 @@ public final class KafkaBenchmarkDriver implements BenchmarkDriver {
         Map<String, Object> configuration = configuration();
         configuration.put("group.id", context.destinationName(0));
         configuration.put("auto.offset.reset", "earliest");
+        configuration.put("max.partition.fetch.bytes", REQUEST_SIZE);
+        ConsumerSettings consuming = context.workload().consuming();
+        boolean isTransacted = consuming.acknowledge() == ConsumerSettings.Acknowledge.TRANSACTED;
+        configuration.put("enable.auto.commit", !isTransacted);
+        configuration.put("max.poll.records", isTransacted ? consuming.batch() : POLL_RECORDS);
+        if (context.workload().producerSettings().batch() > 0) {
+            configuration.put("isolation.level", "read_committed");
+        }
         KafkaConsumer<byte[], byte[]> consumer =
                 new KafkaConsumer<>(configuration, new ByteArrayDeserializer(), new ByteArrayDeserializer());
         Map<TopicPartition, Integer> queues = new HashMap<>();
@@ -135,19 +167,29 @@ public final class KafkaBenchmarkDriver implements BenchmarkDriver {
         consumer.assign(queues.keySet());
         // Find the group coordinator and the offsets now, not when the first messages are waiting.
         queues.keySet().forEach(consumer::position);
-        return new BenchmarkPollingConsumer(() -> poll(consumer, queues, listener), consumer, listener);
+        return new BenchmarkPollingConsumer(() -> poll(consumer, queues, isTransacted, listener), consumer, listener);
     }
 
     private static void poll(
             KafkaConsumer<byte[], byte[]> consumer,
             Map<TopicPartition, Integer> queues,
+            boolean isTransacted,
             BenchmarkDeliveryListener listener) {
         ConsumerRecords<byte[], byte[]> records = consumer.poll(Duration.ofMillis(BenchmarkPollingConsumer.POLL_MS));
         for (TopicPartition partition : records.partitions()) {
             int queue = queues.get(partition);
             for (ConsumerRecord<byte[], byte[]> record : records.records(partition)) {
+                // The client decodes a header only when it is read.
+                for (Header header : record.headers()) {
+                    header.key();
+                    header.value();
+                }
                 listener.onMessage(record.value(), record.value().length, queue);
             }
+        }
+        if (isTransacted && !records.isEmpty()) {
+            consumer.commitSync();
+            listener.onCommit();
         }
     }
 }

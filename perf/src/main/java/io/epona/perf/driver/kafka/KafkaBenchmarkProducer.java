@@ -3,35 +3,50 @@ package io.epona.perf.driver.kafka;
 import io.epona.perf.driver.BenchmarkDriverProducer;
 import io.epona.perf.driver.BenchmarkRunContext;
 import io.epona.perf.workload.MessagePlan;
+import io.epona.perf.workload.MessageProperties;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
-import java.util.stream.IntStream;
+import java.util.concurrent.Future;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
 
-/** Sends to each topic's partitions in turn. The client limits every wait, by {@code delivery.timeout.ms}. */
+/**
+ * Sends a group as the key, and properties as headers. The client chooses the partition, and limits every wait by
+ * {@code delivery.timeout.ms} or {@code max.block.ms}.
+ */
 final class KafkaBenchmarkProducer implements BenchmarkDriverProducer {
     private static final Duration CLOSE_LIMIT = Duration.ofSeconds(30);
 
     private final KafkaProducer<byte[], byte[]> producer;
     private final MessagePlan plan;
     private final List<String> topics;
-    private final int[] partitions;
+    private final MessageProperties properties;
+    private final boolean isTransacted;
 
     KafkaBenchmarkProducer(KafkaProducer<byte[], byte[]> producer, BenchmarkRunContext context) {
         this.producer = producer;
         plan = new MessagePlan(context.workload());
         topics = context.destinationNames();
-        partitions = IntStream.range(0, topics.size()).map(context::consumersOf).toArray();
+        properties = new MessageProperties(context.workload());
+        isTransacted = context.workload().producerSettings().batch() > 0;
         // Fetch the metadata now, not in the first send.
         topics.forEach(producer::partitionsFor);
+        if (isTransacted) {
+            producer.initTransactions();
+        }
     }
 
     @Override
     public void send(long sequence, byte[] body, int length) throws ExecutionException, InterruptedException {
-        producer.send(record(sequence, body, length)).get();
+        Future<RecordMetadata> confirmation = producer.send(record(sequence, body, length));
+        if (!isTransacted) {
+            confirmation.get();
+        }
     }
 
     @Override
@@ -47,10 +62,34 @@ final class KafkaBenchmarkProducer implements BenchmarkDriverProducer {
 
     /** The client copies the body into a batch before its send returns. */
     private ProducerRecord<byte[], byte[]> record(long sequence, byte[] body, int length) {
-        int queue = plan.destinationIndex(sequence);
-        int partition = partitions[queue] == 1 ? 0 : (int) (sequence / partitions.length % partitions[queue]);
-        return new ProducerRecord<>(
-                topics.get(queue), partition, null, length == body.length ? body : Arrays.copyOf(body, length));
+        ProducerRecord<byte[], byte[]> record = new ProducerRecord<>(
+                topics.get(plan.destinationIndex(sequence)),
+                plan.hasGroups() ? bytes("group-" + plan.group(sequence)) : null,
+                length == body.length ? body : Arrays.copyOf(body, length));
+        for (int i = 0; i < properties.count(); i++) {
+            byte[] value =
+                    properties.isText(i) ? bytes(properties.text(i, sequence)) : bytes(properties.number(i, sequence));
+            record.headers().add(properties.name(i), value);
+        }
+        return record;
+    }
+
+    private static byte[] bytes(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static byte[] bytes(long number) {
+        return ByteBuffer.allocate(Long.BYTES).putLong(number).array();
+    }
+
+    @Override
+    public void begin() {
+        producer.beginTransaction();
+    }
+
+    @Override
+    public void commit() {
+        producer.commitTransaction();
     }
 
     @Override
