@@ -324,7 +324,7 @@ public final class ClientSession implements SessionXaBranches.Owner {
     private void release() {
         transport.remove(sessionNumber);
         consumers.dropPrefetched();
-        sends.log().trimBuffers();
+        sends.trimBuffers();
         branches.work().trimBuffers();
     }
 

@@ -14,6 +14,9 @@ final class CompletionBacklog {
     /** The objects around a message's encoded bytes. */
     private static final int SEND_OVERHEAD = 256;
 
+    /** The returned listeners of a run are counted together, but before they make up one part in this many of the limit. */
+    private static final int UNCOUNTED_DIVISOR = 64;
+
     private final long limit;
     private final SessionLink link;
     private final SessionLock lock;
@@ -44,7 +47,7 @@ final class CompletionBacklog {
     /** Lock held. */
     void add(AsyncSend send) {
         assert lock.isHeld();
-        addedBytes += SEND_OVERHEAD + send.length();
+        addedBytes += bytesOf(send);
         if (addedBytes - reportedBytes >= limit) {
             // Set before the second read: a listener that reports meanwhile either sees the flag or is seen here.
             isFull = true;
@@ -52,9 +55,18 @@ final class CompletionBacklog {
         }
     }
 
-    /** Called without the lock when the listener of a send has returned. */
-    void remove(AsyncSend send) {
-        reportedBytes += SEND_OVERHEAD + send.length();
+    static long bytesOf(AsyncSend send) {
+        return SEND_OVERHEAD + (long) send.length();
+    }
+
+    /** Whether these bytes of returned listeners must be removed before the next listener is called. Any thread. */
+    boolean isRemovalDue(long bytes) {
+        return isFull || bytes >= limit / UNCOUNTED_DIVISOR;
+    }
+
+    /** Called without the lock when the listeners of sends with these bytes have returned. */
+    void remove(long bytes) {
+        reportedBytes += bytes;
         if (isFull) {
             lock.lock();
             try {

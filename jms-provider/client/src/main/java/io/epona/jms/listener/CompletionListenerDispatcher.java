@@ -79,7 +79,7 @@ public final class CompletionListenerDispatcher {
             if (!isReady && !isGivenUp() || run != null && !run.accepts(first)) {
                 break;
             }
-            run = run == null ? new CompletionRun(first.producer(), backlog) : run;
+            run = run == null ? new CompletionRun(first.producer(), backlog, unreported.size()) : run;
             run.add(unreported.poll(), isReady ? first.takeRejection() : unknown());
         }
         running = run;

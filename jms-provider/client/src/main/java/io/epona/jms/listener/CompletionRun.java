@@ -16,12 +16,14 @@ final class CompletionRun implements ListenerInvocation {
 
     private final MessageProducer producer;
     private final CompletionBacklog backlog;
-    private final List<AsyncSend> sends = new ArrayList<>();
+    private final List<AsyncSend> sends;
 
     /** The failure of the last send; null if it succeeded. The sends before it have succeeded. */
     private JMSException failure;
 
-    CompletionRun(MessageProducer producer, CompletionBacklog backlog) {
+    /** @param maxCount how many sends await their listeners */
+    CompletionRun(MessageProducer producer, CompletionBacklog backlog, int maxCount) {
+        this.sends = new ArrayList<>(Math.min(LIMIT, maxCount));
         this.producer = producer;
         this.backlog = backlog;
     }
@@ -46,10 +48,16 @@ final class CompletionRun implements ListenerInvocation {
 
     @Override
     public void run() {
+        long bytes = 0;
         for (int i = 0; i < sends.size(); i++) {
             AsyncSend send = sends.set(i, null);
-            report(send, i == sends.size() - 1 ? failure : null);
-            backlog.remove(send);
+            boolean isLast = i == sends.size() - 1;
+            report(send, isLast ? failure : null);
+            bytes += CompletionBacklog.bytesOf(send);
+            if (isLast || backlog.isRemovalDue(bytes)) {
+                backlog.remove(bytes);
+                bytes = 0;
+            }
         }
     }
 

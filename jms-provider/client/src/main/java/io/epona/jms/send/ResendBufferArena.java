@@ -59,8 +59,27 @@ public final class ResendBufferArena {
         current = null;
     }
 
+    /** The free bytes behind the latest copy, which {@link #extendTo} can add to it. */
+    int roomBehind(MessageCopy latest) {
+        return latest.chunk.bytes.length - latest.chunk.end;
+    }
+
+    /** Adds the bytes up to this offset to the chunk's latest copy. */
+    void extendTo(Chunk chunk, int end) {
+        assert end >= chunk.end && chunk.pieceCount > 0;
+        chunk.end = end;
+    }
+
+    /** Divides a copy into this many, each of which must be released. */
+    void divide(Chunk chunk, int count) {
+        chunk.pieceCount += count - 1;
+    }
+
     public void release(MessageCopy copy) {
-        Chunk chunk = copy.chunk;
+        release(copy.chunk);
+    }
+
+    void release(Chunk chunk) {
         if (--chunk.pieceCount == 0) {
             chunk.end = 0;
             if (chunk != current && chunk.bytes.length == CHUNK_LENGTH && spare.size() < SPARE_LIMIT) {

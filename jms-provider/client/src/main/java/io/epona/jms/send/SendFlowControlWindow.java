@@ -11,6 +11,7 @@ import io.epona.jms.session.FrameWriter;
 import io.epona.jms.session.LinkAction;
 import io.epona.jms.session.LinkCall;
 import io.epona.jms.session.OutgoingFrame;
+import io.epona.jms.session.SendBatch;
 import io.epona.jms.session.SessionLink;
 import io.epona.jms.session.SessionLock;
 import io.epona.protocol.EponaUri;
@@ -44,6 +45,7 @@ public final class SendFlowControlWindow {
     private final SessionLock lock;
     private final int sendTimeoutMs;
     private final UnconfirmedSendLog log;
+    private final UnloggedSends unlogged = new UnloggedSends();
     private final Set<EponaDestination> knownDestinations = new HashSet<>();
 
     /** The sequence of the latest send to a destination that this session had not used before. */
@@ -139,7 +141,7 @@ public final class SendFlowControlWindow {
 
     /** Sends a message without confirmation. */
     public void sendUnconfirmed(EncodedMessageSlice message) {
-        creditBytes -= writer.send(sessionNumber, false, 0, message, false, lock);
+        writeUnlogged(false, 0, message);
     }
 
     /**
@@ -148,35 +150,60 @@ public final class SendFlowControlWindow {
      * @param isAwaited whether the caller awaits the confirmation next
      */
     public long sendConfirmed(EncodedMessageSlice message, boolean isAwaited) {
-        UnconfirmedSendOrCommit.Message sent = log.addSend(message);
-        if (link.allows(LinkCall.ORDERED_FRAME)) {
-            write(sent, isAwaited);
+        long sequence = log.nextSequence();
+        if (sendKept(log.addSend(message), message, isAwaited)) {
+            writtenTo = sequence;
         } else {
             offlineBufferBytes -= message.length();
-            sendLater(sent);
         }
-        return sent.sequence();
+        return sequence;
     }
 
     public void sendTransacted(EncodedMessageSlice message) {
-        int ordinal = log.addTransacted(message);
-        if (link.allows(LinkCall.ORDERED_FRAME)) {
-            writeTransacted(message, ordinal);
+        if (log.canKeep(message)) {
+            sendKept(log.addTransacted(message), message, false);
         } else {
-            sendLater(log.last());
+            log.addUnkept(message);
+            if (link.allows(LinkCall.ORDERED_FRAME)) {
+                writeTransacted(message, log.transactionCount());
+            }
         }
     }
 
-    /** Unsettled sends are replayed on the next link; if a replay is in progress, this one is appended to it. */
-    private void sendLater(UnconfirmedSendOrCommit sent) {
-        if (link.action(LinkCall.ORDERED_FRAME) == LinkAction.APPEND) {
-            toReplay.add(sent);
+    /**
+     * Writes a message of the log, or leaves it to the replay on the next link. If a replay is in progress, it is appended to that.
+     *
+     * @param added null if the message has joined an open frame
+     * @return whether the message was written
+     */
+    private boolean sendKept(UnconfirmedSendOrCommit.Sends added, EncodedMessageSlice message, boolean isAwaited) {
+        if (added == null || link.allows(LinkCall.ORDERED_FRAME)) {
+            write(added == null ? null : added.batch(), message, isAwaited);
+            return true;
+        } else if (link.action(LinkCall.ORDERED_FRAME) == LinkAction.APPEND) {
+            toReplay.add(added);
         }
+        return false;
     }
 
-    /** Writes a message of a local transaction or an XA branch. */
+    /** Writes a message of a local transaction or an XA branch that is not in the log. */
     public void writeTransacted(EncodedMessageSlice message, long sequence) {
-        creditBytes -= writer.send(sessionNumber, true, sequence, message, false, lock);
+        writeUnlogged(true, sequence, message);
+    }
+
+    private void writeUnlogged(boolean isTransacted, long sequence, EncodedMessageSlice message) {
+        write(unlogged.add(isTransacted, sequence, message), message, false);
+    }
+
+    /** @param started the batch that the message starts; null if it has joined one that the writer already has */
+    private void write(SendBatch started, EncodedMessageSlice message, boolean isAwaited) {
+        creditBytes -= started == null ? message.length() : writer.send(sessionNumber, started, isAwaited, lock);
+    }
+
+    /** Frees the buffers of a closed session. */
+    public void trimBuffers() {
+        log.trimBuffers();
+        unlogged.trim();
     }
 
     public boolean hasCredit() {
@@ -267,7 +294,7 @@ public final class SendFlowControlWindow {
     public boolean replay() {
         for (UnconfirmedSendOrCommit next = toReplay.peek(); next != null; next = toReplay.peek()) {
             boolean isNeeded = !log.isResolved(next.settledBy());
-            if (isNeeded && next instanceof UnconfirmedSendOrCommit.Message && creditBytes <= 0) {
+            if (isNeeded && next instanceof UnconfirmedSendOrCommit.Sends && creditBytes <= 0) {
                 return false;
             }
             toReplay.poll();
@@ -279,11 +306,11 @@ public final class SendFlowControlWindow {
     }
 
     private void write(UnconfirmedSendOrCommit sent, boolean isAwaited) {
-        if (sent instanceof UnconfirmedSendOrCommit.Message message) {
-            EncodedMessageSlice bytes = message.copy().bytes();
-            creditBytes -=
-                    writer.send(sessionNumber, message.isTransacted(), message.sequence(), bytes, isAwaited, lock);
-            writtenTo = message.isTransacted() ? writtenTo : Math.max(writtenTo, message.sequence());
+        if (sent instanceof UnconfirmedSendOrCommit.Sends sends) {
+            // A resend makes new frames, of the messages that are still needed and that this link's credit allows.
+            SendBatch one = sends.batch();
+            writeUnlogged(one.isTransacted(), one.firstSequence(), one.first());
+            writtenTo = one.isTransacted() ? writtenTo : Math.max(writtenTo, one.firstSequence());
         } else if (sent instanceof UnconfirmedSendOrCommit.Commit commit) {
             writtenTo = Math.max(writtenTo, commit.settledBy());
             OutgoingFrame frame = SessionRequestEncoder.commit(

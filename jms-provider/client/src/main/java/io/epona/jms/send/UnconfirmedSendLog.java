@@ -3,18 +3,22 @@ package io.epona.jms.send;
 import io.epona.jms.receive.AckRange;
 import io.epona.jms.session.EncodedMessageSlice;
 import io.epona.jms.session.ErrorCodeAndText;
+import io.epona.jms.session.SendBatch;
 import io.epona.protocol.ErrorCode;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.NavigableSet;
+import java.util.TreeSet;
 
 /**
  * The sends and commits of a session that the broker has not settled, in order. Persistent sends and commits each take
  * the session's next sequence; transacted sends are settled by their commit. Guarded by the session lock.
+ *
+ * <p>Sends are kept as the frames that carry them, and a frame is released when its last sequence is settled. Only the loss of a link
+ * splits frames into messages, since each may then have an outcome of its own.
  */
 public final class UnconfirmedSendLog {
     /** The rollback cause when a resumed broker rejects a delivery that the transaction consumed. */
@@ -29,8 +33,8 @@ public final class UnconfirmedSendLog {
 
     /** In sequence order and without gaps. Entries leave at the head, so that no outcome costs a search. */
     private final ArrayDeque<UnconfirmedSendOrCommit> unsettled = new ArrayDeque<>();
-    /** The rejected sequences whose entries are still behind an unsettled one. */
-    private final Set<Long> rejectedAhead = new HashSet<>();
+    /** The rejected sequences that are still behind an unsettled one. */
+    private final NavigableSet<Long> rejectedAhead = new TreeSet<>();
 
     private final UnsettledSendClock clock;
     private final ResendBufferArena arena = new ResendBufferArena();
@@ -46,7 +50,7 @@ public final class UnconfirmedSendLog {
     private int transactionCount;
 
     private long transactionLength;
-    private int keptCount;
+    private boolean isTransactionKept = true;
 
     /** @param replayLimit the most bytes of a transaction to keep; nothing is kept of a larger one */
     UnconfirmedSendLog(long replayLimit, UnsettledSendClock clock) {
@@ -54,11 +58,25 @@ public final class UnconfirmedSendLog {
         this.clock = clock;
     }
 
-    /** Keeps a non-transacted message until it is confirmed. */
-    UnconfirmedSendOrCommit.Message addSend(EncodedMessageSlice message) {
+    /**
+     * Keeps a non-transacted message, under the next sequence, until it is confirmed.
+     *
+     * @return the new entry, which the caller must write; null if the message has joined an open frame
+     */
+    UnconfirmedSendOrCommit.Sends addSend(EncodedMessageSlice message) {
+        return keep(0, takeSequence(), message);
+    }
+
+    private UnconfirmedSendOrCommit.Sends keep(long commitSequence, long sequence, EncodedMessageSlice message) {
+        boolean isTransacted = commitSequence != 0;
+        if (unsettled.peekLast() instanceof UnconfirmedSendOrCommit.Sends last
+                && last.batch().tryAppend(isTransacted, sequence, message)) {
+            arena.extendTo(last.chunk(), last.batch().end());
+            return null;
+        }
         ResendBufferArena.MessageCopy copy = arena.copyOf(message);
-        long sequence = takeSequence();
-        return add(new UnconfirmedSendOrCommit.Message(sequence, sequence, false, copy));
+        SendBatch batch = new SendBatch(isTransacted, sequence, copy.bytes(), arena.roomBehind(copy));
+        return add(new UnconfirmedSendOrCommit.Sends(commitSequence, batch, copy.chunk()));
     }
 
     private long takeSequence() {
@@ -67,21 +85,24 @@ public final class UnconfirmedSendLog {
     }
 
     /**
-     * Adds a message to the current transaction, and keeps it unless the transaction exceeds the replay limit.
+     * Adds a message to the current transaction, which {@link #canKeep} it.
      *
-     * @return its index in the transaction, starting at 1
+     * @return as {@link #addSend}
      */
-    int addTransacted(EncodedMessageSlice message) {
-        boolean isKept = canKeep(message);
+    UnconfirmedSendOrCommit.Sends addTransacted(EncodedMessageSlice message) {
+        assert canKeep(message);
+        UnconfirmedSendOrCommit.Sends added = keep(nextSequence, transactionCount + 1, message);
         transactionCount++;
         transactionLength += message.length();
-        if (isKept) {
-            add(new UnconfirmedSendOrCommit.Message(nextSequence, transactionCount, true, arena.copyOf(message)));
-            keptCount++;
-        } else {
-            releaseKept();
-        }
-        return transactionCount;
+        return added;
+    }
+
+    /** Counts a message that takes the current transaction beyond the replay limit, and drops those that were kept. */
+    void addUnkept(EncodedMessageSlice message) {
+        releaseKept();
+        isTransactionKept = false;
+        transactionCount++;
+        transactionLength += message.length();
     }
 
     /** Whether the current transaction could still be replayed with this message added. */
@@ -89,17 +110,12 @@ public final class UnconfirmedSendLog {
         return isTransactionKept() && transactionLength + message.length() <= replayLimit;
     }
 
-    /** The most recent entry; the log must not be empty. */
-    UnconfirmedSendOrCommit last() {
-        return unsettled.getLast();
-    }
-
     /** The total size of the unconfirmed non-transacted messages. */
     long unconfirmedBytes() {
         long bytes = 0;
         for (UnconfirmedSendOrCommit sent : snapshot()) {
-            if (sent instanceof UnconfirmedSendOrCommit.Message message && !message.isTransacted()) {
-                bytes += message.copy().length();
+            if (sent instanceof UnconfirmedSendOrCommit.Sends sends && !sends.batch().isTransacted()) {
+                bytes += sends.batch().first().length();
             }
         }
         return bytes;
@@ -107,13 +123,17 @@ public final class UnconfirmedSendLog {
 
     /** Whether the current transaction can be replayed. */
     boolean isTransactionKept() {
-        return keptCount == transactionCount;
+        return isTransactionKept;
     }
 
     private void releaseKept() {
-        for (; keptCount > 0; keptCount--) {
+        while (!unsettled.isEmpty() && isOfCurrentTransaction(unsettled.peekLast())) {
             release(unsettled.pollLast());
         }
+    }
+
+    private boolean isOfCurrentTransaction(UnconfirmedSendOrCommit sent) {
+        return sent.settledBy() == nextSequence;
     }
 
     UnconfirmedSendOrCommit.Commit addCommit(List<AckRange> ranges) {
@@ -150,25 +170,29 @@ public final class UnconfirmedSendLog {
     }
 
     private void releaseSettled() {
-        while (!unsettled.isEmpty() && isResolved(unsettled.peek().settledBy())) {
+        while (isRejectedAhead(settledTo + 1)) {
+            settledTo++;
+        }
+        while (!unsettled.isEmpty() && unsettled.peek().settledBy() <= settledTo) {
             UnconfirmedSendOrCommit sent = unsettled.poll();
-            // A sequence's last entry is its commit, or a message outside a transaction.
-            boolean isLast = !(sent instanceof UnconfirmedSendOrCommit.Message message && message.isTransacted());
-            boolean isRejected = isLast && !rejectedAhead.isEmpty() && rejectedAhead.remove(sent.settledBy());
-            if (isRejected) {
-                settledTo = Math.max(settledTo, sent.settledBy());
-            }
             // A rejected commit has acknowledged nothing.
-            if (!isRejected || sent instanceof UnconfirmedSendOrCommit.Message) {
+            if (sent instanceof UnconfirmedSendOrCommit.Sends || !isRejectedAhead(sent.settledBy())) {
                 release(sent);
             }
+        }
+        while (!rejectedAhead.isEmpty() && rejectedAhead.first() <= settledTo) {
+            rejectedAhead.pollFirst();
         }
         clock.onSettledTo(settledTo);
     }
 
     /** Whether the broker has confirmed or rejected the sequence, so that it must not be resent. */
     boolean isResolved(long sequence) {
-        return sequence <= settledTo || !rejectedAhead.isEmpty() && rejectedAhead.contains(sequence);
+        return sequence <= settledTo || isRejectedAhead(sequence);
+    }
+
+    private boolean isRejectedAhead(long sequence) {
+        return !rejectedAhead.isEmpty() && rejectedAhead.contains(sequence);
     }
 
     /** See {@link UnsettledSendClock#oldestAgeMs}. */
@@ -177,23 +201,25 @@ public final class UnconfirmedSendLog {
     }
 
     private void release(UnconfirmedSendOrCommit sent) {
-        if (sent instanceof UnconfirmedSendOrCommit.Message message) {
-            arena.release(message.copy());
+        if (sent instanceof UnconfirmedSendOrCommit.Sends sends) {
+            sends.batch().close();
+            arena.release(sends.chunk());
         } else if (sent instanceof UnconfirmedSendOrCommit.Commit commit) {
             commit.ranges().forEach(range -> range.consumer().deliveries().confirm(range.from(), range.to()));
         }
     }
 
     /** See {@link ResendBufferArena#trim}. */
-    public void trimBuffers() {
+    void trimBuffers() {
         arena.trim();
     }
 
     /** The messages of the current transaction in order; none if it is too large to keep. */
     List<EncodedMessageSlice> transactionMessages() {
         return unsettled.stream()
-                .skip(unsettled.size() - keptCount)
-                .map(sent -> ((UnconfirmedSendOrCommit.Message) sent).copy().bytes())
+                .filter(this::isOfCurrentTransaction)
+                .flatMap(sent -> ((UnconfirmedSendOrCommit.Sends) sent).batch().split().stream())
+                .map(SendBatch::first)
                 .toList();
     }
 
@@ -210,7 +236,7 @@ public final class UnconfirmedSendLog {
     private void beginTransaction() {
         transactionCount = 0;
         transactionLength = 0;
-        keptCount = 0;
+        isTransactionKept = true;
     }
 
     /** Returns a new list of the unsettled commits. */
@@ -246,16 +272,32 @@ public final class UnconfirmedSendLog {
 
     /** Replaces each non-persistent message outside a transaction, up to this sequence, with an empty commit. */
     void voidNonPersistentTo(long last) {
+        splitFrames();
         for (int left = unsettled.size(); left > 0; left--) {
             UnconfirmedSendOrCommit sent = unsettled.remove();
-            if (sent instanceof UnconfirmedSendOrCommit.Message message
-                    && !message.isTransacted()
-                    && message.sequence() <= last
-                    && !message.copy().bytes().isPersistent()) {
+            if (sent instanceof UnconfirmedSendOrCommit.Sends sends
+                    && !sends.batch().isTransacted()
+                    && sends.settledBy() <= last
+                    && !sends.batch().first().isPersistent()) {
                 release(sent);
-                sent = new UnconfirmedSendOrCommit.Commit(message.sequence(), 0, List.of());
+                sent = new UnconfirmedSendOrCommit.Commit(sends.settledBy(), 0, List.of());
             }
             unsettled.add(sent);
+        }
+    }
+
+    /** Gives each message an entry of its own. */
+    private void splitFrames() {
+        for (int left = unsettled.size(); left > 0; left--) {
+            UnconfirmedSendOrCommit sent = unsettled.remove();
+            if (sent instanceof UnconfirmedSendOrCommit.Sends sends && sends.batch().count() > 1) {
+                arena.divide(sends.chunk(), sends.batch().count());
+                for (SendBatch part : sends.batch().split()) {
+                    unsettled.add(new UnconfirmedSendOrCommit.Sends(sends.commitSequence(), part, sends.chunk()));
+                }
+            } else {
+                unsettled.add(sent);
+            }
         }
     }
 
@@ -273,8 +315,9 @@ public final class UnconfirmedSendLog {
         return rejections.isEmpty() ? null : rejections.remove(sequence);
     }
 
-    /** Returns the entries to resend, oldest first. */
+    /** Returns the entries to resend, oldest first, with one message in each. */
     ArrayDeque<UnconfirmedSendOrCommit> snapshot() {
+        splitFrames();
         ArrayDeque<UnconfirmedSendOrCommit> entries = new ArrayDeque<>(unsettled);
         entries.removeIf(sent -> isResolved(sent.settledBy()));
         return entries;

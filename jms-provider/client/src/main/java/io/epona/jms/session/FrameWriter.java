@@ -1,5 +1,6 @@
 package io.epona.jms.session;
 
+import io.epona.protocol.MessageBatch;
 import io.epona.protocol.MessageChecksum;
 import io.epona.protocol.OmittedMessage;
 import io.epona.protocol.Protocol;
@@ -20,6 +21,8 @@ import org.agrona.MutableDirectBuffer;
  * schedules the next flush on the event loop, so everything buffered meanwhile takes one write. Frames are dropped
  * while there is no link: callers keep what must be resent.
  *
+ * <p>The last frame may be an open {@link SendBatch}, which any other frame and any flush closes first.
+ *
  * <p>Its lock is the innermost: a caller may hold a session lock, never the other way round.
  */
 public final class FrameWriter {
@@ -38,6 +41,7 @@ public final class FrameWriter {
     private final ReentrantLock lock = new ReentrantLock();
     private final ClientLoop loop;
     private final Runnable flush = this::flush;
+    private final Runnable closeBatch = this::closeBatch;
     private final Runnable wakeUp;
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final SendFrameEncoder sends = new SendFrameEncoder();
@@ -51,6 +55,7 @@ public final class FrameWriter {
     private OutgoingFrameBuffer flushing;
 
     private FrameLink link;
+    private boolean acceptsBatches;
     private boolean isFlushScheduled;
     /** Whether the event loop is writing a buffer now. */
     private boolean isFlushing;
@@ -73,7 +78,8 @@ public final class FrameWriter {
         lock.lock();
         try {
             link = newLink;
-            sends.reset(protocolVersion);
+            sends.discard();
+            acceptsBatches = protocolVersion >= Protocol.BATCH_VERSION;
             acceptsCompression = isCompressionAccepted;
             messageLimit = newMessageLimit;
         } finally {
@@ -86,7 +92,7 @@ public final class FrameWriter {
         lock.lock();
         try {
             link = null;
-            sends.clear();
+            sends.discard();
             filling.clear();
         } finally {
             lock.unlock();
@@ -158,7 +164,7 @@ public final class FrameWriter {
         lock.lock();
         try {
             if (link != null) {
-                MutableDirectBuffer buffer = filling.begin(frame.maxLength());
+                MutableDirectBuffer buffer = begin(frame.maxLength());
                 filling.end(frame.encoding().encode(buffer, filling.offset(), header));
                 if (filling.length() >= GATHERED_LENGTH) {
                     scheduleFlush();
@@ -173,6 +179,7 @@ public final class FrameWriter {
     public void flushDeferred() {
         lock.lock();
         try {
+            sends.close(filling);
             if (link != null && !filling.isEmpty() && !flushHere()) {
                 scheduleFlush();
             }
@@ -185,7 +192,7 @@ public final class FrameWriter {
         lock.lock();
         try {
             if (link != null) {
-                MutableDirectBuffer buffer = filling.begin(frame.maxLength());
+                MutableDirectBuffer buffer = begin(frame.maxLength());
                 filling.end(frame.encoding().encode(buffer, filling.offset(), header));
                 if (isAwaited && flushHere()) {
                     return link;
@@ -193,6 +200,20 @@ public final class FrameWriter {
                 scheduleFlush();
             }
             return null;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private MutableDirectBuffer begin(int maxLength) {
+        sends.close(filling);
+        return filling.begin(maxLength);
+    }
+
+    private void closeBatch() {
+        lock.lock();
+        try {
+            sends.close(filling);
         } finally {
             lock.unlock();
         }
@@ -229,36 +250,40 @@ public final class FrameWriter {
     }
 
     /**
-     * Writes a message.
+     * Writes a batch of one message, and leaves it open for more if its frame does not leave at once.
      *
      * @param isAwaited whether the caller awaits the response next; if so it is written immediately, on this thread if
      *     possible
-     * @return the length that the broker charges to the session's credit
+     * @return the length that the broker charges to the session's credit for that message
      */
-    public int send(
-            int session,
-            boolean isTransacted,
-            long sequence,
-            EncodedMessageSlice message,
-            boolean isAwaited,
-            SessionLock held) {
+    public int send(int session, SendBatch batch, boolean isAwaited, SessionLock held) {
+        EncodedMessageSlice message = batch.first();
         int checksum = MessageChecksum.of(message.array(), message.offset(), message.length());
-        EncodedMessageSlice written = message;
         lock.lock();
         try {
-            if (link != null) {
-                written = fitToLink(message);
-                if (written != message) {
-                    checksum = MessageChecksum.of(written.array(), written.offset(), written.length());
-                }
-                sends.encode(filling, session, isTransacted, sequence, written, checksum);
-                // Transacted sends need not arrive before the commit, whose flush includes them.
-                boolean mayWait = isTransacted && filling.length() < GATHERED_LENGTH;
-                // Asynchronously confirmed sends are batched, so that they share an fsync.
-                boolean isAtOnce = isAwaited || sequence == 0 && isQuiet();
-                if (!mayWait && !(isAtOnce && flushHere())) {
-                    scheduleFlush(held);
-                }
+            if (link == null) {
+                return message.length();
+            }
+            sends.close(filling);
+            EncodedMessageSlice written = fitToLink(message);
+            if (written != message) {
+                checksum = MessageChecksum.of(written.array(), written.offset(), written.length());
+            }
+            int frameLength = SendFrameEncoder.OVERHEAD + written.length();
+            long gatherRoom = GATHERED_LENGTH - filling.length() - frameLength;
+            // Transacted sends need not arrive before the commit, whose flush includes them.
+            boolean mayWait = batch.isTransacted() && gatherRoom > 0;
+            // Asynchronously confirmed sends are batched, so that they share an fsync.
+            boolean isAtOnce = mayFlushHere() && (isAwaited || batch.firstSequence() == 0 && isQuiet());
+            int room = (int) Math.min(MessageBatch.MAX_LENGTH - frameLength, mayWait ? gatherRoom : Long.MAX_VALUE);
+            boolean mayGrow = acceptsBatches && written == message && !isAtOnce;
+            if (mayGrow && batch.open(room, messageLimit, acceptsCompression, closeBatch)) {
+                sends.hold(session, batch, checksum);
+            } else {
+                sends.encode(filling, session, batch, written, checksum);
+            }
+            if (!mayWait && !(isAtOnce && flushHere())) {
+                scheduleFlush(held);
             }
             return written.length();
         } finally {
@@ -281,7 +306,7 @@ public final class FrameWriter {
         lock.lock();
         try {
             if (link != null) {
-                MutableDirectBuffer buffer = filling.begin(EXPIRED_LENGTH);
+                MutableDirectBuffer buffer = begin(EXPIRED_LENGTH);
                 expired.wrapAndApplyHeader(buffer, filling.offset(), header)
                         .consumer(consumer)
                         .deliveryId(deliveryId);
@@ -298,7 +323,7 @@ public final class FrameWriter {
         lock.lock();
         try {
             if (link != null) {
-                MutableDirectBuffer buffer = filling.begin(CREDIT_LENGTH);
+                MutableDirectBuffer buffer = begin(CREDIT_LENGTH);
                 credit.wrapAndApplyHeader(buffer, filling.offset(), header)
                         .consumer(consumer)
                         .messages(messages)
@@ -319,11 +344,15 @@ public final class FrameWriter {
 
     /** Writes on this thread to avoid waking the event loop, unless that has frames which must go first. */
     private boolean flushHere() {
-        if (isFlushScheduled || isFlushing || !filling.tryWriteDirectly(link)) {
+        if (!mayFlushHere() || !filling.tryWriteDirectly(link)) {
             return false;
         }
         lastFlushNs = loop.nowNs();
         return true;
+    }
+
+    private boolean mayFlushHere() {
+        return !isFlushScheduled && !isFlushing;
     }
 
     private void scheduleFlush() {
@@ -363,6 +392,7 @@ public final class FrameWriter {
         lock.lock();
         try {
             isFlushScheduled = false;
+            sends.close(filling);
             isFlushing = true;
             isFlushingLargeFrame = filling.hasLargeFrame();
             OutgoingFrameBuffer filled = filling;

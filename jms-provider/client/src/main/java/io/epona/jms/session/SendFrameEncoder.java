@@ -1,97 +1,93 @@
 package io.epona.jms.session;
 
-import io.epona.buffer.NioBuffer;
-import io.epona.protocol.MessageBatch;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.transport.OutgoingFrameBuffer;
-import io.epona.protocol.wire.MessageDecoder;
 import io.epona.protocol.wire.MessageHeaderEncoder;
 import io.epona.protocol.wire.SendBatchEncoder;
 import io.epona.protocol.wire.SendEncoder;
-import java.util.Arrays;
 import org.agrona.MutableDirectBuffer;
 
-/**
- * Encodes sends. While a send's frame is the last in the buffer, the session's next sends to the same destination join
- * it as a {@link MessageBatch}. No send waits for that: a batch is whatever accumulates until the next flush.
- * Guarded by the lock of the {@link FrameWriter}.
- */
+/** Encodes the frames of {@link SendBatch}es, and holds the one that is open. Guarded by the lock of the {@link FrameWriter}. */
 final class SendFrameEncoder {
-    private static final int OVERHEAD =
+    /** The bytes of a frame before its first message, without the length prefix. */
+    static final int OVERHEAD =
             MessageHeaderEncoder.ENCODED_LENGTH + SendEncoder.BLOCK_LENGTH + SendEncoder.messageHeaderLength();
-
-    /** The offset of the destination name's length in an encoded message. */
-    private static final int NAME_AT = Protocol.HEADER_LENGTH + MessageDecoder.BLOCK_LENGTH;
 
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final SendEncoder send = new SendEncoder();
-    private final NioBuffer view = new NioBuffer();
-    private boolean mayBatch;
 
-    /** The buffer that holds the last send; null if there was none, or batches are not supported. */
-    private OutgoingFrameBuffer buffer;
+    /** Null if no batch is open. */
+    private SendBatch open;
 
-    private long frame;
-    private int session;
-    private boolean isTransacted;
-    private long nextSequence;
+    private int openSession;
+    private int openChecksum;
+    /** Where its messages end; negative while it may still grow. */
+    private int openEnd;
 
-    /** The last send's destination name as encoded, with its length. */
-    private final NioBuffer name = NioBuffer.growable(64);
-
-    private int nameLength;
-
-    /** Starts over for a link with this protocol version. */
-    void reset(int protocolVersion) {
-        mayBatch = protocolVersion >= Protocol.BATCH_VERSION;
-        buffer = null;
+    /**
+     * Holds an open batch until {@link #close}.
+     *
+     * @param checksum that of the first message
+     */
+    void hold(int session, SendBatch batch, int checksum) {
+        assert open == null;
+        open = batch;
+        openSession = session;
+        openChecksum = checksum;
+        openEnd = -1;
     }
 
-    /** Lets go of the last message's array, which may be large. */
-    void clear() {
-        view.wrap(new byte[0]);
+    /** Closes and encodes the open batch, if there is one. */
+    void close(OutgoingFrameBuffer to) {
+        SendBatch batch = open;
+        if (batch != null) {
+            EncodedMessageSlice first = batch.first();
+            // If the allocation fails, the next call finds the batch again, and no message is lost.
+            openEnd = openEnd < 0 ? batch.takeEnd() : openEnd;
+            int appendedLength = openEnd - first.offset() - first.length();
+            encode(to, openSession, batch, first, openChecksum, appendedLength);
+            open = null;
+            batch.onCopied();
+        }
     }
 
-    /** @param sequence 0 for a send that is not confirmed */
-    void encode(
+    /** Drops the open batch, if there is one. */
+    void discard() {
+        if (open != null) {
+            open.takeEnd();
+            open.onCopied();
+            open = null;
+        }
+    }
+
+    /**
+     * Encodes a batch that was never open.
+     *
+     * @param message its only message, as the link accepts it
+     */
+    void encode(OutgoingFrameBuffer to, int session, SendBatch batch, EncodedMessageSlice message, int checksum) {
+        assert open == null;
+        encode(to, session, batch, message, checksum, 0);
+    }
+
+    private void encode(
             OutgoingFrameBuffer to,
-            int newSession,
-            boolean isInTransaction,
-            long sequence,
-            EncodedMessageSlice message,
-            int checksum) {
-        view.wrap(message.array(), message.offset(), message.length());
-        boolean isAppended = to == buffer
-                && newSession == session
-                && isInTransaction == isTransacted
-                && sequence == nextSequence
-                && hasSameDestination(message)
-                && to.appendToBatch(frame, SendBatchEncoder.TEMPLATE_ID, checksum, view, 0, message.length());
-        nextSequence = sequence == 0 ? 0 : sequence + 1;
-        if (isAppended) {
-            return;
-        }
-        MutableDirectBuffer out = to.begin(OVERHEAD + message.length());
+            int session,
+            SendBatch batch,
+            EncodedMessageSlice first,
+            int checksum,
+            int appendedLength) {
+        MutableDirectBuffer out = to.begin(OVERHEAD + first.length() + appendedLength);
         send.wrapAndApplyHeader(out, to.offset(), header)
-                .session(newSession)
-                .transacted((short) (isInTransaction ? 1 : 0))
-                .sequence(sequence)
+                .session(session)
+                .transacted((short) (batch.isTransacted() ? 1 : 0))
+                .sequence(batch.firstSequence())
                 .checksum(checksum)
-                .putMessage(message.array(), message.offset(), message.length());
-        to.end(Protocol.HEADER_LENGTH + send.encodedLength());
-        if (mayBatch) {
-            buffer = to;
-            frame = to.lastFrame();
-            session = newSession;
-            isTransacted = isInTransaction;
-            nameLength = Short.BYTES + Short.toUnsignedInt(view.getShort(NAME_AT));
-            name.putBytes(0, view, NAME_AT, nameLength);
+                .putMessage(first.array(), first.offset(), first.length());
+        if (appendedLength > 0) {
+            header.templateId(SendBatchEncoder.TEMPLATE_ID);
+            out.putBytes(send.limit(), first.array(), first.offset() + first.length(), appendedLength);
         }
-    }
-
-    private boolean hasSameDestination(EncodedMessageSlice message) {
-        int start = message.offset() + NAME_AT;
-        return NAME_AT + nameLength <= message.length()
-                && Arrays.equals(message.array(), start, start + nameLength, name.byteArray(), 0, nameLength);
+        to.end(Protocol.HEADER_LENGTH + send.encodedLength() + appendedLength);
     }
 }

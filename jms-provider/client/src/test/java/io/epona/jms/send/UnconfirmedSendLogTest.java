@@ -110,7 +110,8 @@ class UnconfirmedSendLogTest {
         log.addTransacted(bytes("12345"));
         log.addTransacted(bytes("67890"));
         assertTrue(log.isTransactionKept());
-        assertEquals(3, log.addTransacted(bytes("1")));
+        assertFalse(log.canKeep(bytes("1")));
+        log.addUnkept(bytes("1"));
 
         assertFalse(log.isTransactionKept());
         assertEquals(List.of(), unsettled());
@@ -138,13 +139,13 @@ class UnconfirmedSendLogTest {
     void shouldKeepTheBytesWhileTheyAreNeeded() {
         String text = "x".repeat(20_000);
         for (int i = 0; i < 100; i++) {
-            UnconfirmedSendOrCommit.Message sent = log.addSend(bytes(i + text));
+            UnconfirmedSendOrCommit.Sends sent = log.addSend(bytes(i + text));
             log.addSend(bytes("z".repeat(70_000)));
-            EncodedMessageSlice kept = sent.copy().bytes();
+            EncodedMessageSlice kept = sent.batch().first();
             String copy = new String(kept.array(), kept.offset(), kept.length(), StandardCharsets.UTF_8);
             assertEquals(i + text, copy);
             if (i % 7 == 0) {
-                log.confirmTo(sent.sequence());
+                log.confirmTo(sent.settledBy());
             }
         }
     }
