@@ -48,6 +48,13 @@ public interface Journal extends JournalSegment.SegmentReferences, AutoCloseable
     long commit(boolean endsGroup);
 
     /**
+     * Makes the record that was committed last the end of its group, for a caller that did not know that at the time.
+     *
+     * @throws IllegalStateException if no group is open, or a record is claimed
+     */
+    void endGroup();
+
+    /**
      * Passes the complete groups appended so far to the writer, which makes them durable at this level or higher as
      * soon as the disk is free. Called once at the end of a duty cycle. Never blocks.
      */

@@ -142,15 +142,21 @@ final class JournalRecordAppender {
             throw new IllegalStateException("no record is claimed: position=" + appendPosition);
         }
         long position = appendPosition;
-        if (endsGroup) {
-            JournalRecordFormat.putEndsGroup(buffer.view(), claimOffset - JournalRecordFormat.HEADER_LENGTH);
-        }
         append(claimedLength);
         claimedLength = 0;
         if (endsGroup) {
-            completePosition = appendPosition;
+            endGroup();
         }
         return position;
+    }
+
+    /** The last record may still change: the writer gets only complete groups, and computes their checksums. */
+    void endGroup() {
+        if (isClaimed() || !isGroupOpen()) {
+            throw new IllegalStateException("no group can be ended: position=" + appendPosition);
+        }
+        JournalRecordFormat.putEndsGroup(buffer.view(), claimOffset - JournalRecordFormat.HEADER_LENGTH);
+        completePosition = appendPosition;
     }
 
     boolean isClaimed() {

@@ -169,6 +169,11 @@ public final class SegmentJournal implements Journal {
     }
 
     @Override
+    public void endGroup() {
+        appender.endGroup();
+    }
+
+    @Override
     public void flush(DurabilityLevel level) {
         releaseReads();
         long position = appender.completePosition();

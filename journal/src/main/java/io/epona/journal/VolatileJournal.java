@@ -60,9 +60,17 @@ public final class VolatileJournal implements Journal {
         appendPosition += claimedLength;
         claimedLength = 0;
         if (endsGroup) {
-            completePosition = appendPosition;
+            endGroup();
         }
         return position;
+    }
+
+    @Override
+    public void endGroup() {
+        if (claimedLength != 0 || completePosition == appendPosition) {
+            throw new IllegalStateException("no group can be ended: position=" + appendPosition);
+        }
+        completePosition = appendPosition;
     }
 
     /** Ignores the level: there is no disk. */

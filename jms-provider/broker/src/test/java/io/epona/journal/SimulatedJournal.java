@@ -54,7 +54,11 @@ public final class SimulatedJournal implements Journal {
         segments.put(appendPosition, 0L);
     }
 
-    private record Stored(NioBuffer buffer, int length, boolean endsGroup) {}
+    private record Stored(NioBuffer buffer, int length) {
+        boolean endsGroup() {
+            return JournalRecordFormat.endsGroup(buffer, 0);
+        }
+    }
 
     /** What is on the disk after a crash: some groups that were not yet synced may have arrived, in order. */
     public SimulatedJournal afterCrash() {
@@ -133,9 +137,6 @@ public final class SimulatedJournal implements Journal {
 
     @Override
     public long commit(boolean endsGroup) {
-        if (endsGroup) {
-            JournalRecordFormat.putEndsGroup(claimed, 0);
-        }
         byte[] bytes = new byte[claimedLength];
         claimed.getBytes(0, bytes);
         NioBuffer buffer = new NioBuffer();
@@ -144,13 +145,22 @@ public final class SimulatedJournal implements Journal {
             segments.put(appendPosition, 0L);
         }
         long position = appendPosition;
-        records.put(position, new Stored(buffer, claimedLength, endsGroup));
+        records.put(position, new Stored(buffer, claimedLength));
         appendPosition += claimedLength;
         claimedLength = -1;
         if (endsGroup) {
-            completePosition = appendPosition;
+            endGroup();
         }
         return position;
+    }
+
+    @Override
+    public void endGroup() {
+        if (claimedLength >= 0 || completePosition == appendPosition) {
+            throw new IllegalStateException("no group can be ended: position=" + appendPosition);
+        }
+        JournalRecordFormat.putEndsGroup(records.lastEntry().getValue().buffer(), 0);
+        completePosition = appendPosition;
     }
 
     @Override

@@ -22,6 +22,7 @@ import io.epona.broker.session.ConnectionAuthorizer;
 import io.epona.broker.storage.archive.MessageHistoryMetadata;
 import io.epona.broker.storage.effect.EncodedMessageCopier;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
+import io.epona.broker.storage.effect.RecordGroup;
 import io.epona.broker.storage.effect.RequeueRecordEncoder;
 import io.epona.broker.storage.effect.RequeuedMessages;
 import io.epona.broker.storage.reserve.ReservePause;
@@ -160,10 +161,7 @@ public final class BulkMessageOperations {
             request.check(
                     () -> find(iterator, selector, limit, bulkRequest.target() != null, bulkRequest.isOfDelayed()));
             if (bulkRequest.isOfDelayed()) {
-                amendHistory(queue, bulkRequest.dueMs() < 0 ? MessageHistoryMetadata.CANCELLED : bulkRequest.dueMs());
-            }
-            if (bulkRequest.isOfDelayed() && bulkRequest.dueMs() >= 0) {
-                reschedule(queue, bulkRequest.dueMs());
+                changeDelayed(queue, bulkRequest.dueMs());
             } else if (bulkRequest.target() == null) {
                 remove(queue);
             } else {
@@ -246,7 +244,19 @@ public final class BulkMessageOperations {
         return !isInFlight;
     }
 
-    /** Writes to the same group of records as the reschedule or removal. */
+    /** @param dueMs negative to cancel the messages */
+    private void changeDelayed(MessageQueue queue, long dueMs) {
+        try (RecordGroup group = state.effects().openGroup()) {
+            amendHistory(queue, dueMs < 0 ? MessageHistoryMetadata.CANCELLED : dueMs);
+            if (dueMs < 0) {
+                remove(queue);
+            } else {
+                reschedule(queue, dueMs);
+            }
+            group.end();
+        }
+    }
+
     private void amendHistory(MessageQueue queue, long dueMs) {
         LongArrayList numbers = new LongArrayList();
         for (int i = 0; i < foundChunks.size(); i++) {
@@ -284,9 +294,7 @@ public final class BulkMessageOperations {
             deliveries.statistics().trace().onLeft(queue, chunk.number(index), "removed");
             deliveries.remove(queue, chunk, index, removed);
         }
-        if (!removed.isEmpty()) {
-            state.effects().messagesRemoved(queue.number(), removed, true);
-        }
+        state.effects().messagesRemoved(queue.number(), removed);
     }
 
     /**
@@ -305,19 +313,19 @@ public final class BulkMessageOperations {
         for (int i = 0; i < foundChunks.size(); i++) {
             QueueEntryChunk chunk = foundChunks.get(i);
             int index = foundIndexes.getInt(i);
-            boolean wasInJournal = chunk.position(index) >= 0;
             StoredMessage original = deliveries.reader().intact(chunk, index);
             if (original == null) {
                 // The message was damaged after it was collected, and is left to the quarantine.
                 continue;
             }
             StoredMessage moved = copier.toQueue(original, targetName, chunk.dueMs(index));
-            state.router().publish(destination, moved, null, null, !wasInJournal);
-            removed.clear();
-            deliveries.statistics().trace().onLeft(queue, chunk.number(index), "moved");
-            deliveries.remove(queue, chunk, index, removed);
-            if (!removed.isEmpty()) {
-                state.effects().messagesRemoved(queue.number(), removed, true);
+            try (RecordGroup group = state.effects().openGroup()) {
+                state.router().publish(destination, moved, null, null);
+                removed.clear();
+                deliveries.statistics().trace().onLeft(queue, chunk.number(index), "moved");
+                deliveries.remove(queue, chunk, index, removed);
+                state.effects().messagesRemoved(queue.number(), removed);
+                group.end();
             }
         }
     }

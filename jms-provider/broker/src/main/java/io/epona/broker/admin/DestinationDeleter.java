@@ -7,6 +7,7 @@ import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.session.ConnectionRegistry;
+import io.epona.broker.storage.effect.RecordGroup;
 import io.epona.protocol.ErrorCode;
 import java.util.List;
 
@@ -43,10 +44,13 @@ public final class DestinationDeleter {
      */
     long remove(MessageQueue queue, boolean mayHaveHistory) {
         long count = empty(queue);
-        if (mayHaveHistory) {
-            state.history().onDeleted(true, queue.name(), state.router().takeNumber());
+        try (RecordGroup group = state.effects().openGroup()) {
+            if (mayHaveHistory) {
+                state.history().onDeleted(true, queue.name(), state.router().takeNumber());
+            }
+            state.destinations().deleteQueue(queue);
+            group.end();
         }
-        state.destinations().deleteQueue(queue);
         state.history().gaps().onDeleted(true, queue.name());
         return count;
     }
@@ -127,10 +131,13 @@ public final class DestinationDeleter {
      * @param mayHaveHistory false if the journal has none of its messages
      */
     void remove(Topic topic, boolean mayHaveHistory) {
-        if (mayHaveHistory) {
-            state.history().onDeleted(false, topic.name(), state.router().takeNumber());
+        try (RecordGroup group = state.effects().openGroup()) {
+            if (mayHaveHistory) {
+                state.history().onDeleted(false, topic.name(), state.router().takeNumber());
+            }
+            state.destinations().deleteTopic(topic);
+            group.end();
         }
-        state.destinations().deleteTopic(topic);
         state.history().gaps().onDeleted(false, topic.name());
         deliveries.statistics().forgetTopic(topic.name());
     }

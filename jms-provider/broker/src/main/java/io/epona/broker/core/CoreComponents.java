@@ -144,7 +144,7 @@ final class CoreComponents {
         MessageRemover removal = new MessageRemover(effects, state.references(), state.memory());
         DeliveryStatistics statistics = new DeliveryStatistics(new DeliveryTrace(journal, clock, policies));
         DeadLetterMover deadLetters = new DeadLetterMover(
-                journal, state.destinations(), state.router(), removal, throttle, statistics, reader);
+                journal, effects, state.destinations(), state.router(), removal, throttle, statistics, reader);
         ExpiredMessageHandler expiry = new ExpiredMessageHandler(deadLetters, removal, effects);
         RedeliveryHandler redelivery = new RedeliveryHandler(deadLetters, expiry, removal, effects, clock);
         this.deliveries = new DeliveryScheduler(

@@ -94,6 +94,7 @@ final class DutyCycle {
     }
 
     void run() {
+        effects.requireNoGroup();
         numbers.endCycle();
         ages.sample(numbers.last(), nanoTime);
         if (pause.isPaused()) {
@@ -212,6 +213,7 @@ final class DutyCycle {
     }
 
     private DurabilityLevel beginFlush() {
+        effects.requireNoGroup();
         isDeferring = false;
         flushedPosition = journal.appendPosition();
         return effects.takeRequiredLevel();

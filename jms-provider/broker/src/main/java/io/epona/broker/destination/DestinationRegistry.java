@@ -16,6 +16,7 @@ import io.epona.broker.settings.NamePattern;
 import io.epona.broker.storage.effect.DestinationOrigin;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournaledState;
+import io.epona.broker.storage.effect.RecordGroup;
 import io.epona.broker.storage.producer.DuplicateIdStore;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.shard.ShardMap;
@@ -317,6 +318,19 @@ public final class DestinationRegistry {
             throws RequestRejectedException {
         DestinationNameValidator.check(key.name());
         topics.checkRoom(definition.topic());
+        return addSubscription(key, definition);
+    }
+
+    /** Atomically replaces a subscription with an empty one. No limit applies, since their number stays the same. */
+    public void recreateSubscription(DurableSubscription subscription) {
+        try (RecordGroup group = effects.openGroup()) {
+            deleteSubscription(subscription);
+            addSubscription(subscription.key(), subscription.definition());
+            group.end();
+        }
+    }
+
+    private DurableSubscription addSubscription(SubscriptionKey key, SubscriptionDefinition definition) {
         DurableSubscription subscription = restoreSubscription(lastNumber + 1, key, definition, 0);
         records.record(subscription, effects);
         return subscription;

@@ -128,6 +128,12 @@ final class ReplicatingLeaderJournal implements Journal {
         return journal.commit(endsGroup);
     }
 
+    @Override
+    public void endGroup() {
+        journal.endGroup();
+        batch.endGroup();
+    }
+
     /** Proposes the appended records. The level is ignored: a cluster has only one. */
     @Override
     public void flush(DurabilityLevel level) {

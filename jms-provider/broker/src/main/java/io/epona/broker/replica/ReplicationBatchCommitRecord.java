@@ -36,7 +36,7 @@ final class ReplicationBatchCommitRecord {
                 .clusterId(lastCommitted.clusterId())
                 .hash(lastCommitted.hash());
         headerEncoder.version(version);
-        return sink.commit(true);
+        return sink.commit();
     }
 
     LastCommittedJournalBatch read(DirectBuffer buffer, int offset) {

@@ -34,19 +34,31 @@ final class ReplicationBatchEncoder {
     /** The length up to the end of the last complete group. */
     private int completeLength;
 
+    /** The offset of the last record's prefix. */
+    private int lastOffset;
+
     /** @param buffer must keep the body until {@link #take}, as the journal does until a record is durable */
     void add(int type, int version, boolean endsGroup, DirectBuffer buffer, int offset, int bodyLength) {
         int copiedLength = bodyLength > MAX_COPIED_LENGTH ? 0 : bodyLength;
         records.checkLimit(length + PREFIX_LENGTH + copiedLength);
-        putPrefix(records, length, endsGroup ? type | ENDS_GROUP : type, version, bodyLength);
+        lastOffset = length;
+        putPrefix(records, length, type, version, bodyLength);
         records.putBytes(length + PREFIX_LENGTH, buffer, offset, copiedLength);
         length += PREFIX_LENGTH + copiedLength;
         if (copiedLength < bodyLength) {
             longBodies.add(new LongBody(length, buffer, offset, bodyLength));
         }
         if (endsGroup) {
-            completeLength = length;
+            endGroup();
         }
+    }
+
+    /** Makes the last record the end of the open group. */
+    void endGroup() {
+        assert isGroupOpen();
+        int typeOffset = lastOffset + TYPE_OFFSET;
+        records.putShort(typeOffset, (short) (records.getShort(typeOffset, ORDER) | ENDS_GROUP), ORDER);
+        completeLength = length;
     }
 
     /** Whether the last group is incomplete. */

@@ -134,7 +134,7 @@ public final class ConsumedQueueRecorder {
      * be called within a group of records.
      */
     public void recordDetachments() {
-        assert !effects.isGroupOpen();
+        effects.requireNoGroup();
         if (leftQueues.isEmpty()) {
             return;
         }

@@ -7,6 +7,7 @@ import io.epona.broker.destination.flow.ProducerThrottle;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.storage.effect.JournalEffectWriter;
+import io.epona.broker.storage.effect.RecordGroup;
 import io.epona.broker.transaction.DeliveryIdRange;
 import io.epona.broker.transaction.TransactionSendBuffer;
 import io.epona.protocol.ErrorCode;
@@ -105,14 +106,18 @@ public final class LocalTransactionCommitter {
     private void apply(long sequence, Iterable<DeliveryIdRange> ranges) {
         confirmer.recordDeferredRejections();
         long before = effects.lastPosition();
-        transaction.publish(sender);
-        for (DeliveryIdRange range : ranges) {
-            deliveries.removeInTransaction(range);
-        }
-        // Without a record, a restarted broker would take the replay of a commit for a new one, and deliver it again.
-        if (effects.lastPosition() != before || transaction.hasPublishedUnjournaled()) {
-            effects.transactionCommitted(confirmer.producerId(), sequence);
-            transaction.onCommitRecorded();
+        transaction.resolveTargets(sender);
+        try (RecordGroup group = effects.openGroup()) {
+            transaction.publish(sender);
+            for (DeliveryIdRange range : ranges) {
+                deliveries.removeInTransaction(range);
+            }
+            // Without a record, a restarted broker would take the replay of a commit for a new one, and deliver it again.
+            if (!group.isEmpty() || transaction.hasPublishedUnjournaled()) {
+                effects.transactionCommitted(confirmer.producerId(), sequence);
+                transaction.onCommitRecorded();
+            }
+            group.end();
         }
         confirmer.advance(sequence, before);
         confirmer.confirm(effects.confirmablePosition(), sequence, 0);

@@ -325,9 +325,9 @@ public final class SendPipeline {
             if (targets != destination.alone()) {
                 areStored = router.publishRouted(destination, targets, messages.get(from), sender, origin, isResent);
             } else if (to - from == 1) {
-                areStored = router.publishSent(destination, messages.get(from), sender, origin, isResent, true);
+                areStored = router.publishSent(destination, messages.get(from), sender, origin, isResent);
             } else {
-                areStored = router.publishAll(destination, messages, from, to, sender, origin, true);
+                areStored = router.publishAll(destination, messages, from, to, sender, origin);
             }
             backpressure.onAccepted(
                     credit, targets.size() == 1 ? router.lastQueues(targets.get(0)) : queuesOf(targets), length);

@@ -4,6 +4,7 @@ import io.epona.broker.destination.delivery.MessageRemover;
 import io.epona.broker.destination.delivery.RedeliveryHandler.RequeueReason;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.storage.effect.JournalEffectWriter;
+import io.epona.broker.storage.effect.RecordGroup;
 import io.epona.broker.storage.effect.WriteDurabilityScope;
 import io.epona.broker.transaction.DeliveryIdRange;
 import io.epona.broker.transaction.XaBranchWork;
@@ -69,20 +70,21 @@ public final class SessionAcknowledger implements LocalTransactionCommitter.Unac
         remove(range, false);
     }
 
-    /** @param endsGroup false within a transaction, whose commit record ends the group of effects */
-    private void remove(DeliveryIdRange range, boolean endsGroup) {
+    /** @param isAlone whether the range is acknowledged by itself, and not by the commit of a transaction */
+    private void remove(DeliveryIdRange range, boolean isAlone) {
         BrokerConsumer consumer = consumers.get(range.consumer());
         if (consumer == null) {
             return;
         }
         MessageQueue queue = consumer.queue();
         removed.clear();
-        consumer.takeInFlight(
-                range.from(), range.to(), (chunk, index) -> removal.removeInGroup(queue, chunk, index, removed));
-        consumer.onAcknowledged(range, endsGroup ? range.to() - range.from() + 1 : 0);
-        if (!removed.isEmpty()) {
-            effects.messagesRemoved(queue.number(), removed, endsGroup);
+        try (RecordGroup group = effects.openGroup()) {
+            consumer.takeInFlight(
+                    range.from(), range.to(), (chunk, index) -> removal.removeInGroup(queue, chunk, index, removed));
+            effects.messagesRemoved(queue.number(), removed);
+            group.end();
         }
+        consumer.onAcknowledged(range, isAlone ? range.to() - range.from() + 1 : 0);
         connectionConsumers.removeIfSettled(consumer);
     }
 

@@ -51,6 +51,8 @@ public final class TransactionSendBuffer {
     private SendDestination lastSource;
     /** Holds all sends once they are spilled to the journal; null until then. */
     private LargeTransaction large;
+    /** Commits {@link #large}; set from {@link #resolveTargets} until {@link #publish}. */
+    private Runnable largeCommit;
 
     private long length;
     /** The heap needed for the queue entries beyond the first of each message. */
@@ -266,12 +268,18 @@ public final class TransactionSendBuffer {
         return large == null ? null : large.deletedTarget();
     }
 
-    /** Publishes the sends, within a record group that the caller ends. */
+    /** Precedes the record group of {@link #publish}, because it may create destinations. */
+    public void resolveTargets(SendingConnectionIdentity sender) {
+        largeCommit = large == null ? null : largeCommitter.prepare(large, sender);
+    }
+
+    /** Publishes the sends, within the caller's record group. */
     public void publish(SendingConnectionIdentity sender) {
         firstNumber = router.lastNumber() + 1;
         router.publishTransacted(targets, new StoredSends(), index -> sender);
         if (large != null) {
-            largeCommitter.prepare(large, sender).run();
+            largeCommit.run();
+            largeCommit = null;
             large = null;
         }
     }
@@ -281,7 +289,7 @@ public final class TransactionSendBuffer {
         return router.hasUnjournaledFrom(firstNumber);
     }
 
-    /** Called when the commit record has ended the group of {@link #publish}. */
+    /** Called when the commit record has followed the records of {@link #publish}. */
     public void onCommitRecorded() {
         router.withholdUnjournaled(firstNumber, targets);
     }

@@ -201,7 +201,7 @@ public final class XaBranchWork {
     }
 
     /**
-     * Publishes the in-memory sends, within a record group that the caller ends.
+     * Publishes the in-memory sends, within the caller's record group.
      *
      * @param targets that of each send
      */

@@ -10,6 +10,7 @@ import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.settings.DestinationProperties;
 import io.epona.broker.storage.effect.CronScheduleRecordEncoder;
 import io.epona.broker.storage.effect.JournalEffectWriter;
+import io.epona.broker.storage.effect.RecordGroup;
 import io.epona.tools.transfer.BrokerDefinitions;
 import io.epona.tools.transfer.DefinitionsPlan;
 import io.epona.tools.transfer.DestinationDefinition;
@@ -101,19 +102,21 @@ final class ImportedDefinitionsWriter {
     void writeSchedules(ExportedBrokerState source, long nowMs) {
         for (ScheduleDefinition schedule : plan(source).changed(ScheduleDefinition.class)) {
             long number = state.router().takeNumber();
-            new CronScheduleRecordEncoder(effects)
-                    .created(
-                            new CronScheduleRecordEncoder.ScheduleFields(
-                                    number,
-                                    schedule.destination().isQueue(),
-                                    schedule.name(),
-                                    schedule.cron(),
-                                    schedule.zone().getId(),
-                                    schedule.destination().name(),
-                                    schedule.properties(),
-                                    schedule.body()),
-                            false);
-            effects.transactionCommitted(number, source.firedUntilMs().getOrDefault(schedule.name(), nowMs));
+            try (RecordGroup group = effects.openGroup()) {
+                new CronScheduleRecordEncoder(effects)
+                        .created(
+                                new CronScheduleRecordEncoder.ScheduleFields(
+                                        number,
+                                        schedule.destination().isQueue(),
+                                        schedule.name(),
+                                        schedule.cron(),
+                                        schedule.zone().getId(),
+                                        schedule.destination().name(),
+                                        schedule.properties(),
+                                        schedule.body()));
+                effects.transactionCommitted(number, source.firedUntilMs().getOrDefault(schedule.name(), nowMs));
+                group.end();
+            }
         }
     }
 

@@ -4,6 +4,7 @@ import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.broker.storage.effect.LargeTransactionRecordEncoder;
+import io.epona.broker.storage.effect.RecordGroup;
 import io.epona.broker.storage.effect.XaBranchRecordEncoder;
 import io.epona.protocol.BranchXid;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
@@ -95,23 +96,26 @@ final class ImportedXaBranchWriter {
     private void write(ExportedXaBranch branch) {
         long number = state.router().takeNumber();
         Sends sent = sends.getOrDefault(branch.xid(), new Sends());
-        sent.inMemory.forEach(message -> records.sent(number, message));
-        if (sent.transaction != 0) {
-            records.pending(number, sent.transaction);
-        }
-        branch.consumed().forEach((reference, sourceNumbers) -> {
-            MessageQueue queue = reference.find(state.destinations());
-            LongArrayList locked = new LongArrayList();
-            sourceNumbers.stream()
-                    .map(lockedNumbers::get)
-                    .filter(Objects::nonNull)
-                    .forEach(locked::add);
-            if (queue != null) {
-                records.acknowledged(number, queue.number(), locked);
+        try (RecordGroup group = state.effects().openGroup()) {
+            sent.inMemory.forEach(message -> records.sent(number, message));
+            if (sent.transaction != 0) {
+                records.pending(number, sent.transaction);
             }
-        });
-        LongArrayList producers = new LongArrayList();
-        branch.producers().forEach(producers::add);
-        records.prepared(number, branch.xid(), branch.origin(), branch.preparedMs(), producers, branch.shards());
+            branch.consumed().forEach((reference, sourceNumbers) -> {
+                MessageQueue queue = reference.find(state.destinations());
+                LongArrayList locked = new LongArrayList();
+                sourceNumbers.stream()
+                        .map(lockedNumbers::get)
+                        .filter(Objects::nonNull)
+                        .forEach(locked::add);
+                if (queue != null) {
+                    records.acknowledged(number, queue.number(), locked);
+                }
+            });
+            LongArrayList producers = new LongArrayList();
+            branch.producers().forEach(producers::add);
+            records.prepared(number, branch.xid(), branch.origin(), branch.preparedMs(), producers, branch.shards());
+            group.end();
+        }
     }
 }

@@ -11,6 +11,7 @@ import io.epona.broker.storage.effect.HistoryRecordEncoder;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournalEffectWriter.ProducerSequence;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
+import io.epona.broker.storage.effect.RecordGroup;
 import io.epona.broker.storage.effect.RequeueRecordEncoder;
 import io.epona.broker.storage.effect.RequeuedMessages;
 import io.epona.broker.storage.effect.ShardMapRecordEncoder;
@@ -257,21 +258,24 @@ public final class OfflineMessageImporter implements AutoCloseable {
     /** Writes one record group, so that a crash cannot separate a message from its delivery counts and due times. */
     private void appendOriginal(ImportedMessage message, StoredMessage stored) {
         long rescheduledMs = message.history().rescheduledMs();
-        if (rescheduledMs != ImportedMessage.AS_SENT && effects.versions().allows(EffectType.HISTORY_RESCHEDULED)) {
-            new HistoryRecordEncoder(effects)
-                    .rescheduled(new long[] {previousNumber}, new long[] {rescheduledMs}, false);
-        }
-        List<Integer> requeued = IntStream.range(0, queues.size())
-                .filter(i -> !message.targets().get(i).isAsSent())
-                .boxed()
-                .toList();
-        effects.messageAdded(previousNumber, NO_ORIGIN, queues, false, stored, requeued.isEmpty());
-        for (int i = 0; i < requeued.size(); i++) {
-            ImportedMessage.Target target = message.targets().get(requeued.get(i));
-            long dueMs = target.dueMs() == ImportedMessage.AS_SENT ? 0 : target.dueMs() == 0 ? PAST_MS : target.dueMs();
-            RequeuedMessages entry = new RequeuedMessages();
-            entry.add(previousNumber, target.deliveryCount(), dueMs);
-            new RequeueRecordEncoder(effects).write(queues.getInt(requeued.get(i)), entry, i == requeued.size() - 1);
+        try (RecordGroup group = effects.openGroup()) {
+            if (rescheduledMs != ImportedMessage.AS_SENT && effects.versions().allows(EffectType.HISTORY_RESCHEDULED)) {
+                new HistoryRecordEncoder(effects)
+                        .rescheduled(new long[] {previousNumber}, new long[] {rescheduledMs});
+            }
+            List<Integer> requeued = IntStream.range(0, queues.size())
+                    .filter(i -> !message.targets().get(i).isAsSent())
+                    .boxed()
+                    .toList();
+            effects.messageAdded(previousNumber, NO_ORIGIN, queues, false, stored);
+            for (int i = 0; i < requeued.size(); i++) {
+                ImportedMessage.Target target = message.targets().get(requeued.get(i));
+                long dueMs = target.dueMs() == ImportedMessage.AS_SENT ? 0 : target.dueMs() == 0 ? PAST_MS : target.dueMs();
+                RequeuedMessages entry = new RequeuedMessages();
+                entry.add(previousNumber, target.deliveryCount(), dueMs);
+                new RequeueRecordEncoder(effects).write(queues.getInt(requeued.get(i)), entry);
+            }
+            group.end();
         }
     }
 

@@ -191,8 +191,7 @@ class OfflineMessageImporterTest {
             new CronScheduleRecordEncoder(effects)
                     .created(
                             new CronScheduleRecordEncoder.ScheduleFields(
-                                    7, true, "report", "0 6 * * *", "UTC", "jobs", properties, "run"),
-                            true);
+                                    7, true, "report", "0 6 * * *", "UTC", "jobs", properties, "run"));
         }
 
         List<JournalEffectDescription> found = new ArrayList<>();

@@ -118,7 +118,7 @@ public final class BacklogIndexUpdater implements BacklogIndex.BacklogMessageSou
             // If the record is lost, the messages are replaced again after the restart. For an in-flight message,
             // however, it also stands in for the acknowledgement, which writes no record of its own.
             effects.require(isInFlightRemoved ? effects.defaultLevel() : Durability.OS)
-                    .run(() -> deliveries.removal().record(index.queue(), removed, true));
+                    .run(() -> deliveries.removal().record(index.queue(), removed));
         }
         return scanned;
     }

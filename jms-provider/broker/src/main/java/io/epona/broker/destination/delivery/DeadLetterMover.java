@@ -10,7 +10,9 @@ import io.epona.broker.runtime.ObjectSizeEstimates;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.settings.DeliveryPolicy;
 import io.epona.broker.storage.effect.EncodedMessageCopier;
+import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
+import io.epona.broker.storage.effect.RecordGroup;
 import io.epona.broker.storage.memory.HeapBudget;
 import io.epona.journal.Journal;
 import io.epona.logging.AsyncLogger;
@@ -31,6 +33,7 @@ public final class DeadLetterMover {
     private static final int MAX_PENDING_BYTES = 1024 * 1024;
 
     private final Journal journal;
+    private final JournalEffectWriter effects;
     private final DestinationPolicyResolver policies;
     private final DeadLetterRoutes routes;
     private final DestinationRegistry destinations;
@@ -50,6 +53,7 @@ public final class DeadLetterMover {
 
     public DeadLetterMover(
             Journal journal,
+            JournalEffectWriter effects,
             DestinationRegistry destinations,
             SentMessageRouter router,
             MessageRemover removal,
@@ -57,6 +61,7 @@ public final class DeadLetterMover {
             DeliveryStatistics statistics,
             QueuedMessageReader reader) {
         this.journal = journal;
+        this.effects = effects;
         this.policies = destinations.policies();
         this.routes = new DeadLetterRoutes(policies);
         this.destinations = destinations;
@@ -187,10 +192,13 @@ public final class DeadLetterMover {
         describe(queue, chunk, index, message, properties);
         StoredMessage copy = copier.toQueue(message, target.name(), properties, chunk.dueMs(index));
         long position = journal.appendPosition();
-        router.store(target, copy, !MessageRemover.isRecorded(queue, chunk, index));
-        removed.clear();
-        removal.remove(queue, chunk, index, removed);
-        removal.record(queue, removed, true);
+        try (RecordGroup group = effects.openGroup()) {
+            router.store(target, copy);
+            removed.clear();
+            removal.remove(queue, chunk, index, removed);
+            removal.record(queue, removed);
+            group.end();
+        }
         if (journal.appendPosition() > position) {
             pendingBytes += journal.appendPosition() - position;
             lastMovePosition = position;

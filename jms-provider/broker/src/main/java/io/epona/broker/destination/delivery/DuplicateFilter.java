@@ -147,8 +147,8 @@ public final class DuplicateFilter {
     }
 
     /** Journals the ids that were added to a destination's window. */
-    public void record(SendDestination destination, boolean endsGroup) {
-        store.record(destination.number(), effects, endsGroup);
+    public void record(SendDestination destination) {
+        store.record(destination.number(), effects);
     }
 
     /** A cryptographic hash, since a collision would drop a message. */

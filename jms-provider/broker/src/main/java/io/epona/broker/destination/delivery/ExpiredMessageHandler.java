@@ -55,7 +55,7 @@ public final class ExpiredMessageHandler implements QueueEntryVisitor {
     /** Ends the batch and journals the removals. */
     void end(MessageQueue queue) {
         if (!dropped.isEmpty()) {
-            effects.require(Durability.OS).run(() -> removal.record(queue, dropped, true));
+            effects.require(Durability.OS).run(() -> removal.record(queue, dropped));
         }
     }
 }

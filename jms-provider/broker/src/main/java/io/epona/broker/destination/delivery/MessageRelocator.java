@@ -197,7 +197,7 @@ public final class MessageRelocator {
     public boolean endRun() {
         boolean isAny = messageBatchRecordBuilder.count() > 0;
         if (isAny) {
-            long copy = effects.messageBatch(runTargets.header(runNumber, 0, 0, true), messageBatchRecordBuilder, true);
+            long copy = effects.messageBatch(runTargets.header(runNumber, 0, 0, true), messageBatchRecordBuilder);
             int from = 0;
             for (int i = 0; i < runEnds.size(); i++) {
                 repoint(runEntries.subList(from, runEnds.getInt(i)), copy);

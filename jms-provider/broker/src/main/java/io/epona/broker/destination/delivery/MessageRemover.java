@@ -41,12 +41,13 @@ public final class MessageRemover {
     }
 
     /**
-     * Like {@link #remove}, for any number of messages that are removed atomically. A long list is journaled early, in a
-     * record group that stays open; the list is then not empty, and the caller journals the rest.
+     * Like {@link #remove}, for any number of messages that are removed atomically. A long list is journaled early, in the
+     * caller's record group; the caller journals the rest.
      */
     public void removeInGroup(MessageQueue queue, QueueEntryChunk chunk, int index, LongArrayList numbers) {
+        effects.requireGroup();
         if (numbers.size() >= BATCH_LIMIT && isRecorded(queue, chunk, index)) {
-            record(queue, numbers, false);
+            record(queue, numbers);
             numbers.clear();
         }
         remove(queue, chunk, index, numbers);
@@ -80,9 +81,9 @@ public final class MessageRemover {
     }
 
     /** Journals the removals, if there are any. */
-    void record(MessageQueue queue, LongArrayList numbers, boolean endsGroup) {
+    void record(MessageQueue queue, LongArrayList numbers) {
         if (!numbers.isEmpty()) {
-            effects.messagesRemoved(queue.number(), numbers, endsGroup);
+            effects.messagesRemoved(queue.number(), numbers);
         }
     }
 

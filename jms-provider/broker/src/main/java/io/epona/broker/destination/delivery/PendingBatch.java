@@ -105,17 +105,17 @@ final class PendingBatch {
     }
 
     /** Stores the messages, and empties the batch. */
-    void store(SendDestination destination, ProducerSequence origin, AppendListener listener, boolean endsGroup) {
+    void store(SendDestination destination, ProducerSequence origin, AppendListener listener) {
         int count = count();
         long first = numbers.take();
         numbers.resumeAfter(first + count - 1);
         if (countBeforeGap > 0) {
             // Journal the gap first. The batch holds the producer's sequence, and compaction relies on that being in
             // the last record of a send.
-            gaps.onNotJournaled(destination.name(), first + countBeforeGap - 1, endsGroup);
+            gaps.onNotJournaled(destination.name(), first + countBeforeGap - 1);
         }
         long position = effects.messageBatch(
-                targets.header(first, origin.producerId(), origin.sequence(), false), record, endsGroup);
+                targets.header(first, origin.producerId(), origin.sequence(), false), record);
         boolean isSelective = destination.isSelective();
         List<MessageQueue> queues = isSelective ? selected : destination.queues();
         for (int i = 0; i < count; i++) {

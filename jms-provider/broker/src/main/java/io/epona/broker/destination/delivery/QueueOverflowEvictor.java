@@ -118,7 +118,7 @@ public final class QueueOverflowEvictor {
         boolean isKnown = !owner.isPending() && owner.queue().awaitedHolders().isEmpty();
         Result result = isKnown && left > 0 ? trim(backlog, clock.time()) : Result.DEFERRED;
         if (!dropped.isEmpty()) {
-            effects.require(Durability.OS).run(() -> deliveries.removal().record(owner.queue(), dropped, true));
+            effects.require(Durability.OS).run(() -> deliveries.removal().record(owner.queue(), dropped));
         }
         backlog.compact();
         backlog.endTrim();

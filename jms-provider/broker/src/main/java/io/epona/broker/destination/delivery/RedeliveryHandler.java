@@ -113,7 +113,7 @@ public final class RedeliveryHandler implements QueueEntryVisitor {
 
     private void endBatch() {
         expiry.end(queue);
-        removal.record(queue, dropped, true);
+        removal.record(queue, dropped);
         encoder.messagesReturned(queue.number(), requeued);
     }
 
@@ -187,7 +187,7 @@ public final class RedeliveryHandler implements QueueEntryVisitor {
         nowMs = clock.time();
         dropped.clear();
         long dueMs = deadLetter(chunk, index, cause, 0);
-        removal.record(queue, dropped, true);
+        removal.record(queue, dropped);
         if (dueMs != 0) {
             queue.delay(chunk, index, dueMs);
         }

@@ -15,6 +15,7 @@ import io.epona.broker.storage.effect.EffectType;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournalEffectWriter.ProducerSequence;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
+import io.epona.broker.storage.effect.RecordGroup;
 import io.epona.broker.storage.memory.InMemoryMessageStore;
 import io.epona.broker.storage.memory.JournalReferenceCounts;
 import io.epona.logging.AsyncLogger;
@@ -227,17 +228,15 @@ public final class SentMessageRouter {
      *
      * @param sender null if the broker itself sends it
      * @param origin the producer sequence that becomes durable with the message, or null
-     * @param endsGroup false within a transaction
      * @return whether the message was journaled as persistent
      */
     public boolean publish(
             SendDestination sendDestination,
             StoredMessage message,
             SendingConnectionIdentity sender,
-            ProducerSequence origin,
-            boolean endsGroup) {
+            ProducerSequence origin) {
         List<MessageQueue> queues = sendDestination.selected(message, sender, selected);
-        return publishTo(sendDestination, queues, message, origin, endsGroup);
+        return publishTo(sendDestination, queues, message, origin);
     }
 
     /**
@@ -252,10 +251,9 @@ public final class SentMessageRouter {
             StoredMessage message,
             SendingConnectionIdentity sender,
             ProducerSequence origin,
-            boolean isResent,
-            boolean endsGroup) {
+            boolean isResent) {
         duplicates.begin();
-        return publishCopy(destination, message, sender, origin, isResent, endsGroup);
+        return publishCopy(destination, message, sender, origin, isResent);
     }
 
     private boolean publishCopy(
@@ -263,8 +261,7 @@ public final class SentMessageRouter {
             StoredMessage message,
             SendingConnectionIdentity sender,
             ProducerSequence origin,
-            boolean isResent,
-            boolean endsGroup) {
+            boolean isResent) {
         if (duplicates.dropsCopy(destination, message)) {
             return false;
         }
@@ -272,7 +269,7 @@ public final class SentMessageRouter {
         if (isResent && !destination.isQueue() && !isRetained(destination) && !hasDurableQueue(queues)) {
             queues = List.of();
         }
-        return publishUnique(destination, queues, message, duplicateIdOf(destination, message), origin, endsGroup);
+        return publishUnique(destination, queues, message, duplicateIdOf(destination, message), origin);
     }
 
     /** @param id the message's duplicate id, or null */
@@ -281,19 +278,21 @@ public final class SentMessageRouter {
             List<MessageQueue> queues,
             StoredMessage message,
             String id,
-            ProducerSequence origin,
-            boolean endsGroup) {
+            ProducerSequence origin) {
         if (id == null || !duplicates.isSupported()) {
-            return publishTo(destination, queues, message, origin, endsGroup);
+            return publishTo(destination, queues, message, origin);
         }
         // The id, the message and the sequence are one group, whose last record has the sequence.
-        boolean isStored =
-                duplicates.add(destination, id, message) && publishTo(destination, queues, message, null, false);
-        duplicates.record(destination, endsGroup && origin == null);
-        if (origin != null) {
-            effects.producerAdvanced(origin.producerId(), origin.sequence(), endsGroup);
+        try (RecordGroup group = effects.openGroup()) {
+            boolean isStored =
+                    duplicates.add(destination, id, message) && publishTo(destination, queues, message, null);
+            duplicates.record(destination);
+            if (origin != null) {
+                effects.producerAdvanced(origin.producerId(), origin.sequence());
+            }
+            group.end();
+            return isStored;
         }
-        return isStored;
     }
 
     /**
@@ -313,15 +312,18 @@ public final class SentMessageRouter {
         long firstNumber = lastNumber() + 1;
         boolean areStored = true;
         duplicates.begin();
-        for (SendDestination target : targets) {
-            StoredMessage copy = routes.copyFor(target, source, message);
-            areStored &= sender == null
-                    ? publish(target, copy, null, null, false)
-                    : publishCopy(target, copy, sender, null, isResent, false);
-        }
-        if (effects.isGroupOpen()) {
-            effects.producerAdvanced(origin.producerId(), origin.sequence(), true);
-            withholdUnjournaled(firstNumber, targets);
+        try (RecordGroup group = effects.openGroup()) {
+            for (SendDestination target : targets) {
+                StoredMessage copy = routes.copyFor(target, source, message);
+                areStored &= sender == null
+                        ? publish(target, copy, null, null)
+                        : publishCopy(target, copy, sender, null, isResent);
+            }
+            if (!group.isEmpty()) {
+                effects.producerAdvanced(origin.producerId(), origin.sequence());
+                withholdUnjournaled(firstNumber, targets);
+            }
+            group.end();
         }
         return areStored;
     }
@@ -334,12 +336,12 @@ public final class SentMessageRouter {
             SendingConnectionIdentity sender) {
         duplicates.begin();
         for (int i = 0; i < targets.size(); i++) {
-            publishCopy(targets.get(i), routes.copyFor(targets.get(i), source, message), sender, null, false, true);
+            publishCopy(targets.get(i), routes.copyFor(targets.get(i), source, message), sender, null, false);
         }
     }
 
     /**
-     * Publishes the in-memory sends of a transaction, within a record group that the caller ends. Consecutive ones with the
+     * Publishes the in-memory sends of a transaction, within the caller's record group. Consecutive ones with the
      * same target and sender form a batch.
      *
      * @param targets that of each message
@@ -349,12 +351,13 @@ public final class SentMessageRouter {
             List<SendDestination> targets,
             List<StoredMessage> messages,
             IntFunction<SendingConnectionIdentity> senders) {
+        effects.requireGroup();
         duplicates.begin();
         int start = 0;
         for (int end = 1; end <= messages.size(); end++) {
             SendingConnectionIdentity sender = senders.apply(start);
             if (end == messages.size() || targets.get(end) != targets.get(start) || senders.apply(end) != sender) {
-                publishAll(targets.get(start), messages, start, end, sender, null, false);
+                publishAll(targets.get(start), messages, start, end, sender, null);
                 start = end;
             }
         }
@@ -369,8 +372,7 @@ public final class SentMessageRouter {
             SendDestination sendDestination,
             List<MessageQueue> queues,
             StoredMessage message,
-            ProducerSequence origin,
-            boolean endsGroup) {
+            ProducerSequence origin) {
         onPublished(sendDestination, 1);
         boolean isRetained = isRetained(sendDestination);
         if (!isRetained
@@ -378,10 +380,10 @@ public final class SentMessageRouter {
                 && sendDestination.number() != 0
                 && isJournalDurable
                 && !hasDurableQueue(queues)) {
-            noteGap(sendDestination, message, origin, endsGroup);
+            noteGap(sendDestination, message, origin);
         }
         return (isRetained || !queues.isEmpty())
-                && store(sendDestination, queues, isRetained, message, origin, endsGroup);
+                && store(sendDestination, queues, isRetained, message, origin);
     }
 
     /**
@@ -389,11 +391,11 @@ public final class SentMessageRouter {
      * assumes that the last record of a send holds its sequence, and compaction may drop earlier records that do. So
      * the gap's record must not be the last.
      */
-    private void noteGap(SendDestination topic, StoredMessage message, ProducerSequence origin, boolean endsGroup) {
+    private void noteGap(SendDestination topic, StoredMessage message, ProducerSequence origin) {
         read(message);
-        boolean isRecorded = encoded.isPersistent() && gaps.onNotJournaled(topic.name(), takeNumber(), endsGroup);
+        boolean isRecorded = encoded.isPersistent() && gaps.onNotJournaled(topic.name(), takeNumber());
         if (isRecorded && origin != null) {
-            effects.producerAdvanced(origin.producerId(), origin.sequence(), endsGroup);
+            effects.producerAdvanced(origin.producerId(), origin.sequence());
         }
     }
 
@@ -438,8 +440,7 @@ public final class SentMessageRouter {
             int from,
             int to,
             SendingConnectionIdentity sender,
-            ProducerSequence origin,
-            boolean endsGroup) {
+            ProducerSequence origin) {
         boolean isBatched =
                 to - from > 1 && isJournalDurable && effects.versions().allows(EffectType.MESSAGE_BATCH);
         boolean isRetained = isRetained(destination);
@@ -456,7 +457,7 @@ public final class SentMessageRouter {
             boolean mayJoin = isBatched && id == null && encoded.isPersistent();
             if (mayJoin && PendingBatch.accepts(message) && (isRetained || hasDurableQueue(queues))) {
                 if (!batch.tryAdd(destination, queues, message, encoded)) {
-                    storeBatch(destination, origin, i - from, endsGroup);
+                    storeBatch(destination, origin, i - from);
                     boolean isAdded = batch.tryAdd(destination, queues, message, encoded);
                     assert isAdded : "an empty batch has no room: length=" + message.length();
                 }
@@ -465,29 +466,29 @@ public final class SentMessageRouter {
                 batch.skip();
                 areStored = false;
             } else {
-                storeBatch(destination, origin, i - from, endsGroup);
+                storeBatch(destination, origin, i - from);
                 ProducerSequence own = origin == null ? null : origin.plus(i - from);
-                areStored &= publishUnique(destination, queues, message, id, own, endsGroup);
+                areStored &= publishUnique(destination, queues, message, id, own);
             }
         }
-        storeBatch(destination, origin, to - from, endsGroup);
+        storeBatch(destination, origin, to - from);
         return areStored;
     }
 
     /** @param endIndex the index, counted from the origin, of the message that follows the batch */
-    private void storeBatch(SendDestination destination, ProducerSequence origin, int endIndex, boolean endsGroup) {
+    private void storeBatch(SendDestination destination, ProducerSequence origin, int endIndex) {
         if (batch.count() > 0) {
             onPublished(destination, batch.count());
             destination.onJournaled();
             // The record's last sequence covers the skipped messages, too.
             ProducerSequence first = origin == null ? NO_ORIGIN : origin.plus(endIndex - batch.count());
-            batch.store(destination, first, appendListener, endsGroup);
+            batch.store(destination, first, appendListener);
         }
     }
 
     /** Like {@link #publish}, for the broker's own message to a queue, regardless of the queue's limits. */
-    void store(MessageQueue queue, StoredMessage message, boolean endsGroup) {
-        store(destinations.sendDestinations().of(queue), List.of(queue), false, message, null, endsGroup);
+    void store(MessageQueue queue, StoredMessage message) {
+        store(destinations.sendDestinations().of(queue), List.of(queue), false, message, null);
     }
 
     /** @param isRetained whether a persistent message is journaled even if no durable queue receives it */
@@ -496,8 +497,7 @@ public final class SentMessageRouter {
             List<MessageQueue> queues,
             boolean isRetained,
             StoredMessage message,
-            ProducerSequence origin,
-            boolean endsGroup) {
+            ProducerSequence origin) {
         read(message);
         boolean isPersistent = isJournalDurable && encoded.isPersistent() && (isRetained || hasDurableQueue(queues));
         if (queues.isEmpty() && !isPersistent) {
@@ -512,7 +512,7 @@ public final class SentMessageRouter {
             bodies.addReference(message, 0, number, isPersistent);
             PendingBatch.listDurable(queues, durableTargets);
             position = effects.messageAdded(
-                    number, origin == null ? NO_ORIGIN : origin, durableTargets, isSpilled, message, endsGroup);
+                    number, origin == null ? NO_ORIGIN : origin, durableTargets, isSpilled, message);
         } else {
             numbers.onUnjournaled();
             long slot = memory.store(message);

@@ -6,6 +6,7 @@ import io.epona.broker.effects.ScheduleDeletedDecoder;
 import io.epona.broker.storage.effect.CronScheduleRecordEncoder;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournaledState;
+import io.epona.broker.storage.effect.RecordGroup;
 import java.nio.charset.StandardCharsets;
 import java.time.ZoneId;
 import java.util.ArrayList;
@@ -47,8 +48,11 @@ public final class CronScheduleRegistry implements JournaledState {
 
     /** Adds a schedule, and journals it with its initial producer sequence. */
     void add(CronSchedule schedule, JournalEffectWriter effects, long sequence) {
-        new CronScheduleRecordEncoder(effects).created(fields(schedule), false);
-        effects.transactionCommitted(schedule.number(), sequence);
+        try (RecordGroup group = effects.openGroup()) {
+            new CronScheduleRecordEncoder(effects).created(fields(schedule));
+            effects.transactionCommitted(schedule.number(), sequence);
+            group.end();
+        }
         put(schedule, effects.lastPosition());
     }
 
@@ -136,7 +140,7 @@ public final class CronScheduleRegistry implements JournaledState {
         byName.values()
                 .forEach(schedule -> statements.add(journalEffectWriter -> {
                     if (byName.get(schedule.name()) == schedule) {
-                        new CronScheduleRecordEncoder(journalEffectWriter).created(fields(schedule), true);
+                        new CronScheduleRecordEncoder(journalEffectWriter).created(fields(schedule));
                     }
                 }));
         return statements;
@@ -151,7 +155,7 @@ public final class CronScheduleRegistry implements JournaledState {
                     return false;
                 }
                 left -= 1 + length(schedule) / LENGTH_AS_ONE;
-                new CronScheduleRecordEncoder(effects).created(fields(schedule), true);
+                new CronScheduleRecordEncoder(effects).created(fields(schedule));
                 recordedAt.put(schedule.name(), effects.lastPosition());
             }
         }

@@ -9,6 +9,7 @@ import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.storage.effect.EncodedMessageCopier;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
+import io.epona.broker.storage.effect.RecordGroup;
 import io.epona.broker.storage.memory.HeapBudget;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalFailedException;
@@ -233,12 +234,15 @@ final class CatchUpSubscription implements ProducerThrottle.Waiter {
             copyAll();
             return;
         }
-        try {
-            effects.joinNext(this::copyAll);
-        } finally {
-            // Journal the progress even if nothing was copied or a corrupt record ended the copying, because the
-            // reader's pin on the log has advanced.
-            progress.record(SubscriptionCatchUpProgress.CAUGHT_UP, queue, history.number());
+        try (RecordGroup group = effects.openGroup()) {
+            try {
+                copyAll();
+            } finally {
+                // Journal the progress even if nothing was copied or a corrupt record ended the copying, because the
+                // reader's pin on the log has advanced.
+                progress.record(SubscriptionCatchUpProgress.CAUGHT_UP, queue, history.number());
+                group.end();
+            }
         }
     }
 

@@ -18,6 +18,7 @@ import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.storage.archive.MessageHistoryMetadata;
 import io.epona.broker.storage.effect.JournalEffectWriter;
+import io.epona.broker.storage.effect.RecordGroup;
 import io.epona.broker.storage.index.IndexedJournal;
 import io.epona.broker.storage.producer.DuplicateSendDetector;
 import io.epona.protocol.ErrorCode;
@@ -180,19 +181,20 @@ public final class SubscriptionCatchUpCoordinator {
             return destinations.createSubscription(key, definition).queue();
         }
         // One record group: after a crash the subscription exists with its start position, or not at all.
-        MessageQueue[] created = new MessageQueue[1];
-        effects.joinNext(() ->
-                created[0] = destinations.createSubscription(key, definition).queue());
-        progress.record(SubscriptionCatchUpProgress.CAUGHT_UP, created[0], history.number());
-        startCatchUp(created[0], definition, history);
-        return created[0];
+        MessageQueue queue;
+        try (RecordGroup group = effects.openGroup()) {
+            queue = destinations.createSubscription(key, definition).queue();
+            progress.record(SubscriptionCatchUpProgress.CAUGHT_UP, queue, history.number());
+            group.end();
+        }
+        startCatchUp(queue, definition, history);
+        return queue;
     }
 
     /** Removes all messages of an inactive durable subscription, including history that it has yet to receive. */
-    public void seekToEnd(DurableSubscription subscription) throws RequestRejectedException {
+    public void seekToEnd(DurableSubscription subscription) {
         deliveries.discard(subscription.queue());
-        effects.joinNext(() -> destinations.deleteSubscription(subscription));
-        create(subscription.key(), subscription.definition(), null);
+        destinations.recreateSubscription(subscription);
     }
 
     /**
@@ -207,7 +209,7 @@ public final class SubscriptionCatchUpCoordinator {
         MessageHistoryReader reader =
                 open(subscription.topic(), subscription.definition().selector(), after);
         // One record group: after a crash either the previous operation continues, or this seek does.
-        effects.joinNext(() -> {
+        try (RecordGroup group = effects.openGroup()) {
             if (seeks.containsKey(queue)) {
                 seeks.get(queue).end();
             } else if (catchUps.containsKey(queue)) {
@@ -216,8 +218,9 @@ public final class SubscriptionCatchUpCoordinator {
             if (mayGoForwards) {
                 progress.record(SubscriptionCatchUpProgress.SKIP_TO, queue, after);
             }
-        });
-        progress.record(SubscriptionCatchUpProgress.MERGED, queue, reader.number());
+            progress.record(SubscriptionCatchUpProgress.MERGED, queue, reader.number());
+            group.end();
+        }
         SubscriptionSeek seek = startSeek(queue, reader);
         seek.whenDone(() -> onDone.accept(seek.gap()));
     }

@@ -31,7 +31,7 @@ final class SubscriptionProgressStore {
         return get(progress, queue);
     }
 
-    /** Journals a subscription's progress, which ends the record group. */
+    /** Journals a subscription's progress. */
     void record(SubscriptionCatchUpProgress progress, MessageQueue queue, long number) {
         effects.producerAdvanced(progress.producerOf(queue), number);
         duplicateDetector.advance(progress.producerOf(queue), number, effects.lastPosition());

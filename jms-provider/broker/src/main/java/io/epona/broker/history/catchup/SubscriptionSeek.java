@@ -13,6 +13,7 @@ import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.ObjectSizeEstimates;
 import io.epona.broker.storage.effect.EncodedMessageCopier;
 import io.epona.broker.storage.effect.JournalEffectWriter;
+import io.epona.broker.storage.effect.RecordGroup;
 import io.epona.broker.storage.memory.HeapBudget;
 import io.epona.journal.JournalFailedException;
 import io.epona.protocol.ErrorCode;
@@ -119,16 +120,20 @@ final class SubscriptionSeek {
         loop.schedule(0, this::run);
     }
 
+    /** The restored messages of one task and its progress are one record group. */
     private void read() {
-        try {
-            reader.refill(TASK_LENGTH);
-            effects.joinNext(this::merge);
-            isRead |= reader.isAtEnd();
-        } catch (JournalFailedException e) {
-            onGap(e.getMessage());
-            isRead = !reader.skipGap();
+        try (RecordGroup group = effects.openGroup()) {
+            try {
+                reader.refill(TASK_LENGTH);
+                merge();
+                isRead |= reader.isAtEnd();
+            } catch (JournalFailedException e) {
+                onGap(e.getMessage());
+                isRead = !reader.skipGap();
+            }
+            progress.record(SubscriptionCatchUpProgress.MERGED, queue, reader.number());
+            group.end();
         }
-        progress.record(SubscriptionCatchUpProgress.MERGED, queue, reader.number());
     }
 
     private void merge() {
@@ -189,7 +194,7 @@ final class SubscriptionSeek {
             deliveries.remove(queue, chunks.get(i), indexes.getInt(i), removed);
         }
         deliveries.statistics().onTaken(queue, chunks.size());
-        effects.messagesRemoved(queue.number(), removed, true);
+        effects.messagesRemoved(queue.number(), removed);
         return iterator.isAtEnd();
     }
 

@@ -156,7 +156,7 @@ final class HistoryRunWriter {
             long position = encoder.write(destination.number(), after, last);
             archive.put(new HistoryRun(destination.number(), after, last, position, length));
         } else {
-            archive.truncate(destination, last, true);
+            archive.truncate(destination, last);
         }
     }
 }

@@ -52,7 +52,7 @@ final class HistoryTruncator {
                 starts.addLong(start);
             }
         }
-        archive.truncate(destinations, starts, true);
+        archive.truncate(destinations, starts);
     }
 
     boolean isHistoryInTheWay(long retainedLength) {

@@ -10,6 +10,8 @@ import io.epona.broker.storage.archive.RetainedDestination;
 import io.epona.broker.storage.body.ExternalBodyStore;
 import io.epona.broker.storage.body.StoredBody;
 import io.epona.broker.storage.effect.BodyReference;
+import io.epona.broker.storage.effect.JournalEffectWriter;
+import io.epona.broker.storage.effect.RecordGroup;
 import io.epona.broker.transaction.large.LargeTransactionStore;
 import io.epona.journal.Journal;
 import java.util.ArrayDeque;
@@ -19,6 +21,7 @@ import org.agrona.concurrent.EpochClock;
 /** Copies the external bodies in the oldest segment that are still needed, and deletes the others. Event loop only. */
 final class ExternalBodyCompactor {
     private final Journal journal;
+    private final JournalEffectWriter effects;
     private final ExternalBodyStore bodies;
     private final DestinationRegistry destinations;
     private final LargeTransactionStore largeTransactions;
@@ -31,6 +34,7 @@ final class ExternalBodyCompactor {
 
     ExternalBodyCompactor(Journal journal, BrokerState state, JournalRetention retention, EpochClock clock) {
         this.journal = journal;
+        this.effects = state.effects();
         this.bodies = state.bodies();
         this.destinations = state.destinations();
         this.largeTransactions = state.large();
@@ -132,12 +136,15 @@ final class ExternalBodyCompactor {
 
     /** The heads stay in the log for now, so the history of their destinations must begin after them. */
     private void delete(StoredBody body) {
-        for (BodyReference reference : body.references()) {
-            int destination = readableHistoryOf(reference);
-            if (destination != 0) {
-                history.onBodyDeleted(destination, reference.number());
+        try (RecordGroup group = effects.openGroup()) {
+            for (BodyReference reference : body.references()) {
+                int destination = readableHistoryOf(reference);
+                if (destination != 0) {
+                    history.onBodyDeleted(destination, reference.number());
+                }
             }
+            bodies.delete(body);
+            group.end();
         }
-        bodies.delete(body);
     }
 }

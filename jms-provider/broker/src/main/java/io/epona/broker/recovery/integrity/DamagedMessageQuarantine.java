@@ -18,6 +18,7 @@ import io.epona.broker.settings.DestinationSettings;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.broker.storage.effect.PendingCorruptionReports;
+import io.epona.broker.storage.effect.RecordGroup;
 import io.epona.broker.storage.index.IndexedJournal;
 import io.epona.journal.Journal;
 import io.epona.logging.AsyncLogger;
@@ -162,7 +163,7 @@ public final class DamagedMessageQuarantine {
             if (!hasRoomFor(orphan.bytes().length)) {
                 return false;
             }
-            store(new QuarantinedMessageRecord(null, orphan.position(), orphan.bytes(), null), true);
+            store(sendDestination(), new QuarantinedMessageRecord(null, orphan.position(), orphan.bytes(), null));
             orphans.remove(orphans.size() - 1);
         } else if (!reports.entries().isEmpty()) {
             PendingCorruptionReports.Entry entry = reports.entries().iterator().next();
@@ -204,19 +205,20 @@ public final class DamagedMessageQuarantine {
             relocator.relocateFound(chunk.number(index), unharmed, !reader.isPersistent());
             return true;
         }
-        boolean isRecorded = position >= 0 && queue.isDurable();
         ExternalBody body = reader.salvageBody(chunk, index);
         byte[] bytes = salvage(chunk, index);
-        store(new QuarantinedMessageRecord(queue.fullName(), position, bytes, null), !isRecorded && body == null);
-        if (body != null) {
-            store(new QuarantinedMessageRecord(queue.fullName(), position, bytes, body), !isRecorded);
-        }
-        LongArrayList removed = new LongArrayList();
-        deliveries.statistics().trace().onLeft(queue, chunk.number(index), "quarantined");
-        deliveries.remove(queue, chunk, index, removed);
-        deliveries.statistics().onTaken(queue, 1);
-        if (isRecorded) {
-            effects.messagesRemoved(queue.number(), removed, true);
+        SendDestination target = sendDestination();
+        try (RecordGroup group = effects.openGroup()) {
+            store(target, new QuarantinedMessageRecord(queue.fullName(), position, bytes, null));
+            if (body != null) {
+                store(target, new QuarantinedMessageRecord(queue.fullName(), position, bytes, body));
+            }
+            LongArrayList removed = new LongArrayList();
+            deliveries.statistics().trace().onLeft(queue, chunk.number(index), "quarantined");
+            deliveries.remove(queue, chunk, index, removed);
+            deliveries.statistics().onTaken(queue, 1);
+            effects.messagesRemoved(queue.number(), removed);
+            group.end();
         }
         return true;
     }
@@ -234,10 +236,9 @@ public final class DamagedMessageQuarantine {
         return reader.rawRecord(chunk, index, length);
     }
 
-    private void store(QuarantinedMessageRecord record, boolean endsGroup) {
-        SendDestination sendDestination = sendDestination();
+    private void store(SendDestination sendDestination, QuarantinedMessageRecord record) {
         long number = router.takeNumber();
-        router.publish(sendDestination, record.encode(number, clock.time()), null, null, endsGroup);
+        router.publish(sendDestination, record.encode(number, clock.time()), null, null);
         LOGGER.error(
                 "damaged message quarantined: from={} messageId={} position={} to={}",
                 record.origin() == null ? "transaction" : record.origin().text(),

@@ -117,21 +117,19 @@ public final class HistoryArchive implements JournaledState {
      * Drops the history of destinations up to their new starts, and journals that.
      *
      * @param starts for each destination a message number, or {@link #REMOVED}
-     * @param endsGroup false within a transaction
      */
-    public void truncate(IntArrayList destinations, LongArrayList starts, boolean endsGroup) {
+    public void truncate(IntArrayList destinations, LongArrayList starts) {
         for (int i = 0; i < destinations.size(); i++) {
             restoreTruncation(destinations.getInt(i), starts.getLong(i));
         }
-        new HistoryArchiveRecordEncoder(effects).truncated(destinations, starts, endsGroup);
+        new HistoryArchiveRecordEncoder(effects).truncated(destinations, starts);
     }
 
     /** Drops the history of one destination up to a message number, and journals that. */
-    public void truncate(RetainedDestination destination, long start, boolean endsGroup) {
+    public void truncate(RetainedDestination destination, long start) {
         truncate(
                 new IntArrayList(new int[] {destination.number()}, 1, 0),
-                new LongArrayList(new long[] {start}, 1, 0),
-                endsGroup);
+                new LongArrayList(new long[] {start}, 1, 0));
     }
 
     void restoreTruncation(int number, long start) {

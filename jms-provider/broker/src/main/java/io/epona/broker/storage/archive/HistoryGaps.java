@@ -55,16 +55,15 @@ public final class HistoryGaps {
     /**
      * Notes that a persistent message to a topic is not journaled.
      *
-     * @param endsGroup false within a transaction
      * @return whether a record was written
      */
-    public boolean onNotJournaled(byte[] topic, long number, boolean endsGroup) {
+    public boolean onNotJournaled(byte[] topic, long number) {
         long producer = producerOf(false, topic);
         if (isOpen(producer)) {
             duplicateDetector.advance(producer, 2 * number);
             return false;
         }
-        record(producer, 2 * number, endsGroup);
+        record(producer, 2 * number);
         return true;
     }
 
@@ -72,12 +71,12 @@ public final class HistoryGaps {
     public void onRetained(String topic) {
         long producer = producerOf(false, topic);
         if (isOpen(producer)) {
-            record(producer, duplicateDetector.lastSequence(producer) | CLOSED, true);
+            record(producer, duplicateDetector.lastSequence(producer) | CLOSED);
         }
     }
 
-    private void record(long producer, long sequence, boolean endsGroup) {
-        effects.producerAdvanced(producer, sequence, endsGroup);
+    private void record(long producer, long sequence) {
+        effects.producerAdvanced(producer, sequence);
         duplicateDetector.advance(producer, sequence, effects.lastPosition());
         duplicateDetector.adopt(producer);
     }

@@ -97,36 +97,36 @@ public final class MessageHistoryMetadata implements JournaledState, EffectHandl
     }
 
     /**
-     * Records a new due time, or {@link #CANCELLED}. The caller's next effect must end the record group.
+     * Records a new due time, or {@link #CANCELLED}, within the caller's record group.
      *
      * @param numbers at most 65,534 numbers of journaled messages
      */
     public void onRescheduled(LongArrayList numbers, long dueMs) {
+        effects.requireGroup();
         if (isDurable && !numbers.isEmpty()) {
             long[] duesMs = new long[numbers.size()];
             Arrays.fill(duesMs, dueMs);
-            new HistoryRecordEncoder(effects).rescheduled(numbers.toLongArray(), duesMs, false);
+            new HistoryRecordEncoder(effects).rescheduled(numbers.toLongArray(), duesMs);
             numbers.forEachOrderedLong(number -> dueTimes.put(number, dueMs, effects.lastPosition()));
         }
     }
 
-    /**
-     * Records a destination's deletion and its highest message number. The caller's next effect must end the record
-     * group.
-     */
+    /** Records a destination's deletion and its highest message number, within the caller's record group. */
     public void onDeleted(boolean isQueue, String name, long lastMessage) {
+        effects.requireGroup();
         if (isDurable) {
             deletions.put(new DeletedDestinationKey(isQueue, name), lastMessage);
-            effects.joinNext(() -> new HistoryRecordEncoder(effects).deleted(isQueue, name, lastMessage, false));
+            new HistoryRecordEncoder(effects).deleted(isQueue, name, lastMessage);
         }
     }
 
     /** Records the commit of a large transaction, within the open record group. */
     public void onCommitted(long transaction, long lastMessage, IntArrayList destinations) {
+        effects.requireGroup();
         if (isDurable) {
             CommittedLargeTransaction commit = commit(lastMessage, destinations);
             commits.put(transaction, commit);
-            new HistoryRecordEncoder(effects).committed(transaction, lastMessage, commit.destinations(), false);
+            new HistoryRecordEncoder(effects).committed(transaction, lastMessage, commit.destinations());
             if (!archive.isEmpty() && transaction <= segments.dropped()) {
                 truncateArchive(commit);
             }
@@ -134,7 +134,7 @@ public final class MessageHistoryMetadata implements JournaledState, EffectHandl
     }
 
     /**
-     * Ends a destination's history up to a message whose external body is deleted. The caller's next effect must end the
+     * Ends a destination's history up to a message whose external body is deleted, within the caller's
      * record group. A large transaction whose start was dropped truncates history in the same way, so this reuses its
      * record, with the negated message number as the transaction.
      */
@@ -147,7 +147,7 @@ public final class MessageHistoryMetadata implements JournaledState, EffectHandl
         for (int number : commit.destinations()) {
             RetainedDestination destination = archive.find(number);
             if (destination != null) {
-                archive.truncate(destination, commit.lastMessage(), false);
+                archive.truncate(destination, commit.lastMessage());
             }
         }
     }
@@ -282,13 +282,13 @@ public final class MessageHistoryMetadata implements JournaledState, EffectHandl
             long last = block.lastNumber();
             statements.add(journalEffectWriter -> dueTimes.blocks(first, last)
                     .forEach(part -> new HistoryRecordEncoder(journalEffectWriter)
-                            .rescheduled(part.numbers(), part.duesMs(), true)));
+                            .rescheduled(part.numbers(), part.duesMs())));
         }
         deletions.forEach((name, last) -> statements.add(journalEffectWriter ->
-                new HistoryRecordEncoder(journalEffectWriter).deleted(name.isQueue(), name.text(), last, true)));
+                new HistoryRecordEncoder(journalEffectWriter).deleted(name.isQueue(), name.text(), last)));
         commits.forEach((transaction, commit) ->
                 statements.add(journalEffectWriter -> new HistoryRecordEncoder(journalEffectWriter)
-                        .committed(transaction, commit.lastMessage(), commit.destinations(), true)));
+                        .committed(transaction, commit.lastMessage(), commit.destinations())));
         return statements;
     }
 

@@ -235,7 +235,7 @@ public final class ExternalBodyStore implements JournaledState, EffectHandler.Bo
         return reference != null;
     }
 
-    /** Deletes a body that nothing needs, and ends the open record group. */
+    /** Deletes a body that nothing needs. */
     public void delete(StoredBody body) {
         assert !isPinned(body);
         bodies.remove(body.id());

@@ -31,10 +31,10 @@ public final class BodyRecordEncoder {
                 .index(index)
                 .damaged((short) (body.isDamaged() ? 1 : 0))
                 .putContent(content, 0, length);
-        return effects.commit(true);
+        return effects.commit();
     }
 
-    /** Joins the open group, if there is one. Alone it does no harm: its message is then found nowhere. */
+    /** Needs no group with its message: alone it does no harm, because the message is then found nowhere. */
     public static long referenced(JournalEffectWriter effects, long body, BodyReference reference) {
         byte[] name = reference.destination().getBytes(StandardCharsets.UTF_8);
         MutableDirectBuffer buffer = effects.claim(
@@ -49,16 +49,15 @@ public final class BodyRecordEncoder {
                 .history((short) (reference.isHistory() ? 1 : 0))
                 .kind(reference.isQueue() ? Kind.QUEUE : Kind.TOPIC)
                 .putName(name, 0, name.length);
-        return effects.commit(!effects.isGroupOpen());
+        return effects.commit();
     }
 
-    /** Ends the open group, if there is one. */
     public static long deleted(JournalEffectWriter effects, long body) {
         MutableDirectBuffer buffer = effects.claim(EffectType.BODY_DELETED, HEADER + BodyDeletedEncoder.BLOCK_LENGTH);
         new BodyDeletedEncoder()
                 .wrapAndApplyHeader(buffer, effects.claimOffset(), new MessageHeaderEncoder())
                 .body(body);
-        return effects.commit(true);
+        return effects.commit();
     }
 
     /** For a checkpoint. */
@@ -79,6 +78,6 @@ public final class BodyRecordEncoder {
         for (long position : positions) {
             chunks.next().position(position);
         }
-        effects.commit(true);
+        effects.commit();
     }
 }

@@ -50,12 +50,17 @@ public final class CheckpointEffectSink implements EffectSink {
 
     /** Returns 0: a checkpoint has no log positions. */
     @Override
-    public long commit(boolean endsGroup) {
+    public long append() {
         length += claimedLength;
         if (length >= BLOCK_LENGTH) {
             flush();
         }
         return 0;
+    }
+
+    @Override
+    public void endGroup() {
+        // A checkpoint is atomic as a whole.
     }
 
     /** Passes the buffered effects to the checkpoint writer. */

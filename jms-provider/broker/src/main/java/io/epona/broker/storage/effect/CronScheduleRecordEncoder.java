@@ -32,12 +32,8 @@ public final class CronScheduleRecordEncoder {
             Map<String, String> properties,
             String body) {}
 
-    /**
-     * Records that a schedule exists.
-     *
-     * @param endsGroup false if the next effect belongs to the same group
-     */
-    public void created(ScheduleFields fields, boolean endsGroup) {
+    /** Records that a schedule exists. */
+    public void created(ScheduleFields fields) {
         byte[] body = bytes(fields.body());
         int length = HEADER
                 + ScheduleCreatedEncoder.BLOCK_LENGTH
@@ -64,7 +60,7 @@ public final class CronScheduleRecordEncoder {
                 .zone(fields.zone())
                 .destination(fields.destination())
                 .putBody(body, 0, body.length);
-        effects.commit(endsGroup);
+        effects.commit();
     }
 
     private static byte[] bytes(String text) {
@@ -78,6 +74,6 @@ public final class CronScheduleRecordEncoder {
         new ScheduleDeletedEncoder()
                 .wrapAndApplyHeader(buffer, effects.claimOffset(), header)
                 .schedule(schedule);
-        effects.commit(true);
+        effects.commit();
     }
 }

@@ -17,7 +17,7 @@ public final class DuplicateIdRecordEncoder {
      * @return the position of the record
      */
     public static long write(
-            JournalEffectWriter effects, int destination, long start, long first, List<UUID> ids, boolean endsGroup) {
+            JournalEffectWriter effects, int destination, long start, long first, List<UUID> ids) {
         MutableDirectBuffer buffer = effects.claim(
                 EffectType.DUPLICATE_IDS_ADDED,
                 MessageHeaderEncoder.ENCODED_LENGTH
@@ -35,6 +35,6 @@ public final class DuplicateIdRecordEncoder {
                     .high(id == null ? 0 : id.getMostSignificantBits())
                     .low(id == null ? 0 : id.getLeastSignificantBits());
         }
-        return effects.commit(endsGroup);
+        return effects.commit();
     }
 }

@@ -2,7 +2,7 @@ package io.epona.broker.storage.effect;
 
 import org.agrona.MutableDirectBuffer;
 
-/** The destination of effects: a journal or a checkpoint. The methods behave like the journal's of the same name. */
+/** The destination of effects: a journal or a checkpoint. */
 public interface EffectSink {
     /** Reserves space for a record, whose body starts at {@link #claimOffset()} in the returned buffer. */
     MutableDirectBuffer claim(int type, int version, int length);
@@ -10,6 +10,16 @@ public interface EffectSink {
     /** The buffer offset of the claimed record's body. */
     int claimOffset();
 
-    /** Completes the claimed record, optionally ending its group, and returns its position. */
-    long commit(boolean endsGroup);
+    /** Completes the claimed record, leaves its group open, and returns its position. */
+    long append();
+
+    /** Makes the record that was appended last the end of its group. */
+    void endGroup();
+
+    /** Completes the claimed record as a group of one, and returns its position. No group may be open. */
+    default long commit() {
+        long position = append();
+        endGroup();
+        return position;
+    }
 }

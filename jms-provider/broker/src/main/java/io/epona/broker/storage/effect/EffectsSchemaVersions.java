@@ -84,7 +84,7 @@ public final class EffectsSchemaVersions implements JournaledState {
         new FormatActivatedEncoder()
                 .wrapAndApplyHeader(buffer, effects.claimOffset(), new MessageHeaderEncoder())
                 .effectsVersion(active);
-        effects.commit(true);
+        effects.commit();
     }
 
     /** Applies an activation during recovery. */

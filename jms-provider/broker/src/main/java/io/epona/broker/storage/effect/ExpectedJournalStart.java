@@ -34,7 +34,7 @@ public final class ExpectedJournalStart {
                 .wrapAndApplyHeader(buffer, sink.claimOffset(), header)
                 .position(position);
         header.version(SINCE_VERSION);
-        sink.commit(true);
+        sink.commit();
     }
 
     /** Like {@link #write}, but never goes back behind a drop that recovery has found. */

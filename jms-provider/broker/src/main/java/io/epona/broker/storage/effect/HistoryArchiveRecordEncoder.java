@@ -53,11 +53,11 @@ public final class HistoryArchiveRecordEncoder {
             group.next().first(extents.getLong(i)).last(extents.getLong(i + 1)).bytes(extents.getLong(i + 2));
         }
         effect.putName(name, 0, name.length);
-        effects.commit(true);
+        effects.commit();
     }
 
     /** Records the new starts of destinations' histories. A long list takes several records. */
-    public void truncated(IntArrayList destinations, LongArrayList starts, boolean endsGroup) {
+    public void truncated(IntArrayList destinations, LongArrayList starts) {
         for (int first = 0; first < destinations.size(); first += MAX_TRUNCATIONS) {
             int count = Math.min(MAX_TRUNCATIONS, destinations.size() - first);
             int length = HEADER
@@ -71,7 +71,7 @@ public final class HistoryArchiveRecordEncoder {
             for (int i = first; i < first + count; i++) {
                 group.next().destination(destinations.getInt(i)).start(starts.getLong(i));
             }
-            effects.commit(endsGroup);
+            effects.commit();
         }
     }
 
@@ -98,6 +98,6 @@ public final class HistoryArchiveRecordEncoder {
                     .position(runs.getLong(i + 2))
                     .bytes((int) runs.getLong(i + 3));
         }
-        effects.commit(true);
+        effects.commit();
     }
 }

@@ -23,7 +23,7 @@ public final class HistoryRecordEncoder {
     }
 
     /** Records new due times for messages, which may be never. */
-    public void rescheduled(long[] numbers, long[] duesMs, boolean endsGroup) {
+    public void rescheduled(long[] numbers, long[] duesMs) {
         if (!effects.versions().allows(EffectType.HISTORY_RESCHEDULED)) {
             return;
         }
@@ -38,11 +38,11 @@ public final class HistoryRecordEncoder {
         for (int i = 0; i < numbers.length; i++) {
             group.next().number(numbers[i]).dueMs(duesMs[i]);
         }
-        effects.commit(endsGroup);
+        effects.commit();
     }
 
     /** Records that the messages sent to this name, up to a message number, belong to a deleted destination. */
-    public void deleted(boolean isQueue, String name, long lastMessage, boolean endsGroup) {
+    public void deleted(boolean isQueue, String name, long lastMessage) {
         if (!effects.versions().allows(EffectType.HISTORY_DELETED)) {
             return;
         }
@@ -55,14 +55,14 @@ public final class HistoryRecordEncoder {
                 .lastMessage(lastMessage)
                 .kind(isQueue ? Kind.QUEUE : Kind.TOPIC)
                 .putName(encoded, 0, encoded.length);
-        effects.commit(endsGroup);
+        effects.commit();
     }
 
     /**
      * Records the destinations that a large transaction delivered to. Writes nothing if they are unknown (null) or too
      * many for one record; readers then assume all destinations.
      */
-    public void committed(long transaction, long lastMessage, int[] destinations, boolean endsGroup) {
+    public void committed(long transaction, long lastMessage, int[] destinations) {
         if (!effects.versions().allows(EffectType.HISTORY_COMMITTED)
                 || destinations == null
                 || destinations.length > HistoryCommittedEncoder.DestinationsEncoder.countMaxValue()) {
@@ -81,6 +81,6 @@ public final class HistoryRecordEncoder {
         for (int destination : destinations) {
             group.next().destination(destination);
         }
-        effects.commit(endsGroup);
+        effects.commit();
     }
 }

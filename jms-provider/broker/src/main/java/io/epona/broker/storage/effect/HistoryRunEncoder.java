@@ -86,6 +86,6 @@ public final class HistoryRunEncoder {
                     .checksum(message.checksumToKeep())
                     .putMessage(message.buffer(), message.offset(), message.length());
         }
-        return effects.commit(true);
+        return effects.commit();
     }
 }

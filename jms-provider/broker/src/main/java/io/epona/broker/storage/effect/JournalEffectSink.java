@@ -16,7 +16,12 @@ public record JournalEffectSink(Journal journal) implements EffectSink {
     }
 
     @Override
-    public long commit(boolean endsGroup) {
-        return journal.commit(endsGroup);
+    public long append() {
+        return journal.commit(false);
+    }
+
+    @Override
+    public void endGroup() {
+        journal.endGroup();
     }
 }

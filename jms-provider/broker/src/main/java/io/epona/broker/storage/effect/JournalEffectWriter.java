@@ -24,7 +24,7 @@ import org.agrona.MutableDirectBuffer;
 
 /**
  * Writes effects directly into the journal's write buffer, or into a checkpoint, and tracks their atomic groups and
- * required durability. Each effect is its own group unless its method says otherwise.
+ * required durability. An effect outside a {@link RecordGroup} is a group of its own.
  */
 public final class JournalEffectWriter {
     private static final int HEADER = MessageHeaderEncoder.ENCODED_LENGTH;
@@ -32,6 +32,7 @@ public final class JournalEffectWriter {
 
     private final EffectsSchemaVersions versions;
     private final VersionCheckingEffectSink sink;
+    private final RecordGroupTracker groups;
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final EnqueueRecordEncoder messages;
     private final QueueRecordEncoder queues;
@@ -45,16 +46,12 @@ public final class JournalEffectWriter {
     private WriteDurabilityScope scope;
     private DurabilityLevel requiredLevel = DurabilityLevel.OS;
     private long lastPosition = -1;
-    private long groupPosition = -1;
-    private boolean isGroupOpen;
 
     /** Null for the writer of a checkpoint. */
     private Journal journal;
 
     private boolean hasDeferrable;
     private boolean hasUrgent;
-    private boolean isJoining;
-    private boolean isEndAwaited;
 
     /** @param defaultLevel the default durability of effects */
     public JournalEffectWriter(Durability defaultLevel) {
@@ -66,6 +63,7 @@ public final class JournalEffectWriter {
         this.defaultLevel = defaultLevel;
         this.versions = versions;
         sink = new VersionCheckingEffectSink(versions::active);
+        groups = new RecordGroupTracker(sink);
         messages = new EnqueueRecordEncoder(sink);
         queues = new QueueRecordEncoder(sink);
         producers = new ProducerSequenceRecordEncoder(sink);
@@ -135,9 +133,24 @@ public final class JournalEffectWriter {
         return scope.confirmablePosition();
     }
 
-    /** Whether a group has been started and not ended. */
+    /** Opens a scope whose effects are atomic. Within another one, it joins that one's group. */
+    public RecordGroup openGroup() {
+        return groups.open();
+    }
+
+    /** Whether a {@link RecordGroup} is open, or was abandoned with effects in it. */
     public boolean isGroupOpen() {
-        return isGroupOpen;
+        return groups.isOpen();
+    }
+
+    /** Guards an operation whose effects are correct only together with others of its caller. */
+    public void requireGroup() {
+        groups.requireOpen();
+    }
+
+    /** Guards an operation that must not be part of a group, or that takes all effects so far to be complete. */
+    public void requireNoGroup() {
+        groups.requireNoneOpen();
     }
 
     /** Directs effects to the journal. Called once, after recovery. */
@@ -170,7 +183,6 @@ public final class JournalEffectWriter {
      *
      * @param targets the queue numbers
      * @param isSpilled whether recovery skips the message
-     * @param endsGroup false within a transaction
      * @return the journal position of the record
      */
     public long messageAdded(
@@ -178,43 +190,45 @@ public final class JournalEffectWriter {
             ProducerSequence origin,
             IntArrayList targets,
             boolean isSpilled,
-            StoredMessage message,
-            boolean endsGroup) {
+            StoredMessage message) {
         messages.added(number, origin, targets, isSpilled, message);
-        return commit(endsGroup);
+        return commit();
     }
 
     /**
      * Records that a batch of messages was added to its target queues, or relocated.
      *
-     * @param endsGroup false within a transaction
      * @return the journal position of the record, which all its messages share
      */
-    public long messageBatch(MessageBatchHeader fields, MessageBatchRecordBuilder batch, boolean endsGroup) {
+    public long messageBatch(MessageBatchHeader fields, MessageBatchRecordBuilder batch) {
         MutableDirectBuffer buffer = claim(EffectType.MESSAGE_BATCH, batch.encodedLength(fields));
         batch.encode(fields, buffer, sink.claimOffset());
-        return commit(endsGroup);
+        return commit();
     }
 
     /** Records that messages were removed from a queue. A long list takes several records in one group. */
-    public void messagesRemoved(int queue, LongArrayList numbers, boolean endsGroup) {
-        for (int start = 0; start < numbers.size(); start += MAX_NUMBERS) {
-            int count = Math.min(MAX_NUMBERS, numbers.size() - start);
-            queues.messagesRemoved(queue, numbers, start, count);
-            commit(endsGroup && start + count == numbers.size());
+    public void messagesRemoved(int queue, LongArrayList numbers) {
+        try (RecordGroup group = openGroup()) {
+            for (int start = 0; start < numbers.size(); start += MAX_NUMBERS) {
+                int count = Math.min(MAX_NUMBERS, numbers.size() - start);
+                queues.messagesRemoved(queue, numbers, start, count);
+                commit();
+            }
+            group.end();
         }
     }
 
-    /** Records the commit of a transaction, which ends its group. */
+    /** Records the commit of a transaction, as the last effect of the open group. */
     public void transactionCommitted(long producerId, long sequence) {
+        requireGroup();
         producers.transactionCommitted(producerId, sequence);
-        commit(true);
+        commit();
     }
 
     /** Records that a send or commit was permanently rejected. */
     public void sequenceRejected(long producerId, long sequence, ErrorCode code) {
         producers.sequenceRejected(producerId, sequence, 0, code);
-        commitAsOwnGroup();
+        commit();
     }
 
     /**
@@ -225,38 +239,39 @@ public final class JournalEffectWriter {
      * @return the position of the group
      */
     public long sequencesRejected(long producerId, Map<Long, ErrorCode> rejections) {
-        int left = rejections.size();
         int earlierLimit = versions.allows(EffectsSchemaVersions.REJECTED_RANGES) ? Short.MAX_VALUE : 0;
         int earlierCount = 0;
-        for (Map.Entry<Long, ErrorCode> rejection : rejections.entrySet()) {
-            left--;
-            if (earlierCount < earlierLimit && rejections.get(rejection.getKey() + 1) == rejection.getValue()) {
-                earlierCount++;
-            } else {
-                producers.sequenceRejected(producerId, rejection.getKey(), earlierCount, rejection.getValue());
-                commit(left == 0);
-                earlierCount = 0;
+        try (RecordGroup group = openGroup()) {
+            for (Map.Entry<Long, ErrorCode> rejection : rejections.entrySet()) {
+                if (earlierCount < earlierLimit && rejections.get(rejection.getKey() + 1) == rejection.getValue()) {
+                    earlierCount++;
+                } else {
+                    producers.sequenceRejected(producerId, rejection.getKey(), earlierCount, rejection.getValue());
+                    commit();
+                    earlierCount = 0;
+                }
             }
+            group.end();
         }
-        return groupPosition;
+        return groups.groupPosition();
     }
 
     /** Records that a producer's deduplication state is no longer needed. */
     public void producerForgotten(long producerId) {
         producers.forgotten(producerId);
-        commitAsOwnGroup();
+        commit();
     }
 
     /** Records that a connection started consuming from a queue. */
     public void consumersAttached(ConnectionId connection, int queue) {
         queues.consumersAttached(connection, queue);
-        commitAsOwnGroup();
+        commit();
     }
 
     /** Records that a connection stopped consuming from a queue. */
     public void consumersDetached(ConnectionId connection, int queue) {
         queues.consumersDetached(connection, queue);
-        commitAsOwnGroup();
+        commit();
     }
 
     /**
@@ -275,7 +290,7 @@ public final class JournalEffectWriter {
             LongArrayList duesMs,
             StoredMessage message) {
         messages.relocated(number, isSpilled, targets, deliveryCounts, duesMs, message);
-        return commitAsOwnGroup();
+        return commit();
     }
 
     /**
@@ -284,7 +299,7 @@ public final class JournalEffectWriter {
      */
     public long messageRelocatedAsSent(long number, boolean isSpilled, IntArrayList targets, StoredMessage message) {
         messages.relocatedAsSent(number, isSpilled, targets, message);
-        return commitAsOwnGroup();
+        return commit();
     }
 
     /** Records the highest message and destination numbers assigned so far. */
@@ -300,19 +315,13 @@ public final class JournalEffectWriter {
                 .lastMessage(lastMessage)
                 .lastDestination(lastDestination)
                 .lastCoarseMessage(lastCoarseMessage);
-        commitAsOwnGroup();
+        commit();
     }
 
     /** Records the last sequence number of a producer. */
     public void producerAdvanced(long producerId, long sequence) {
         producers.advanced(producerId, sequence);
-        commitAsOwnGroup();
-    }
-
-    /** Like {@link #producerAdvanced(long, long)}, also within a transaction, where it does not end the group. */
-    public void producerAdvanced(long producerId, long sequence, boolean endsGroup) {
-        producers.advanced(producerId, sequence);
-        commit(endsGroup);
+        commit();
     }
 
     /** Records a chunk of a queue's entries of one priority, omitting those that do not survive a restart. */
@@ -322,13 +331,13 @@ public final class JournalEffectWriter {
             return;
         }
         queues.messagesIndexed(queue, priority, packed);
-        commitAsOwnGroup();
+        commit();
     }
 
     /** Records that a queue or topic exists. */
     public void destinationCreated(int destination, boolean isQueue, String name, DestinationOrigin origin) {
         destinations.created(destination, isQueue, name, origin);
-        commitAsOwnGroup();
+        commit();
     }
 
     /**
@@ -343,25 +352,25 @@ public final class JournalEffectWriter {
     /** Records that a durable subscription exists. */
     public void subscriptionCreated(SubscriptionFields fields) {
         destinations.subscriptionCreated(fields);
-        commitAsOwnGroup();
+        commit();
     }
 
     /** Records the deletion of a durable subscription. */
     public void subscriptionDeleted(int queue) {
         destinations.subscriptionDeleted(queue);
-        commitAsOwnGroup();
+        commit();
     }
 
     /** Records the deletion of a queue or topic. */
     public void destinationDeleted(int destination) {
         destinations.deleted(destination);
-        commitAsOwnGroup();
+        commit();
     }
 
     /** Records the complete set of properties of a queue or topic. */
     public void propertiesSet(int destination, Map<String, String> values) {
         destinations.propertiesSet(destination, values);
-        commitAsOwnGroup();
+        commit();
     }
 
     /** The position of the last effect, or -1 if there is none. Its result may be confirmed once that is durable. */
@@ -371,7 +380,7 @@ public final class JournalEffectWriter {
 
     /** The position of the first effect in the last effect's group. A group may span segments. */
     public long groupPosition() {
-        return groupPosition;
+        return groups.groupPosition();
     }
 
     /** The size of all records so far. Unlike the log's growth, it leaves out the unused ends of segments. */
@@ -383,42 +392,14 @@ public final class JournalEffectWriter {
         return sink.claimOffset();
     }
 
-    long commit(boolean endsGroup) {
-        lastPosition = sink.commit(endsGroup);
-        if (!isGroupOpen) {
-            groupPosition = lastPosition;
-        }
-        isGroupOpen = !endsGroup;
+    long commit() {
+        lastPosition = groups.commit();
         if (scope.level() == Durability.FSYNC) {
             requiredLevel = DurabilityLevel.FSYNC;
         }
         hasDeferrable |= scope.isDeferrable();
         hasUrgent |= !scope.isDeferrable();
         return lastPosition;
-    }
-
-    /** A task that writes effects. */
-    @FunctionalInterface
-    public interface WriteTask<E extends Exception> {
-        void run() throws E;
-    }
-
-    /** Puts effects that would be separate groups into one group with the next effect, which must end that group. */
-    public <E extends Exception> void joinNext(WriteTask<E> writing) throws E {
-        isJoining = true;
-        try {
-            writing.run();
-        } finally {
-            isJoining = false;
-            isEndAwaited = isGroupOpen;
-        }
-    }
-
-    /** Commits an effect that is its own group. Inside another group, it would end that group prematurely. */
-    private long commitAsOwnGroup() {
-        assert isJoining || isEndAwaited || !isGroupOpen : "previous group is still open";
-        isEndAwaited = false;
-        return commit(!isJoining);
     }
 
     MutableDirectBuffer claim(EffectType type, int length) {

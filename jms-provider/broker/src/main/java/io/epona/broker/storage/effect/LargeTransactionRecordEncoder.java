@@ -51,7 +51,7 @@ public final class LargeTransactionRecordEncoder {
                 .spilled((short) (fields.isSpilled() ? 1 : 0))
                 .checksum(message.checksumToKeep())
                 .putMessage(message.buffer(), message.offset(), message.length());
-        return effects.commit(true);
+        return effects.commit();
     }
 
     /** Records a chunk of messages of one priority, omitting those that do not survive a restart. */
@@ -71,37 +71,39 @@ public final class LargeTransactionRecordEncoder {
                 .priority((short) priority)
                 .count(packed.count())
                 .putEntries(packed.bytes(), 0, packed.length());
-        effects.commit(true);
+        effects.commit();
     }
 
     /**
-     * Records the commit of a transaction. A long list of routes takes several records.
+     * Records the commit of a transaction. A long list of routes takes several records in one group.
      *
      * @param shift the value to add to a message's ordinal to get its message number
      * @param routes pairs of a destination and a queue that receives its messages, ordered by destination
-     * @param endsGroup false within a group
      */
-    public void committed(long transaction, long shift, IntArrayList routes, boolean endsGroup) {
+    public void committed(long transaction, long shift, IntArrayList routes) {
         int start = 0;
-        do {
-            int end = endOfRoutes(routes, start);
-            int count = (end - start) / 2;
-            int length = HEADER
-                    + PendingCommittedEncoder.BLOCK_LENGTH
-                    + PendingCommittedEncoder.RoutesEncoder.HEADER_SIZE
-                    + count * PendingCommittedEncoder.RoutesEncoder.sbeBlockLength();
-            MutableDirectBuffer buffer = effects.claim(EffectType.PENDING_COMMITTED, length);
-            PendingCommittedEncoder.RoutesEncoder group = committed
-                    .wrapAndApplyHeader(buffer, effects.claimOffset(), header)
-                    .transaction(transaction)
-                    .shift(shift)
-                    .routesCount(count);
-            for (int i = start; i < end; i += 2) {
-                group.next().destination(routes.getInt(i)).queue(routes.getInt(i + 1));
-            }
-            start = end;
-            effects.commit(endsGroup && start == routes.size());
-        } while (start < routes.size());
+        try (RecordGroup group = effects.openGroup()) {
+            do {
+                int end = endOfRoutes(routes, start);
+                int count = (end - start) / 2;
+                int length = HEADER
+                        + PendingCommittedEncoder.BLOCK_LENGTH
+                        + PendingCommittedEncoder.RoutesEncoder.HEADER_SIZE
+                        + count * PendingCommittedEncoder.RoutesEncoder.sbeBlockLength();
+                MutableDirectBuffer buffer = effects.claim(EffectType.PENDING_COMMITTED, length);
+                PendingCommittedEncoder.RoutesEncoder entries = committed
+                        .wrapAndApplyHeader(buffer, effects.claimOffset(), header)
+                        .transaction(transaction)
+                        .shift(shift)
+                        .routesCount(count);
+                for (int i = start; i < end; i += 2) {
+                    entries.next().destination(routes.getInt(i)).queue(routes.getInt(i + 1));
+                }
+                start = end;
+                effects.commit();
+            } while (start < routes.size());
+            group.end();
+        }
     }
 
     /** Keeps all queues of a destination in one record, so that a reader knows how many queues share each message. */

@@ -27,17 +27,13 @@ public final class RequeueRecordEncoder {
     /** Records new due times for messages of a queue. A client may be waiting for that to be durable. */
     public void messagesRescheduled(int queue, RequeuedMessages messages) {
         for (int start = 0; start < messages.size(); start += MAX_MESSAGES) {
-            write(queue, messages, start, Math.min(messages.size(), start + MAX_MESSAGES), true);
+            write(queue, messages, start, Math.min(messages.size(), start + MAX_MESSAGES));
         }
     }
 
-    /**
-     * Records the delivery counts and due times of a few messages of a queue, in one record.
-     *
-     * @param endsGroup false if the next effect belongs to the same group
-     */
-    public void write(int queue, RequeuedMessages messages, boolean endsGroup) {
-        write(queue, messages, 0, messages.size(), endsGroup);
+    /** Records the delivery counts and due times of a few messages of a queue, in one record. */
+    public void write(int queue, RequeuedMessages messages) {
+        write(queue, messages, 0, messages.size());
     }
 
     private static long lengthOf(int count) {
@@ -47,7 +43,7 @@ public final class RequeueRecordEncoder {
                 + (long) count * MessagesReturnedEncoder.MessagesEncoder.sbeBlockLength();
     }
 
-    private void write(int queue, RequeuedMessages messages, int start, int end, boolean endsGroup) {
+    private void write(int queue, RequeuedMessages messages, int start, int end) {
         MutableDirectBuffer buffer = effects.claim(EffectType.MESSAGES_RETURNED, (int) lengthOf(end - start));
         MessagesReturnedEncoder.MessagesEncoder group = encoder.wrapAndApplyHeader(
                         buffer, effects.claimOffset(), header)
@@ -59,6 +55,6 @@ public final class RequeueRecordEncoder {
                     .deliveryCount(messages.deliveryCount(i))
                     .dueMs(messages.dueMs(i));
         }
-        effects.commit(endsGroup);
+        effects.commit();
     }
 }

@@ -23,6 +23,6 @@ public final class ShardMapRecordEncoder {
                 .wrapAndApplyHeader(buffer, effects.claimOffset(), new MessageHeaderEncoder())
                 .shard((short) shard)
                 .putText(text, 0, text.length);
-        effects.commit(true);
+        effects.commit();
     }
 }

@@ -38,13 +38,17 @@ final class VersionCheckingEffectSink {
         return sink.claimOffset();
     }
 
-    long commit(boolean endsGroup) {
+    long append() {
         int active = activeVersion.getAsInt();
         if (active != EffectsSchemaVersions.SUPPORTED) {
             // The generated encoders always write the version of the schema.
             header.wrap(claimed, sink.claimOffset()).version(active);
         }
-        return sink.commit(endsGroup);
+        return sink.append();
+    }
+
+    void endGroup() {
+        sink.endGroup();
     }
 
     long claimedLength() {

@@ -40,8 +40,9 @@ public final class XaBranchRecordEncoder {
      */
     public record BranchOrigin(ConnectionId connection, String clientId, long startedMs) {}
 
-    /** Records a message sent by a branch that is being prepared. Leaves the group open. */
+    /** Records a message sent by a branch that is being prepared. Needs an open group. */
     public void sent(long branch, StoredMessage message) {
+        effects.requireGroup();
         int length =
                 HEADER + BranchSentEncoder.BLOCK_LENGTH + BranchSentEncoder.messageHeaderLength() + message.length();
         MutableDirectBuffer buffer = effects.claim(EffectType.BRANCH_SENT, length);
@@ -49,21 +50,23 @@ public final class XaBranchRecordEncoder {
                 .branch(branch)
                 .checksum(message.checksumToKeep())
                 .putMessage(message.buffer(), message.offset(), message.length());
-        effects.commit(false);
+        effects.commit();
     }
 
-    /** Records that a large transaction belongs to a branch that is being prepared. Leaves the group open. */
+    /** Records that a large transaction belongs to a branch that is being prepared. Needs an open group. */
     public void pending(long branch, long transaction) {
+        effects.requireGroup();
         MutableDirectBuffer buffer =
                 effects.claim(EffectType.BRANCH_PENDING, HEADER + BranchPendingEncoder.BLOCK_LENGTH);
         pending.wrapAndApplyHeader(buffer, effects.claimOffset(), header)
                 .branch(branch)
                 .transaction(transaction);
-        effects.commit(false);
+        effects.commit();
     }
 
-    /** Records the messages of a queue that a branch being prepared has locked. Leaves the group open. */
+    /** Records the messages of a queue that a branch being prepared has locked. Needs an open group. */
     public void acknowledged(long branch, int queue, LongArrayList numbers) {
+        effects.requireGroup();
         for (int start = 0; start < numbers.size(); start += MAX_NUMBERS) {
             int count = Math.min(MAX_NUMBERS, numbers.size() - start);
             int length = HEADER
@@ -79,18 +82,19 @@ public final class XaBranchRecordEncoder {
             for (int i = start; i < start + count; i++) {
                 group.next().number(numbers.getLong(i));
             }
-            effects.commit(false);
+            effects.commit();
         }
     }
 
     /**
-     * Records that a branch is prepared, and ends the group.
+     * Records that a branch is prepared, as the last effect of the open group.
      *
      * @param producers ids of the participating sessions
      * @param shards the set of shards of a cross-shard transaction; usually 0
      */
     public void prepared(
             long branch, BranchXid xid, BranchOrigin origin, long preparedMs, LongArrayList producers, int shards) {
+        effects.requireGroup();
         byte[] globalId = xid.getGlobalTransactionId();
         byte[] qualifier = xid.getBranchQualifier();
         byte[] clientId = origin.clientId().getBytes(StandardCharsets.UTF_8);
@@ -120,11 +124,11 @@ public final class XaBranchRecordEncoder {
         prepared.putGlobalId(globalId, 0, globalId.length)
                 .putQualifier(qualifier, 0, qualifier.length)
                 .putClientId(clientId, 0, clientId.length);
-        effects.commit(true);
+        effects.commit();
     }
 
     /**
-     * Records the outcome of a branch, and ends the group.
+     * Records the outcome of a branch.
      *
      * @param shards the set of shards for which it is pinned; usually 0
      */
@@ -146,7 +150,7 @@ public final class XaBranchRecordEncoder {
                 .formatId(xid.getFormatId())
                 .putGlobalId(globalId, 0, globalId.length)
                 .putQualifier(qualifier, 0, qualifier.length);
-        effects.commit(true);
+        effects.commit();
     }
 
     /** Records that the outcome of a branch is no longer needed. */
@@ -165,6 +169,6 @@ public final class XaBranchRecordEncoder {
                 .formatId(xid.getFormatId())
                 .putGlobalId(globalId, 0, globalId.length)
                 .putQualifier(qualifier, 0, qualifier.length);
-        effects.commit(true);
+        effects.commit();
     }
 }

@@ -56,25 +56,26 @@ public final class DuplicateIdStore implements JournaledState {
     }
 
     /**
-     * Adds an id to the window of a queue or topic. It may open a record group, and {@link #record} must follow.
+     * Adds an id to the window of a queue or topic. {@link #record} must follow in the same record group.
      *
      * @param capacity the destination's setting
      * @return false for a duplicate
      */
     public boolean add(int destination, UUID id, int capacity, JournalEffectWriter effects) {
+        effects.requireGroup();
         DuplicateWindow window = window(destination);
         int before = window.size();
         boolean isNew = window.add(id, capacity);
         idCount += window.size() - before;
         if (idCount > limit) {
-            cutLongest().forEach(each -> each.record(effects, false));
+            cutLongest().forEach(each -> each.record(effects));
         }
         return isNew;
     }
 
     /** See {@link DuplicateWindow#record}. */
-    public void record(int destination, JournalEffectWriter effects, boolean endsGroup) {
-        window(destination).record(effects, endsGroup);
+    public void record(int destination, JournalEffectWriter effects) {
+        window(destination).record(effects);
     }
 
     /** Makes room below the limit, and returns the windows that have lost ids. */
@@ -124,7 +125,7 @@ public final class DuplicateIdStore implements JournaledState {
     public void resize(int destination, int capacity, JournalEffectWriter effects) {
         DuplicateWindow window = windows.get(destination);
         if (window != null && trim(window, capacity)) {
-            window.record(effects, true);
+            window.record(effects);
             logNextCutIfRelieved();
         }
     }

@@ -3,6 +3,7 @@ package io.epona.broker.storage.producer;
 import io.epona.broker.effects.DuplicateIdsAddedDecoder;
 import io.epona.broker.storage.effect.DuplicateIdRecordEncoder;
 import io.epona.broker.storage.effect.JournalEffectWriter;
+import io.epona.broker.storage.effect.RecordGroup;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -120,25 +121,28 @@ final class DuplicateWindow {
      * Journals the ids that were added since the last call. It writes a record even if there are none, so that the
      * confirmation of a duplicate waits until the original is durable at the duplicate's level.
      */
-    void record(JournalEffectWriter effects, boolean endsGroup) {
+    void record(JournalEffectWriter effects) {
         long from = Math.max(start, recordedEnd);
         if (from == end) {
-            keepOrdinal(DuplicateIdRecordEncoder.write(effects, destination, start, end, List.of(), endsGroup));
+            keepOrdinal(DuplicateIdRecordEncoder.write(effects, destination, start, end, List.of()));
         }
-        for (; from < end; from = blockOf(from) + BLOCK_SIZE) {
-            Block block = blocks.get(blockOf(from));
-            long position = write(effects, block, from, endsGroup && blockOf(from) + BLOCK_SIZE >= end);
-            block.position = Math.min(block.position, position);
+        try (RecordGroup group = effects.openGroup()) {
+            for (; from < end; from = blockOf(from) + BLOCK_SIZE) {
+                Block block = blocks.get(blockOf(from));
+                long position = write(effects, block, from);
+                block.position = Math.min(block.position, position);
+            }
+            group.end();
         }
         recordedEnd = end;
     }
 
     /** Writes a block's ids from an ordinal on, and returns the record's position. */
-    private long write(JournalEffectWriter effects, Block block, long from, boolean endsGroup) {
+    private long write(JournalEffectWriter effects, Block block, long from) {
         long first = blockOf(from);
         List<UUID> written =
                 Arrays.asList(block.ids).subList((int) (from - first), (int) Math.min(BLOCK_SIZE, end - first));
-        return DuplicateIdRecordEncoder.write(effects, destination, start, from, written, endsGroup);
+        return DuplicateIdRecordEncoder.write(effects, destination, start, from, written);
     }
 
     void restore(DuplicateIdsAddedDecoder effect, long position) {
@@ -173,7 +177,7 @@ final class DuplicateWindow {
         for (long first : blocks.keySet()) {
             steps.add(effects -> {
                 if (blocks.containsKey(first)) {
-                    write(effects, blocks.get(first), Math.max(start, first), true);
+                    write(effects, blocks.get(first), Math.max(start, first));
                 }
             });
         }
@@ -186,7 +190,7 @@ final class DuplicateWindow {
         for (Map.Entry<Long, Block> entry : blocks.entrySet()) {
             Block block = entry.getValue();
             if (block.position < position && count < limit) {
-                block.position = write(effects, block, Math.max(start, entry.getKey()), true);
+                block.position = write(effects, block, Math.max(start, entry.getKey()));
                 count++;
             }
         }

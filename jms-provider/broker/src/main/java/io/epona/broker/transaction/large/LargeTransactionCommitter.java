@@ -57,10 +57,10 @@ public final class LargeTransactionCommitter {
      * Resolves a transaction's targets. This may create destinations, so no record group may be open.
      *
      * @param sender null if it is no longer known
-     * @return commits the transaction, within a record group that the caller ends
+     * @return commits the transaction, within the caller's record group
      */
     public Runnable prepare(LargeTransaction transaction, SendingConnectionIdentity sender) {
-        assert !effects.isGroupOpen();
+        effects.requireNoGroup();
         Route[] routes = new Route[transaction.parts().size()];
         for (DestinationSends sends : transaction.parts()) {
             routes[sends.ordinal()] = route(sends);
@@ -69,6 +69,7 @@ public final class LargeTransactionCommitter {
     }
 
     private void commit(LargeTransaction transaction, SendingConnectionIdentity sender, Route[] routes) {
+        effects.requireGroup();
         IntArrayList pairs = new IntArrayList();
         IntArrayList destinations = new IntArrayList();
         for (DestinationSends sends : transaction.parts()) {
@@ -86,7 +87,7 @@ public final class LargeTransactionCommitter {
         }
         long shift = router.takeNumber();
         router.resumeAfter(shift + transaction.lastOrdinal());
-        new LargeTransactionRecordEncoder(effects).committed(transaction.number(), shift, pairs, false);
+        new LargeTransactionRecordEncoder(effects).committed(transaction.number(), shift, pairs);
         long position = effects.lastPosition();
         LongHashSet duplicates = dropDuplicates(transaction, routes, shift);
         // The messages that a selector or their id keeps out of a queue.
@@ -114,7 +115,7 @@ public final class LargeTransactionCommitter {
             }
             move(iterator, number, queues);
         }
-        excluded.forEach((queue, numbers) -> effects.messagesRemoved(queue.number(), numbers, false));
+        excluded.forEach((queue, numbers) -> effects.messagesRemoved(queue.number(), numbers));
         for (Route route : routes) {
             route.queues().forEach(queue -> queue.withhold(shift + 1, position));
         }
@@ -145,7 +146,7 @@ public final class LargeTransactionCommitter {
                 }
             }
         }
-        withIds.forEach(destination -> filter.record(destination, false));
+        withIds.forEach(destination -> filter.record(destination));
         store.cancel(persistent);
         return duplicates;
     }

@@ -219,7 +219,7 @@ public final class LargeTransactionStore implements JournaledState {
             }
         }
         shifts.forEachLong((number, shift) -> statements.add(journalEffectWriter ->
-                new LargeTransactionRecordEncoder(journalEffectWriter).committed(number, shift, NO_ROUTES, true)));
+                new LargeTransactionRecordEncoder(journalEffectWriter).committed(number, shift, NO_ROUTES)));
         return statements;
     }
 

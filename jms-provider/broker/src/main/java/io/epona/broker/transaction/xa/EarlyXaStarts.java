@@ -2,6 +2,7 @@ package io.epona.broker.transaction.xa;
 
 import io.epona.broker.effects.BranchOutcome;
 import io.epona.broker.storage.effect.JournalEffectWriter;
+import io.epona.broker.storage.effect.RecordGroup;
 import io.epona.broker.transaction.xa.XaBranch.XaBranchPart;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.BranchXid;
@@ -42,8 +43,11 @@ final class EarlyXaStarts {
      */
     void reject(BranchXid xid, XaBranchPart firstPart, XaBranchPart part, String reason) {
         LOGGER.warn("start of a transaction rejected: xid={} reason={}", xid, reason);
-        windows.spend(List.of(firstPart, part));
-        store.recordOutcome(rejectionId(firstPart), BranchOutcome.ROLLED_BACK, effects);
+        try (RecordGroup group = effects.openGroup()) {
+            windows.spend(List.of(firstPart, part));
+            store.recordOutcome(rejectionId(firstPart), BranchOutcome.ROLLED_BACK, effects);
+            group.end();
+        }
     }
 
     /** A rejection is stored under an id of its own, since the Xid may be another branch's. */

@@ -10,6 +10,7 @@ import io.epona.broker.runtime.ObjectSizeEstimates;
 import io.epona.broker.runtime.ProtocolViolationException;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.storage.effect.JournalEffectWriter;
+import io.epona.broker.storage.effect.RecordGroup;
 import io.epona.broker.storage.effect.XaBranchRecordEncoder;
 import io.epona.broker.storage.memory.HeapBudget;
 import io.epona.broker.transaction.DeliveryIdRange;
@@ -232,8 +233,11 @@ public final class XaBranchAssociations {
                 branch.origin().startedMs());
         // The outcome must survive a restart. Otherwise: 1. Another consumer acknowledges a requeued message. 2. The
         // broker restarts. 3. The client, unaware of the rollback, replays the branch and commits it.
-        windows.spend(branch);
-        store.recordOutcome(branch.xid(), BranchOutcome.ROLLED_BACK, effects);
+        try (RecordGroup group = effects.openGroup()) {
+            windows.spend(branch);
+            store.recordOutcome(branch.xid(), BranchOutcome.ROLLED_BACK, effects);
+            group.end();
+        }
         undo(branch, code, reason);
     }
 

@@ -15,6 +15,7 @@ import io.epona.broker.runtime.ProtocolViolationException;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
+import io.epona.broker.storage.effect.RecordGroup;
 import io.epona.broker.transaction.XaBranchWork;
 import io.epona.broker.transaction.large.LargeTransactionCommitter;
 import io.epona.logging.AsyncLogger;
@@ -206,8 +207,11 @@ public final class XaBranchCompleter {
             return reject(branch, XAException.XA_RBOTHER, throttle.describeFullDisk());
         }
         branch.prepare(router.takeNumber(), store.nowMs(), shards);
-        branches.windows().spend(branch);
-        store.recordPrepared(branch, effects);
+        try (RecordGroup group = effects.openGroup()) {
+            branches.windows().spend(branch);
+            store.recordPrepared(branch, effects);
+            group.end();
+        }
         store.notifyPrepared(branch);
         return XaBranchResult.OK;
     }
@@ -296,19 +300,22 @@ public final class XaBranchCompleter {
                 .map(spilled -> largeCommitter.prepare(spilled.transaction(), spilled.sender()))
                 .toList();
         long firstNumber = router.lastNumber() + 1;
-        branch.work().publish(router, targets);
-        larges.forEach(Runnable::run);
-        branch.work().spilledSends().clear();
-        branch.work().consumed().forEach(this::remove);
-        branch.work().clear();
-        complete(branch, outcome);
+        try (RecordGroup group = effects.openGroup()) {
+            branch.work().publish(router, targets);
+            larges.forEach(Runnable::run);
+            branch.work().spilledSends().clear();
+            branch.work().consumed().forEach(this::remove);
+            branch.work().clear();
+            complete(branch, outcome);
+            group.end();
+        }
         router.withholdUnjournaled(firstNumber, targets);
     }
 
     private void remove(MessageQueue queue, XaLockedMessages messages) {
         LongArrayList removed = new LongArrayList();
         messages.forEach((chunk, index) -> removal.removeInGroup(queue, chunk, index, removed));
-        effects.messagesRemoved(queue.number(), removed, false);
+        effects.messagesRemoved(queue.number(), removed);
     }
 
     /** Resolves a message's target. The message is dropped if a force-deleted destination cannot be resolved again. */
@@ -325,11 +332,14 @@ public final class XaBranchCompleter {
     }
 
     private void complete(XaBranch branch, BranchOutcome outcome) {
-        if (!branch.is(XaBranch.XaBranchState.PREPARED)) {
-            branches.windows().spend(branch);
+        try (RecordGroup group = effects.openGroup()) {
+            if (!branch.is(XaBranch.XaBranchState.PREPARED)) {
+                branches.windows().spend(branch);
+            }
+            boolean isPinned = outcome == BranchOutcome.COMMITTED && isCoordinator(branch);
+            store.recordOutcome(branch.xid(), outcome, isPinned ? branch.shards() : 0, effects);
+            group.end();
         }
-        boolean isPinned = outcome == BranchOutcome.COMMITTED && isCoordinator(branch);
-        store.recordOutcome(branch.xid(), outcome, isPinned ? branch.shards() : 0, effects);
         store.remove(branch);
     }
 
@@ -370,11 +380,17 @@ public final class XaBranchCompleter {
             return XaBranchResult.protocol("branch is not prepared, or has consumed messages: xid=" + branch.xid());
         } else if (!hasRoom(branch)) {
             return new XaBranchResult(XAException.XAER_RMFAIL, throttle.describeFullDisk());
-        } else if (!deadLetters.deadLetter(branch)) {
+        }
+        Runnable sending = deadLetters.prepare(branch);
+        if (sending == null) {
             return XaBranchResult.protocol("a destination of the branch has no dead-letter queue: xid=" + branch.xid());
         }
         LOGGER.warn("messages of an undecided transaction are dead-lettered: xid={}", branch.xid());
-        complete(branch, BranchOutcome.ROLLED_BACK);
+        try (RecordGroup group = effects.openGroup()) {
+            sending.run();
+            complete(branch, BranchOutcome.ROLLED_BACK);
+            group.end();
+        }
         return XaBranchResult.OK;
     }
 

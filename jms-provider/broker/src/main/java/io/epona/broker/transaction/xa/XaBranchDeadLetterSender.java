@@ -37,18 +37,22 @@ public final class XaBranchDeadLetterSender {
         this.corruption = corruption;
     }
 
-    /** Returns false, and sends nothing, if a message has no dead-letter queue. */
-    boolean deadLetter(XaBranch branch) {
-        // Route first: creating a queue writes a record group of its own.
+    /**
+     * Resolves the dead-letter queues. This may create them, so it precedes the record group.
+     *
+     * @return sends the messages, within the caller's record group; null if a message has no dead-letter queue
+     */
+    Runnable prepare(XaBranch branch) {
         Queue<SendDestination> targets = new ArrayDeque<>();
         forEach(branch, message -> targets.add(targetOf(message)), false);
         if (targets.contains(SendDestination.NOWHERE)) {
-            return false;
+            return null;
         }
-        EncodedMessageCopier copier = new EncodedMessageCopier();
-        forEach(branch, message -> send(message, targets.remove(), copier), true);
-        branch.work().clear();
-        return true;
+        return () -> {
+            EncodedMessageCopier copier = new EncodedMessageCopier();
+            forEach(branch, message -> send(message, targets.remove(), copier), true);
+            branch.work().clear();
+        };
     }
 
     /** @param isLast whether this pass quarantines corrupt messages, which the visitor never sees */
@@ -100,6 +104,6 @@ public final class XaBranchDeadLetterSender {
                 "JMS_Epona_OriginalDestination",
                 (encoded.isForQueue() ? "queue://" : "topic://") + encoded.text(MessagePart.DESTINATION));
         StoredMessage copy = copier.toQueue(message, destination.nameText(), properties, encoded.dueMs());
-        router.publish(destination, copy, null, null, false);
+        router.publish(destination, copy, null, null);
     }
 }

@@ -7,6 +7,7 @@ import io.epona.broker.runtime.CoreSettings;
 import io.epona.broker.runtime.ObjectSizeEstimates;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournaledState;
+import io.epona.broker.storage.effect.RecordGroup;
 import io.epona.broker.storage.effect.XaBranchRecordEncoder;
 import io.epona.broker.storage.memory.HeapBudget;
 import io.epona.broker.storage.memory.InMemoryMessageStore;
@@ -159,7 +160,7 @@ public final class XaBranchStore implements JournaledState {
         onPrepared.accept(branch);
     }
 
-    /** Journals a branch's outcome, which ends the current record group, and remembers it. */
+    /** Journals a branch's outcome, and remembers it. */
     void recordOutcome(BranchXid xid, BranchOutcome outcome, JournalEffectWriter effects) {
         recordOutcome(xid, outcome, 0, effects);
     }
@@ -179,27 +180,31 @@ public final class XaBranchStore implements JournaledState {
 
     /** Journals a branch's sends and acknowledgements, and its prepare. */
     void recordPrepared(XaBranch branch, JournalEffectWriter effects) {
-        writePrepared(branch, new XaBranchRecordEncoder(effects));
+        writePrepared(branch, effects);
         recordedAt(branch, effects.groupPosition(), effects.lastPosition());
     }
 
-    private void writePrepared(XaBranch branch, XaBranchRecordEncoder to) {
-        branch.work().forEachSent((message, send) -> to.sent(branch.number(), message));
-        branch.work()
-                .spilledSends()
-                .forEach(spilled ->
-                        to.pending(branch.number(), spilled.transaction().number()));
-        branch.work()
-                .consumed()
-                .forEach((queue, messages) ->
-                        to.acknowledged(branch.number(), queue.number(), messages.durableNumbers()));
-        to.prepared(
-                branch.number(),
-                branch.xid(),
-                branch.origin(),
-                branch.preparedMs(),
-                branch.producers(),
-                branch.shards());
+    private void writePrepared(XaBranch branch, JournalEffectWriter effects) {
+        XaBranchRecordEncoder to = new XaBranchRecordEncoder(effects);
+        try (RecordGroup group = effects.openGroup()) {
+            branch.work().forEachSent((message, send) -> to.sent(branch.number(), message));
+            branch.work()
+                    .spilledSends()
+                    .forEach(spilled ->
+                            to.pending(branch.number(), spilled.transaction().number()));
+            branch.work()
+                    .consumed()
+                    .forEach((queue, messages) ->
+                            to.acknowledged(branch.number(), queue.number(), messages.durableNumbers()));
+            to.prepared(
+                    branch.number(),
+                    branch.xid(),
+                    branch.origin(),
+                    branch.preparedMs(),
+                    branch.producers(),
+                    branch.shards());
+            group.end();
+        }
     }
 
     @Override
@@ -208,7 +213,7 @@ public final class XaBranchStore implements JournaledState {
         for (XaBranch branch : recorded) {
             statements.add(journalEffectWriter -> {
                 if (find(branch.xid()) == branch) {
-                    writePrepared(branch, new XaBranchRecordEncoder(journalEffectWriter));
+                    writePrepared(branch, journalEffectWriter);
                 }
             });
         }

@@ -36,14 +36,15 @@ public final class XaReplayWindows {
                 duplicateDetector.lastSequence(part.producerId() ^ ID_MASK), Integer.toUnsignedLong(part.number()));
     }
 
-    /** Journals that a branch's parts are spent. The next effect must end the group, and be the reason. */
+    /** Journals that a branch's parts are spent, within the record group of the effect that is the reason. */
     void spend(XaBranch branch) {
         spend(branch.startedParts());
     }
 
     /** As {@link #spend(XaBranch)}, for parts that may have no branch. */
     void spend(Collection<XaBranchPart> parts) {
-        effects.joinNext(() -> parts.forEach(this::spend));
+        effects.requireGroup();
+        parts.forEach(this::spend);
     }
 
     private void spend(XaBranchPart part) {

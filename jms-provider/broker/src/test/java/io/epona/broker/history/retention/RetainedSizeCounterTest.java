@@ -171,7 +171,7 @@ class RetainedSizeCounterTest {
     private long send(String queue, int count) throws Exception {
         SendDestination destination = state.destinations().target(queue, true, DestinationAuthorizer.BROKER);
         StoredMessage message = encoder.encode(new MessageContent(true, queue, "ID:1", Map.of(), ""), NOW_MS);
-        state.router().publishAll(destination, Collections.nCopies(count, message), 0, count, null, null, true);
+        state.router().publishAll(destination, Collections.nCopies(count, message), 0, count, null, null);
         return (long) count * message.length();
     }
 

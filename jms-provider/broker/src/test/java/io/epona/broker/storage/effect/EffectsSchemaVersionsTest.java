@@ -161,7 +161,7 @@ class EffectsSchemaVersionsTest {
                 .lastMessage(1)
                 .lastDestination(1);
         header.version(CURRENT + 1);
-        sink.commit(true);
+        sink.commit();
     }
 
     private EponaBroker start() throws BrokerStartException {
