@@ -1,8 +1,8 @@
 package io.epona.broker.message;
 
 import io.epona.protocol.MessageChecksum;
-import io.epona.protocol.Protocol;
-import io.epona.protocol.wire.MessageDecoder;
+import io.epona.protocol.message.FixedFields;
+import io.epona.protocol.message.MessageWriter;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import org.agrona.DirectBuffer;
@@ -22,14 +22,10 @@ public record ExternalBody(long id, int length, int checksum, boolean isSalvaged
     public static final long DISCARDED = 0;
 
     private static final int ENCODED_LENGTH = Long.BYTES + 2 * Integer.BYTES + Byte.BYTES;
-    /** The byte of a message that has the highest bit of its flags. */
-    private static final int FLAG_AT = Protocol.HEADER_LENGTH + MessageDecoder.flagsEncodingOffset() + 1;
-
-    private static final int FLAG = 0x80;
 
     /** Whether an encoded message is a head. */
     public static boolean isIn(DirectBuffer message, int offset, int length) {
-        return length > FLAG_AT + ENCODED_LENGTH && (message.getByte(offset + FLAG_AT) & FLAG) != 0;
+        return FixedFields.hasExternalBody(message, offset, length - ENCODED_LENGTH);
     }
 
     /** The reference in a head; null for any other message. */
@@ -57,7 +53,8 @@ public record ExternalBody(long id, int length, int checksum, boolean isSalvaged
     public byte[] head(byte[] prefix) {
         ByteBuffer head = ByteBuffer.allocate(prefix.length + ENCODED_LENGTH).order(ByteOrder.LITTLE_ENDIAN);
         head.put(prefix).putLong(id).putInt(length).putInt(checksum).put((byte) (isSalvaged ? 1 : 0));
-        head.putInt(prefix.length - Integer.BYTES, ENCODED_LENGTH).put(FLAG_AT, (byte) (prefix[FLAG_AT] | FLAG));
+        MessageWriter.setBodyLength(head.array(), prefix.length, ENCODED_LENGTH);
+        FixedFields.setExternalBody(head.array(), true);
         return head.array();
     }
 
@@ -65,8 +62,8 @@ public record ExternalBody(long id, int length, int checksum, boolean isSalvaged
     public byte[] prefix(DirectBuffer head, int offset, int headLength) {
         byte[] prefix = new byte[headLength - ENCODED_LENGTH];
         head.getBytes(offset, prefix);
-        prefix[FLAG_AT] &= (byte) ~FLAG;
-        ByteBuffer.wrap(prefix).order(ByteOrder.LITTLE_ENDIAN).putInt(prefix.length - Integer.BYTES, length);
+        FixedFields.setExternalBody(prefix, false);
+        MessageWriter.setBodyLength(prefix, prefix.length, length);
         return prefix;
     }
 

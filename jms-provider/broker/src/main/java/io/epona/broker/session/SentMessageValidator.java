@@ -6,9 +6,9 @@ import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.protocol.ErrorCode;
-import io.epona.protocol.OmittedMessage;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.compression.MessageCompression;
+import io.epona.protocol.message.OmittedMessage;
 
 /**
  * Checks the checksum and length of the messages that clients send. Of a compressed one it checks the declared length only: decompressing every

@@ -1,5 +1,7 @@
 package io.epona.jms.message;
 
+import io.epona.protocol.message.EncodedMessage.MessagePart;
+import io.epona.protocol.message.MessageWriter;
 import io.epona.protocol.text.Utf8;
 import java.util.Arrays;
 import java.util.Objects;
@@ -24,6 +26,10 @@ record ByteArraySlice(byte[] array, int offset, int length) {
 
     String text() {
         return Utf8.decode(array, offset, length);
+    }
+
+    void writeTo(MessageWriter out, MessagePart part) {
+        out.put(part, array, offset, length);
     }
 
     byte[] copy() {

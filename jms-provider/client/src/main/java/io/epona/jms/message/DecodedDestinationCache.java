@@ -7,9 +7,10 @@ import io.epona.jms.destination.EponaTemporaryTopic;
 import io.epona.jms.destination.EponaTopic;
 import io.epona.jms.destination.TemporaryOwner;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.message.EncodedMessage;
+import io.epona.protocol.message.EncodedMessage.MessagePart;
+import io.epona.protocol.text.Utf8;
 import io.epona.protocol.wire.DestinationKind;
-import jakarta.jms.JMSException;
-import java.util.Arrays;
 
 /**
  * Decodes destinations, reusing the previous object if the destination is the same, so that the messages of a queue
@@ -17,7 +18,7 @@ import java.util.Arrays;
  */
 final class DecodedDestinationCache {
     private final TemporaryOwner owner;
-    private DestinationKind lastKind = DestinationKind.NONE;
+    private int lastKind = DestinationKind.NONE.value();
     private byte[] lastName = ByteArraySlice.EMPTY.array();
     private EponaDestination last;
 
@@ -31,18 +32,14 @@ final class DecodedDestinationCache {
      *
      * @throws IllegalArgumentException if the name is not valid
      */
-    EponaDestination decode(DestinationKind kind, ByteArraySlice name) throws JMSException {
-        if (kind != lastKind || !hasLastName(name)) {
-            last = create(kind, name);
+    EponaDestination decode(EncodedMessage message, int kind, MessagePart name) {
+        if (kind != lastKind || !message.has(name, lastName)) {
+            byte[] bytes = message.bytes(name);
+            last = create(DestinationKind.get((short) kind), Utf8.decode(bytes));
             lastKind = kind;
-            lastName = name.copy();
+            lastName = bytes;
         }
         return last;
-    }
-
-    private boolean hasLastName(ByteArraySlice name) {
-        int end = name.offset() + name.length();
-        return Arrays.equals(name.array(), name.offset(), end, lastName, 0, lastName.length);
     }
 
     private EponaDestination queue(String name) {
@@ -57,12 +54,11 @@ final class DecodedDestinationCache {
         return name.startsWith(Protocol.TEMPORARY_PREFIX);
     }
 
-    private EponaDestination create(DestinationKind kind, ByteArraySlice name) throws JMSException {
+    private EponaDestination create(DestinationKind kind, String name) {
         return switch (kind) {
-            case NONE -> null;
-            case QUEUE -> queue(name.text());
-            case TOPIC -> topic(name.text());
-            default -> throw MessageExceptionFactory.malformed("unknown destination kind: kind=" + kind);
+            case QUEUE -> queue(name);
+            case TOPIC -> topic(name);
+            case NONE, NULL_VAL -> null;
         };
     }
 }

@@ -1,6 +1,8 @@
 package io.epona.jms.message;
 
-import io.epona.buffer.NioBuffer;
+import io.epona.protocol.message.EncodedMessage.MessagePart;
+import io.epona.protocol.message.MessageWriter;
+import io.epona.protocol.message.TypedValueCodec;
 import io.epona.protocol.wire.BodyKind;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.JMSException;
@@ -10,7 +12,10 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
+import java.util.Arrays;
 import java.util.Objects;
 
 /**
@@ -22,10 +27,14 @@ import java.util.Objects;
  */
 public final class EponaBytesMessage extends EponaMessage implements BytesMessage {
     private static final int INITIAL_CAPACITY = 64;
+    private static final VarHandle SHORT = MethodHandles.byteArrayViewVarHandle(short[].class, ByteOrder.BIG_ENDIAN);
+    private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
+    private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
-    /** Null until there is a body. */
-    private NioBuffer content;
+    /** Has the body from {@link #start} on. That of a received message is never written. */
+    private byte[] content = ByteArraySlice.EMPTY.array();
 
+    private int start;
     private int length;
     private int position;
     private boolean isReadable;
@@ -45,7 +54,7 @@ public final class EponaBytesMessage extends EponaMessage implements BytesMessag
 
     @Override
     public byte readByte() throws JMSException {
-        return content.getByte(advance(Byte.BYTES));
+        return content[advance(Byte.BYTES)];
     }
 
     @Override
@@ -55,7 +64,7 @@ public final class EponaBytesMessage extends EponaMessage implements BytesMessag
 
     @Override
     public short readShort() throws JMSException {
-        return content.getShort(advance(Short.BYTES), ByteOrder.BIG_ENDIAN);
+        return (short) SHORT.get(content, advance(Short.BYTES));
     }
 
     @Override
@@ -70,12 +79,12 @@ public final class EponaBytesMessage extends EponaMessage implements BytesMessag
 
     @Override
     public int readInt() throws JMSException {
-        return content.getInt(advance(Integer.BYTES), ByteOrder.BIG_ENDIAN);
+        return (int) INT.get(content, advance(Integer.BYTES));
     }
 
     @Override
     public long readLong() throws JMSException {
-        return content.getLong(advance(Long.BYTES), ByteOrder.BIG_ENDIAN);
+        return (long) LONG.get(content, advance(Long.BYTES));
     }
 
     @Override
@@ -92,10 +101,9 @@ public final class EponaBytesMessage extends EponaMessage implements BytesMessag
     public String readUTF() throws JMSException {
         int encodedLength = Short.BYTES + Short.toUnsignedInt(peekShort());
         requireRemaining(encodedLength);
-        byte[] bytes = new byte[encodedLength];
-        content.getBytes(position, bytes);
         try {
-            String text = new DataInputStream(new ByteArrayInputStream(bytes)).readUTF();
+            String text =
+                    new DataInputStream(new ByteArrayInputStream(content, start + position, encodedLength)).readUTF();
             position += encodedLength;
             return text;
         } catch (EOFException e) {
@@ -109,7 +117,7 @@ public final class EponaBytesMessage extends EponaMessage implements BytesMessag
     private short peekShort() throws JMSException {
         requireReadable();
         requireRemaining(Short.BYTES);
-        return content.getShort(position, ByteOrder.BIG_ENDIAN);
+        return (short) SHORT.get(content, start + position);
     }
 
     @Override
@@ -125,16 +133,16 @@ public final class EponaBytesMessage extends EponaMessage implements BytesMessag
             return -1;
         }
         int count = Math.min(targetLength, length - position);
-        content.getBytes(position, target, 0, count);
+        System.arraycopy(content, start + position, target, 0, count);
         position += count;
         return count;
     }
 
-    /** Advances the read position, and returns the previous one. */
+    /** Advances the read position, and returns the index of the skipped bytes in {@link #content}. */
     private int advance(int count) throws JMSException {
         requireReadable();
         requireRemaining(count);
-        int from = position;
+        int from = start + position;
         position += count;
         return from;
     }
@@ -159,13 +167,13 @@ public final class EponaBytesMessage extends EponaMessage implements BytesMessag
     @Override
     public void writeByte(byte value) throws JMSException {
         int at = extend(Byte.BYTES);
-        content.putByte(at, value);
+        content[at] = value;
     }
 
     @Override
     public void writeShort(short value) throws JMSException {
         int at = extend(Short.BYTES);
-        content.putShort(at, value, ByteOrder.BIG_ENDIAN);
+        SHORT.set(content, at, value);
     }
 
     @Override
@@ -176,13 +184,13 @@ public final class EponaBytesMessage extends EponaMessage implements BytesMessag
     @Override
     public void writeInt(int value) throws JMSException {
         int at = extend(Integer.BYTES);
-        content.putInt(at, value, ByteOrder.BIG_ENDIAN);
+        INT.set(content, at, value);
     }
 
     @Override
     public void writeLong(long value) throws JMSException {
         int at = extend(Long.BYTES);
-        content.putLong(at, value, ByteOrder.BIG_ENDIAN);
+        LONG.set(content, at, value);
     }
 
     @Override
@@ -216,7 +224,7 @@ public final class EponaBytesMessage extends EponaMessage implements BytesMessag
     public void writeBytes(byte[] value, int offset, int count) throws JMSException {
         Objects.checkFromIndexSize(offset, count, value.length);
         int at = extend(count);
-        content.putBytes(at, value, offset, count);
+        System.arraycopy(value, offset, content, at, count);
     }
 
     @Override
@@ -242,12 +250,13 @@ public final class EponaBytesMessage extends EponaMessage implements BytesMessag
         if (isReadable) {
             throw MessageExceptionFactory.notWriteable("body");
         }
-        if (content == null) {
-            content = NioBuffer.growable(Math.max(INITIAL_CAPACITY, count));
-        }
         int at = length;
-        content.checkLimit(Math.addExact(at, count));
-        length = at + count;
+        int end = Math.addExact(at, count);
+        if (end > content.length) {
+            // A doubled length that overflows is negative, and loses.
+            content = Arrays.copyOf(content, Math.max(end, Math.max(INITIAL_CAPACITY, 2 * content.length)));
+        }
+        length = end;
         return at;
     }
 
@@ -266,9 +275,7 @@ public final class EponaBytesMessage extends EponaMessage implements BytesMessag
         } else if (length == 0) {
             return null;
         }
-        byte[] body = new byte[length];
-        content.getBytes(0, body);
-        return bodyType.cast(body);
+        return bodyType.cast(Arrays.copyOfRange(content, start, start + length));
     }
 
     @Override
@@ -283,28 +290,20 @@ public final class EponaBytesMessage extends EponaMessage implements BytesMessag
     }
 
     @Override
-    boolean hasBody() {
-        return true;
-    }
-
-    @Override
     long minBodyLength() {
         return length;
     }
 
     @Override
-    void encodeBody(MessageFieldWriter out) throws JMSException {
-        out.putData(
-                content == null
-                        ? ByteArraySlice.EMPTY
-                        : new ByteArraySlice(content.byteArray(), content.wrapAdjustment(), length));
+    void encodeBody(MessageWriter out) {
+        out.put(MessagePart.BODY, content, start, length);
     }
 
     @Override
     void receiveBody(ByteArraySlice body) {
         if (body != null) {
-            content = new NioBuffer();
-            content.wrap(body.array(), body.offset(), body.length());
+            content = body.array();
+            start = body.offset();
             length = body.length();
         }
         reset();
@@ -312,7 +311,8 @@ public final class EponaBytesMessage extends EponaMessage implements BytesMessag
 
     @Override
     void dropBody() {
-        content = null;
+        content = ByteArraySlice.EMPTY.array();
+        start = 0;
         length = 0;
         position = 0;
         isReadable = false;

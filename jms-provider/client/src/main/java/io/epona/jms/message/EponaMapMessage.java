@@ -1,5 +1,8 @@
 package io.epona.jms.message;
 
+import io.epona.protocol.message.EncodedMessage.MessagePart;
+import io.epona.protocol.message.MessageWriter;
+import io.epona.protocol.text.Utf8;
 import io.epona.protocol.wire.BodyKind;
 import jakarta.jms.JMSException;
 import jakarta.jms.MapMessage;
@@ -153,7 +156,9 @@ public final class EponaMapMessage extends EponaMessage implements MapMessage {
 
     private Map<String, Object> decoded() throws JMSException {
         if (encoded != null) {
-            values = new TypedValueGroupReader(encoded).named();
+            Map<String, Object> named = new LinkedHashMap<>();
+            ReceivedValues.forEach(encoded, each -> named.put(each.name(), each.value()));
+            values = named;
             encoded = null;
         }
         return values;
@@ -183,16 +188,13 @@ public final class EponaMapMessage extends EponaMessage implements MapMessage {
     }
 
     @Override
-    boolean hasBody() {
-        return true;
-    }
-
-    @Override
-    void encodeBody(MessageFieldWriter out) throws JMSException {
+    void encodeBody(MessageWriter out) {
         if (encoded != null) {
-            out.putData(encoded);
+            encoded.writeTo(out, MessagePart.BODY);
         } else {
-            out.putValues(values);
+            out.beginValues(MessagePart.BODY, values.size());
+            values.forEach((name, value) -> out.putValue(Utf8.encode(name), value));
+            out.endValues();
         }
     }
 

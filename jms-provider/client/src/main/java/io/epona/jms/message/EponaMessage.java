@@ -3,7 +3,10 @@ package io.epona.jms.message;
 import io.epona.jms.destination.ConfiguredDestination;
 import io.epona.jms.destination.EponaDestination;
 import io.epona.jms.errors.JmsExceptionFactory;
+import io.epona.jms.message.MessageIdGenerator.GeneratedId;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.message.EncodedMessage.MessagePart;
+import io.epona.protocol.message.MessageWriter;
 import io.epona.protocol.text.Utf8;
 import io.epona.protocol.wire.BodyKind;
 import jakarta.jms.Destination;
@@ -24,9 +27,12 @@ public sealed class EponaMessage implements Message
     private static final String TYPE = "JMSType";
     private static final String CORRELATION_ID = "JMSCorrelationID";
 
-    private final MessageProperties properties = new MessageProperties();
+    /** Null while the message has no properties but its delivery count. */
+    private MessageProperties properties;
 
-    /** A String, or its encoding as a byte[]. */
+    private boolean arePropertiesReadOnly;
+
+    /** A String, a GeneratedId, or the received encoding as a ByteArraySlice. */
     private Object messageId;
 
     private long timestampMs;
@@ -61,12 +67,12 @@ public sealed class EponaMessage implements Message
 
     /** Called by the delivering session if this is the first message of its group for the consumer. */
     public final void markFirstInGroup() {
-        properties.markFirstInGroup();
+        storedProperties().markFirstInGroup();
     }
 
     /** Whether the application has set a property with one of ActiveMQ's prefixes. Does not decode received ones. */
     public final boolean hasActiveMqProperty() {
-        return properties.hasActiveMqProperty();
+        return properties != null && properties.hasActiveMqProperty();
     }
 
     @Override
@@ -80,24 +86,34 @@ public sealed class EponaMessage implements Message
     public final String getJMSMessageID() {
         // Read once and never written back: a completion listener's thread may read it, too.
         Object id = messageId;
-        return id instanceof byte[] encoded ? Utf8.decode(encoded) : (String) id;
+        if (id instanceof GeneratedId generated) {
+            return generated.text();
+        }
+        return id instanceof ByteArraySlice received ? received.text() : (String) id;
     }
 
-    /** @param encoded owned by the message from now on */
-    final void setEncodedMessageId(byte[] encoded) {
-        messageId = encoded;
+    final void setGeneratedId(GeneratedId id) {
+        messageId = id;
     }
 
-    final boolean hasMessageId() {
-        return messageId != null;
+    final void setReceivedId(ByteArraySlice id) {
+        messageId = id;
     }
 
-    final void encodeMessageId(MessageFieldWriter out) throws JMSException {
+    /** Writes the message id and the correlation id. */
+    final void encodeIds(MessageWriter out) {
         Object id = messageId;
-        if (id instanceof byte[] encoded) {
-            out.putShortData("JMSMessageID", encoded);
+        if (id instanceof GeneratedId generated) {
+            out.putNumbered(MessagePart.MESSAGE_ID, generated.prefix(), generated.count());
+        } else if (id instanceof ByteArraySlice received) {
+            received.writeTo(out, MessagePart.MESSAGE_ID);
         } else {
-            out.putShortText("JMSMessageID", (String) id);
+            out.putText(MessagePart.MESSAGE_ID, (String) id);
+        }
+        if (correlationId instanceof byte[] bytes) {
+            out.correlationIdIsBytes(true).put(MessagePart.CORRELATION_ID, bytes);
+        } else {
+            out.putText(MessagePart.CORRELATION_ID, (String) correlationId);
         }
     }
 
@@ -138,14 +154,6 @@ public sealed class EponaMessage implements Message
     @Override
     public final void setJMSCorrelationIDAsBytes(byte[] newCorrelationId) {
         correlationId = JmsTypeConversion.defensiveCopy(newCorrelationId);
-    }
-
-    final boolean hasCorrelationId() {
-        return correlationId != null;
-    }
-
-    final boolean hasBytesAsCorrelationId() {
-        return correlationId instanceof byte[];
     }
 
     @Override
@@ -247,17 +255,18 @@ public sealed class EponaMessage implements Message
 
     @Override
     public final void clearProperties() {
-        properties.clear();
+        properties = null;
+        arePropertiesReadOnly = false;
     }
 
     @Override
     public final boolean propertyExists(String name) throws JMSException {
-        return properties.contains(name);
+        return properties().contains(name);
     }
 
     @Override
     public final Enumeration<String> getPropertyNames() throws JMSException {
-        return Collections.enumeration(properties.names());
+        return Collections.enumeration(properties().names());
     }
 
     @Override
@@ -360,19 +369,22 @@ public sealed class EponaMessage implements Message
      * also accessible as properties, but not listed.
      */
     public final void setPropertyOfAnyName(String name, Object value) throws JMSException {
-        properties.requireSettable(name, value);
+        if (arePropertiesReadOnly) {
+            throw MessageExceptionFactory.notWriteable("properties");
+        }
+        MessageProperties.requireSupported(name, value);
         if (TYPE.equals(name)) {
             type = JmsTypeConversion.toText(value);
         } else if (CORRELATION_ID.equals(name)) {
             correlationId = JmsTypeConversion.toText(value);
         } else {
-            properties.set(name, value);
+            storedProperties().set(name, value);
         }
     }
 
     /** The parts of a received message that only the sender's protocol knows, in its gateway's format; null for none. */
     public final byte[] envelope() throws JMSException {
-        return properties.receivedEnvelope();
+        return properties().receivedEnvelope();
     }
 
     /**
@@ -380,14 +392,14 @@ public sealed class EponaMessage implements Message
      * same body.
      */
     public final void setEnvelope(byte[] envelope) {
-        properties.setEnvelope(envelope);
+        storedProperties().setEnvelope(envelope);
     }
 
     private Object property(String name) throws JMSException {
         if (TYPE.equals(name)) {
             return type;
         }
-        return CORRELATION_ID.equals(name) ? getJMSCorrelationID() : properties.get(name);
+        return CORRELATION_ID.equals(name) ? getJMSCorrelationID() : properties().get(name);
     }
 
     /** Applications read the two JMSX counters without checking that they exist, which ActiveMQ and Artemis allow. */
@@ -399,8 +411,21 @@ public sealed class EponaMessage implements Message
         return value == null && PropertyNameValidator.GROUP_SEQUENCE.equals(name) ? Integer.valueOf(0) : value;
     }
 
-    final MessageProperties properties() {
+    /** For reading, which must not store anything in a message without properties: several threads may do it. */
+    private MessageProperties properties() {
+        MessageProperties stored = properties;
+        return stored == null ? new MessageProperties(arePropertiesReadOnly ? deliveryCount : 0) : stored;
+    }
+
+    private MessageProperties storedProperties() {
+        properties = properties();
         return properties;
+    }
+
+    final void encodeProperties(MessageWriter out, RecentTexts names) throws JMSException {
+        if (properties != null) {
+            properties.encodeTo(out, names);
+        }
     }
 
     @Override
@@ -435,13 +460,18 @@ public sealed class EponaMessage implements Message
         }
     }
 
+    /** Takes the properties of a received message, which are decoded lazily. */
+    final void receiveProperties(ByteArraySlice encoded, RecentTexts names, int count) {
+        properties = new MessageProperties(count, encoded, names);
+    }
+
     /**
-     * Initializes a received message; the slices are decoded lazily.
+     * Makes this a received message, whose body is decoded lazily.
      *
      * @param encodedBody null if the message has no body
      */
-    final void receive(ByteArraySlice encodedProperties, ByteArraySlice encodedBody, int count) {
-        properties.receive(encodedProperties, count);
+    final void receive(ByteArraySlice encodedBody, int count) {
+        arePropertiesReadOnly = true;
         deliveryCount = count;
         isRedelivered = count > 1;
         isBodyReadOnly = true;
@@ -458,20 +488,13 @@ public sealed class EponaMessage implements Message
         return BodyKind.EMPTY;
     }
 
-    /** Whether there is a body to encode, which may have a length of 0. */
-    boolean hasBody() {
-        return false;
-    }
-
     /** A cheap lower bound on the size of the encoded body. */
     long minBodyLength() {
         return 0;
     }
 
-    /** Writes one data field. */
-    void encodeBody(MessageFieldWriter out) throws JMSException {
-        out.putData(ByteArraySlice.EMPTY);
-    }
+    /** Writes the body, if there is one. It may have a length of 0. */
+    void encodeBody(MessageWriter out) {}
 
     /** Takes the encoded body of a received message, null if it has none. */
     void receiveBody(ByteArraySlice body) {}
@@ -487,7 +510,7 @@ public sealed class EponaMessage implements Message
 
     /** The id of its group; null if it has none. */
     public final String groupId() throws JMSException {
-        return properties().hasGroup() && properties().get(PropertyNameValidator.GROUP_ID) instanceof String id
+        return properties != null && properties.get(PropertyNameValidator.GROUP_ID) instanceof String id
                 ? id
                 : null;
     }

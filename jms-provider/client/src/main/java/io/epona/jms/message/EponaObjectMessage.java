@@ -1,5 +1,7 @@
 package io.epona.jms.message;
 
+import io.epona.protocol.message.EncodedMessage.MessagePart;
+import io.epona.protocol.message.MessageWriter;
 import io.epona.protocol.wire.BodyKind;
 import jakarta.jms.JMSException;
 import jakarta.jms.ObjectMessage;
@@ -113,8 +115,7 @@ public final class EponaObjectMessage extends EponaMessage implements ObjectMess
         return BodyKind.OBJECT;
     }
 
-    @Override
-    boolean hasBody() {
+    private boolean hasBody() {
         return serialised != null;
     }
 
@@ -124,8 +125,10 @@ public final class EponaObjectMessage extends EponaMessage implements ObjectMess
     }
 
     @Override
-    void encodeBody(MessageFieldWriter out) throws JMSException {
-        out.putData(serialised == null ? ByteArraySlice.EMPTY : serialised);
+    void encodeBody(MessageWriter out) {
+        if (serialised != null) {
+            serialised.writeTo(out, MessagePart.BODY);
+        }
     }
 
     @Override

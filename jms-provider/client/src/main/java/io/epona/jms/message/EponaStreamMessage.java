@@ -1,5 +1,7 @@
 package io.epona.jms.message;
 
+import io.epona.protocol.message.EncodedMessage.MessagePart;
+import io.epona.protocol.message.MessageWriter;
 import io.epona.protocol.wire.BodyKind;
 import jakarta.jms.JMSException;
 import jakarta.jms.StreamMessage;
@@ -138,7 +140,9 @@ public final class EponaStreamMessage extends EponaMessage implements StreamMess
 
     private List<Object> decoded() throws JMSException {
         if (encoded != null) {
-            values = new TypedValueGroupReader(encoded).unnamed();
+            List<Object> unnamed = new ArrayList<>();
+            ReceivedValues.forEach(encoded, each -> unnamed.add(each.value()));
+            values = unnamed;
             encoded = null;
         }
         return values;
@@ -236,16 +240,13 @@ public final class EponaStreamMessage extends EponaMessage implements StreamMess
     }
 
     @Override
-    boolean hasBody() {
-        return true;
-    }
-
-    @Override
-    void encodeBody(MessageFieldWriter out) throws JMSException {
+    void encodeBody(MessageWriter out) {
         if (encoded != null) {
-            out.putData(encoded);
+            encoded.writeTo(out, MessagePart.BODY);
         } else {
-            out.putValues(values);
+            out.beginValues(MessagePart.BODY, values.size());
+            values.forEach(value -> out.putValue(ByteArraySlice.EMPTY.array(), value));
+            out.endValues();
         }
     }
 

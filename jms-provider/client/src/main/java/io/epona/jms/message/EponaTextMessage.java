@@ -1,5 +1,7 @@
 package io.epona.jms.message;
 
+import io.epona.protocol.message.EncodedMessage.MessagePart;
+import io.epona.protocol.message.MessageWriter;
 import io.epona.protocol.wire.BodyKind;
 import jakarta.jms.JMSException;
 import jakarta.jms.TextMessage;
@@ -47,8 +49,7 @@ public final class EponaTextMessage extends EponaMessage implements TextMessage 
         return BodyKind.TEXT;
     }
 
-    @Override
-    boolean hasBody() {
+    private boolean hasBody() {
         return encoded != null || text != null;
     }
 
@@ -58,13 +59,11 @@ public final class EponaTextMessage extends EponaMessage implements TextMessage 
     }
 
     @Override
-    void encodeBody(MessageFieldWriter out) throws JMSException {
+    void encodeBody(MessageWriter out) {
         if (encoded != null) {
-            out.putData(encoded);
-        } else if (text != null) {
-            out.putText(text);
+            encoded.writeTo(out, MessagePart.BODY);
         } else {
-            out.putData(ByteArraySlice.EMPTY);
+            out.putText(MessagePart.BODY, text);
         }
     }
 

@@ -1,25 +1,32 @@
 package io.epona.jms.message;
 
+import io.epona.buffer.NioBuffer;
 import io.epona.jms.destination.TemporaryOwner;
 import io.epona.protocol.compression.CompressedBody;
+import io.epona.protocol.message.EncodedMessage;
+import io.epona.protocol.message.EncodedMessage.MessagePart;
+import io.epona.protocol.message.MalformedMessageException;
 import io.epona.protocol.wire.BodyKind;
-import io.epona.protocol.wire.DestinationKind;
-import io.epona.protocol.wire.MessageDecoder;
-import io.epona.protocol.wire.MessageFlagsDecoder;
-import io.epona.protocol.wire.MessageHeaderDecoder;
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSException;
+import java.util.Arrays;
+import java.util.Objects;
 
 /**
  * Decodes received bytes into messages. Reusable, by one thread at a time.
  *
  * <p>The message id, the properties and the body are decoded lazily, so a message costs a few small objects regardless of
- * its size. A compressed body is decompressed here, and no earlier, so that prefetched messages stay small. No length in
- * the input is trusted.
+ * its size. A compressed body is decompressed here, and no earlier, so that prefetched messages stay small. Destinations, types
+ * and property names that are the same as in the last message are shared with it. No length in the input is trusted.
  */
 public final class JmsMessageDecoder {
-    private static final int BLOCK = MessageHeaderDecoder.ENCODED_LENGTH;
+    /** An array above this length is referred to only by the parts of a message that the application has not read. */
+    private static final int SMALL_LENGTH = 1024;
 
+    private final NioBuffer view = new NioBuffer();
+    private final EncodedMessage in = new EncodedMessage();
+    private final RecentTexts types = new RecentTexts(1);
+    private final RecentTexts propertyNames = new RecentTexts(MessageProperties.RECENT_NAMES);
     private final DecodedDestinationCache destinations;
     private final DecodedDestinationCache replyTos;
     private final DeserializationFilter objectFilter;
@@ -44,33 +51,70 @@ public final class JmsMessageDecoder {
     /**
      * Decodes a read-only message, which is marked redelivered if the delivery count is greater than 1.
      *
-     * @param encoded owned by the message from now on, and must not be modified
+     * @param encoded if it holds nothing else, the message keeps it, and it must not be modified any more. Otherwise the
+     *     message takes a copy of its bytes, so that it does not keep a whole frame in memory
      * @throws JMSException if the bytes are malformed; errors inside the properties or the body are detected when those
      *     are read
      */
     public EponaMessage decode(byte[] encoded, int offset, int length, int deliveryCount) throws JMSException {
+        Objects.checkFromIndexSize(offset, length, encoded.length);
+        byte[] own = length == encoded.length ? encoded : Arrays.copyOfRange(encoded, offset, offset + length);
+        view.wrap(own);
         try {
-            return decode(new MessageFieldReader(new ByteArraySlice(encoded, offset, length)), deliveryCount);
-        } catch (IndexOutOfBoundsException | IllegalArgumentException e) {
-            throw MessageExceptionFactory.malformed("message is malformed: length=" + length, e);
+            in.wrapValid(view, 0, length);
+            return decode(own, deliveryCount);
+        } catch (MalformedMessageException | IllegalArgumentException e) {
+            throw MessageExceptionFactory.malformed(
+                    "message is malformed: length=" + length + " reason=" + e.getMessage(), e);
+        } finally {
+            if (length > SMALL_LENGTH) {
+                view.wrap(ByteArraySlice.EMPTY.array());
+            }
         }
     }
 
-    private EponaMessage decode(MessageFieldReader fields, int deliveryCount) throws JMSException {
-        int blockLength = SbeHeaderValidator.require(fields, MessageDecoder.TEMPLATE_ID, MessageDecoder.BLOCK_LENGTH);
-        short flags = (short) fields.uint16At(BLOCK + MessageDecoder.flagsEncodingOffset());
-        EponaMessage message = create(fields.uint8At(BLOCK + MessageDecoder.bodyKindEncodingOffset()));
-        decodeBlock(fields, flags, message);
-        fields.position(BLOCK + blockLength);
-        message.setJMSDestination(destinations.decode(
-                kindAt(fields, MessageDecoder.destinationKindEncodingOffset()), fields.shortData()));
-        decodeTextHeaders(fields, flags, message);
-        message.setJMSReplyTo(
-                replyTos.decode(kindAt(fields, MessageDecoder.replyToKindEncodingOffset()), fields.shortData()));
-        ByteArraySlice properties = fields.data();
-        ByteArraySlice body = MessageFlagsDecoder.compressed(flags) ? decompress(fields.data()) : fields.data();
-        message.receive(properties, MessageFlagsDecoder.hasBody(flags) ? body : null, deliveryCount);
+    private EponaMessage decode(byte[] own, int deliveryCount) throws JMSException {
+        EponaMessage message = create(BodyKind.get((short) in.bodyKind()));
+        message.setJMSPriority(in.priority());
+        message.setJMSDeliveryMode(in.isPersistent() ? DeliveryMode.PERSISTENT : DeliveryMode.NON_PERSISTENT);
+        message.setJMSTimestamp(in.timestampMs());
+        message.setJMSExpiration(in.expirationMs());
+        message.setJMSDeliveryTime(in.deliveryTimeMs());
+        decodeTextHeaders(own, message);
+        if (in.has(MessagePart.PROPERTIES)) {
+            message.receiveProperties(slice(own, MessagePart.PROPERTIES), propertyNames, deliveryCount);
+        }
+        ByteArraySlice body = slice(own, MessagePart.BODY);
+        if (in.isCompressed()) {
+            body = decompress(body);
+        }
+        message.receive(in.has(MessagePart.BODY) ? body : null, deliveryCount);
         return message;
+    }
+
+    private void decodeTextHeaders(byte[] own, EponaMessage message) throws JMSException {
+        message.setJMSDestination(destinations.decode(in, in.destinationKind(), MessagePart.DESTINATION));
+        if (in.has(MessagePart.REPLY_TO)) {
+            message.setJMSReplyTo(replyTos.decode(in, in.replyToKind(), MessagePart.REPLY_TO));
+        }
+        if (in.has(MessagePart.MESSAGE_ID)) {
+            message.setReceivedId(
+                    own.length > SMALL_LENGTH
+                            ? ByteArraySlice.of(in.bytes(MessagePart.MESSAGE_ID))
+                            : slice(own, MessagePart.MESSAGE_ID));
+        }
+        if (in.has(MessagePart.CORRELATION_ID) && in.isCorrelationIdBytes()) {
+            message.setJMSCorrelationIDAsBytes(in.bytes(MessagePart.CORRELATION_ID));
+        } else if (in.has(MessagePart.CORRELATION_ID)) {
+            message.setJMSCorrelationID(slice(own, MessagePart.CORRELATION_ID).text());
+        }
+        if (in.has(MessagePart.TYPE)) {
+            message.setJMSType(types.decode(0, own, in.offset(MessagePart.TYPE), in.length(MessagePart.TYPE)));
+        }
+    }
+
+    private ByteArraySlice slice(byte[] own, MessagePart part) {
+        return new ByteArraySlice(own, in.offset(part), in.length(part));
     }
 
     private static ByteArraySlice decompress(ByteArraySlice compressed) throws JMSException {
@@ -81,53 +125,14 @@ public final class JmsMessageDecoder {
         return ByteArraySlice.of(body);
     }
 
-    private EponaMessage create(short kind) throws JMSException {
-        return switch (BodyKind.get(kind)) {
-            case EMPTY -> new EponaMessage();
+    private EponaMessage create(BodyKind kind) {
+        return switch (kind) {
             case TEXT -> new EponaTextMessage();
             case BYTES -> new EponaBytesMessage();
             case MAP -> new EponaMapMessage();
             case STREAM -> new EponaStreamMessage();
             case OBJECT -> new EponaObjectMessage(objectFilter);
-            case NULL_VAL -> throw MessageExceptionFactory.malformed("unknown body kind: kind=" + kind);
+            case EMPTY, NULL_VAL -> new EponaMessage();
         };
-    }
-
-    private static void decodeBlock(MessageFieldReader fields, short flags, EponaMessage message) throws JMSException {
-        int priority = fields.uint8At(BLOCK + MessageDecoder.priorityEncodingOffset());
-        if (priority > 9) {
-            throw MessageExceptionFactory.malformed("priority is out of range: priority=" + priority);
-        }
-        message.setJMSPriority(priority);
-        message.setJMSDeliveryMode(
-                MessageFlagsDecoder.persistent(flags) ? DeliveryMode.PERSISTENT : DeliveryMode.NON_PERSISTENT);
-        if (MessageFlagsDecoder.hasTimestamp(flags)) {
-            message.setJMSTimestamp(fields.int64At(BLOCK + MessageDecoder.timestampMsEncodingOffset()));
-        }
-        message.setJMSExpiration(fields.int64At(BLOCK + MessageDecoder.expirationMsEncodingOffset()));
-        message.setJMSDeliveryTime(fields.int64At(BLOCK + MessageDecoder.deliveryTimeMsEncodingOffset()));
-    }
-
-    private static DestinationKind kindAt(MessageFieldReader fields, int offset) {
-        return DestinationKind.get(fields.uint8At(BLOCK + offset));
-    }
-
-    private static void decodeTextHeaders(MessageFieldReader fields, short flags, EponaMessage message)
-            throws JMSException {
-        ByteArraySlice id = fields.shortData();
-        if (MessageFlagsDecoder.hasMessageId(flags)) {
-            // A copy: the slice would keep the encoded body in memory after it has been decoded or cleared.
-            message.setEncodedMessageId(id.copy());
-        }
-        ByteArraySlice correlationId = fields.shortData();
-        if (MessageFlagsDecoder.hasCorrelationId(flags) && MessageFlagsDecoder.correlationIdIsBytes(flags)) {
-            message.setJMSCorrelationIDAsBytes(correlationId.copy());
-        } else if (MessageFlagsDecoder.hasCorrelationId(flags)) {
-            message.setJMSCorrelationID(correlationId.text());
-        }
-        ByteArraySlice type = fields.shortData();
-        if (MessageFlagsDecoder.hasType(flags)) {
-            message.setJMSType(type.text());
-        }
     }
 }

@@ -2,32 +2,29 @@ package io.epona.jms.message;
 
 import io.epona.jms.destination.EponaDestination;
 import io.epona.jms.errors.JmsExceptionFactory;
-import io.epona.protocol.Durability;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
-import io.epona.protocol.text.Utf8;
+import io.epona.protocol.message.EncodedMessage.MessagePart;
+import io.epona.protocol.message.MessageWriter;
+import io.epona.protocol.message.UnencodableMessageException;
 import io.epona.protocol.wire.DestinationKind;
-import io.epona.protocol.wire.MessageFlagsEncoder;
-import io.epona.protocol.wire.MessageHeaderEncoder;
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.Destination;
 import jakarta.jms.JMSException;
-import java.nio.ByteOrder;
-import java.util.Objects;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Encodes messages into the bytes that are sent, stored and delivered. Reusable, by one thread at a time.
+ * Encodes messages into the bytes that are sent, stored and delivered. Names that are the same as in the last message are
+ * not converted again. Reusable, by one thread at a time.
  */
 public final class JmsMessageEncoder {
-    private final MessageHeaderEncoder header = new MessageHeaderEncoder();
-    private final io.epona.protocol.wire.MessageEncoder codec = new io.epona.protocol.wire.MessageEncoder();
-    private final MessageFieldWriter out = new MessageFieldWriter();
+    private static final int DESTINATION = 0;
+    private static final int TYPE = 1;
+    private static final int REPLY_TO = 2;
 
-    /** The last destination name, which consecutive messages usually share, and its encoding. */
-    private String destination;
-
-    private byte[] encodedDestination = new byte[0];
+    private final MessageWriter out = new MessageWriter();
+    private final RecentTexts headers = new RecentTexts(REPLY_TO + 1);
+    private final RecentTexts propertyNames = new RecentTexts(MessageProperties.RECENT_NAMES);
 
     /** Encodes a message within the default limit. */
     public int encode(EponaMessage message, MutableDirectBuffer buffer, int offset) throws JMSException {
@@ -35,8 +32,8 @@ public final class JmsMessageEncoder {
     }
 
     /**
-     * Encodes the message's current state, including its headers but not the delivery count. Received parts that were
-     * not changed are copied as they are.
+     * Encodes the message's current state, including its headers but not the delivery count. A received body that was
+     * not decoded is copied as it is.
      *
      * @param buffer grows as needed; after an exception, its content from the offset on is undefined
      * @return the encoded size
@@ -44,85 +41,40 @@ public final class JmsMessageEncoder {
      *     the number of values does not fit its field
      */
     public int encode(EponaMessage message, MutableDirectBuffer buffer, int offset, int limit) throws JMSException {
-        requireEncodable(message, limit);
-        codec.wrapAndApplyHeader(buffer, offset, header);
-        encodeBlock(message);
-        out.begin(buffer, offset, codec.limit(), limit);
-        out.putShortData("JMSDestination", encodeDestination(nameOf(message.getJMSDestination())));
-        message.encodeMessageId(out);
-        encodeCorrelationId(message);
-        out.putShortText("JMSType", message.getJMSType());
-        out.putShortText("JMSReplyTo", nameOf(message.getJMSReplyTo()));
-        message.properties().encodeTo(out);
-        int headersLength = out.length();
-        message.encodeBody(out);
-        if (out.length() > Protocol.MAX_MESSAGE_LENGTH && headersLength > Protocol.MAX_HEADERS_LENGTH) {
-            throw JmsExceptionFactory.of(
-                    ErrorCode.MESSAGE_TOO_LONG,
-                    "headers and properties are too long for a message above 16 MiB: length=" + headersLength
-                            + " limit=" + Protocol.MAX_HEADERS_LENGTH);
-        }
-        return out.length();
-    }
-
-    private byte[] encodeDestination(String name) {
-        if (!Objects.equals(name, destination)) {
-            destination = name;
-            encodedDestination = Utf8.encode(name == null ? "" : name);
-        }
-        return encodedDestination;
-    }
-
-    private static void requireEncodable(EponaMessage message, int limit) throws JMSException {
         if (message.minBodyLength() > limit) {
             throw JmsExceptionFactory.messageTooLong(message.minBodyLength(), limit);
         }
-        int priority = message.getJMSPriority();
-        if (priority < 0 || priority > 9) {
-            throw MessageExceptionFactory.invalid(
-                    "priority is out of range: priority=" + priority + " minimum=0 maximum=9");
+        try {
+            out.begin(buffer, offset, limit);
+            encodeFixedFields(message);
+            encodeTextHeaders(message);
+            message.encodeProperties(out, propertyNames);
+            message.encodeBody(out);
+            int length = out.finish();
+            out.requireSendable(length);
+            return length;
+        } catch (UnencodableMessageException e) {
+            throw JmsExceptionFactory.of(e.code(), e.getMessage());
         }
     }
 
-    private void encodeBlock(EponaMessage message) throws JMSException {
-
-        codec.buffer()
-                .putShort(
-                        codec.offset() + io.epona.protocol.wire.MessageEncoder.flagsEncodingOffset(),
-                        flagsOf(message),
-                        ByteOrder.LITTLE_ENDIAN);
-        codec.priority((short) message.getJMSPriority())
-                .bodyKind(message.bodyKind())
+    private void encodeFixedFields(EponaMessage message) throws JMSException {
+        out.priority(message.getJMSPriority())
+                .persistent(message.getJMSDeliveryMode() == DeliveryMode.PERSISTENT)
+                .delayed(message.isDelayed())
+                .bodyKind(message.bodyKind().value())
                 .destinationKind(kindOf(message.getJMSDestination()))
                 .replyToKind(kindOf(message.getJMSReplyTo()))
-                .timestampMs(message.getJMSTimestamp())
+                .timestampMs(message.getJMSTimestamp() != 0, message.getJMSTimestamp())
                 .expirationMs(message.getJMSExpiration())
                 .deliveryTimeMs(message.getJMSDeliveryTime());
     }
 
-    private static short flagsOf(EponaMessage message) throws JMSException {
-        Durability durability = message.properties().durability();
-        short flags = 0;
-        flags = MessageFlagsEncoder.persistent(flags, message.getJMSDeliveryMode() == DeliveryMode.PERSISTENT);
-        flags = MessageFlagsEncoder.hasMessageId(flags, message.hasMessageId());
-        flags = MessageFlagsEncoder.hasCorrelationId(flags, message.hasCorrelationId());
-        flags = MessageFlagsEncoder.correlationIdIsBytes(flags, message.hasBytesAsCorrelationId());
-        flags = MessageFlagsEncoder.hasType(flags, message.getJMSType() != null);
-        flags = MessageFlagsEncoder.hasBody(flags, message.hasBody());
-        flags = MessageFlagsEncoder.hasTimestamp(flags, message.getJMSTimestamp() != 0);
-        flags = MessageFlagsEncoder.asksForMemory(flags, durability == Durability.MEMORY);
-        flags = MessageFlagsEncoder.asksForOs(flags, durability == Durability.OS);
-        flags = MessageFlagsEncoder.asksForFsync(flags, durability == Durability.FSYNC);
-        flags = MessageFlagsEncoder.delayed(flags, message.isDelayed());
-        return MessageFlagsEncoder.grouped(flags, message.properties().hasGroup());
-    }
-
-    private void encodeCorrelationId(EponaMessage message) throws JMSException {
-        if (message.hasBytesAsCorrelationId()) {
-            out.putShortData("JMSCorrelationID", message.getJMSCorrelationIDAsBytes());
-        } else {
-            out.putShortText("JMSCorrelationID", message.getJMSCorrelationID());
-        }
+    private void encodeTextHeaders(EponaMessage message) {
+        out.put(MessagePart.DESTINATION, headers.encode(DESTINATION, nameOf(message.getJMSDestination())));
+        message.encodeIds(out);
+        out.put(MessagePart.TYPE, headers.encode(TYPE, message.getJMSType()));
+        out.put(MessagePart.REPLY_TO, headers.encode(REPLY_TO, nameOf(message.getJMSReplyTo())));
     }
 
     private static DestinationKind kindOf(Destination destination) throws JMSException {

@@ -1,5 +1,6 @@
 package io.epona.jms.message;
 
+import io.epona.protocol.message.TypedValueCodec;
 import io.epona.protocol.wire.ValueKind;
 import jakarta.jms.JMSException;
 

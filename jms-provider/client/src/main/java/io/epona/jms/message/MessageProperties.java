@@ -1,21 +1,27 @@
 package io.epona.jms.message;
 
 import io.epona.protocol.Durability;
+import io.epona.protocol.message.EncodedMessage.MessagePart;
+import io.epona.protocol.message.MessageWriter;
+import io.epona.protocol.message.TypedValueCodec;
 import io.epona.protocol.wire.ValueKind;
 import jakarta.jms.JMSException;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 
-/** The properties of one message. Those of a received message are read-only and decoded lazily. */
+/** The properties of one message. Those of a received message are decoded lazily. */
 final class MessageProperties {
+    /** How many of a message's property names an encoder or decoder remembers for the next message. */
+    static final int RECENT_NAMES = 32;
+
     /** The received properties until they are decoded; otherwise null. */
     private ByteArraySlice encoded;
 
+    /** The names that the decoder's messages share; null unless properties were received. */
+    private final RecentTexts receivedNames;
+
     /** Null until there is a property. */
-    private Map<String, Object> values;
+    private PropertyTable values;
 
     /** The bytes after the received values, once those are decoded; null for none. */
     private ByteArraySlice receivedEnvelope;
@@ -24,29 +30,21 @@ final class MessageProperties {
     private byte[] envelope;
 
     /** Exposed as JMSXDeliveryCount; 0 if the message was not received or its properties were cleared. */
-    private int deliveryCount;
+    private final int deliveryCount;
 
     /** Exposed as a property of a received message. */
     private boolean isFirstInGroup;
 
     private boolean hasActiveMqProperty;
-    private boolean isReadOnly;
 
-    void receive(ByteArraySlice encodedProperties, int count) {
-        encoded = encodedProperties.isEmpty() ? null : encodedProperties;
-        deliveryCount = count;
-        isReadOnly = true;
+    MessageProperties(int deliveryCount) {
+        this(deliveryCount, null, null);
     }
 
-    void clear() {
-        encoded = null;
-        values = null;
-        receivedEnvelope = null;
-        envelope = null;
-        deliveryCount = 0;
-        isFirstInGroup = false;
-        hasActiveMqProperty = false;
-        isReadOnly = false;
+    MessageProperties(int deliveryCount, ByteArraySlice encoded, RecentTexts receivedNames) {
+        this.deliveryCount = deliveryCount;
+        this.encoded = encoded;
+        this.receivedNames = receivedNames;
     }
 
     /** The value of the property, null if there is no such property or its value is null. */
@@ -56,17 +54,22 @@ final class MessageProperties {
         } else if (isFirstInGroup && PropertyNameValidator.FIRST_IN_GROUP.equals(name)) {
             return true;
         }
-        return decoded().get(name);
+        PropertyTable table = decoded();
+        return table == null ? null : table.get(name);
     }
 
     boolean contains(String name) throws JMSException {
         return deliveryCount > 0 && PropertyNameValidator.DELIVERY_COUNT.equals(name)
                 || isFirstInGroup && PropertyNameValidator.FIRST_IN_GROUP.equals(name)
-                || decoded().containsKey(name);
+                || decoded() != null && values.contains(name);
     }
 
     List<String> names() throws JMSException {
-        List<String> names = new ArrayList<>(decoded().keySet());
+        List<String> names = new ArrayList<>();
+        PropertyTable table = decoded();
+        for (int i = 0; table != null && i < table.size(); i++) {
+            names.add(table.name(i));
+        }
         if (deliveryCount > 0) {
             names.add(PropertyNameValidator.DELIVERY_COUNT);
         }
@@ -93,14 +96,9 @@ final class MessageProperties {
         return hasActiveMqProperty;
     }
 
-    /** Whether the message belongs to a group. */
-    boolean hasGroup() throws JMSException {
-        return (encoded != null || values != null) && get(PropertyNameValidator.GROUP_ID) != null;
-    }
-
     /** The durability level that the message requests, null for none. */
-    Durability durability() throws JMSException {
-        Object label = encoded == null && values == null ? null : get(Durability.PROPERTY);
+    private Durability durability() throws JMSException {
+        Object label = values.get(Durability.PROPERTY);
         if (label == null) {
             return null;
         }
@@ -109,11 +107,8 @@ final class MessageProperties {
                         + " value=" + label + " allowed=" + Durability.labels()));
     }
 
-    /** Throws unless a property may be set to this value now. */
-    void requireSettable(String name, Object value) throws JMSException {
-        if (isReadOnly) {
-            throw MessageExceptionFactory.notWriteable("properties");
-        }
+    /** Throws unless a property may have this value. */
+    static void requireSupported(String name, Object value) throws JMSException {
         ValueKind kind = TypedValueCodec.kindOf(value);
         if (kind == ValueKind.NULL_VAL || kind == ValueKind.CHAR || kind == ValueKind.BYTES) {
             throw MessageExceptionFactory.invalid("class of the property is not supported: name=" + name + " class="
@@ -121,49 +116,65 @@ final class MessageProperties {
         }
     }
 
-    /** The caller has checked {@link #requireSettable}. */
+    /** The caller has checked {@link #requireSupported}. */
     void set(String name, Object value) throws JMSException {
         if (PropertyNameValidator.DELIVERY_COUNT.equals(name)
                 || PropertyNameValidator.FIRST_IN_GROUP.equals(name)
-                || PropertyNameValidator.REPLAYED.equals(name)
-                || PropertyNameValidator.ROUTED_FROM.equals(name)) {
+                || isAboutOrigin(name)) {
             // Code that copies a message copies these too. They belong to one delivery, so they are not stored.
             return;
         }
         if (values == null) {
-            values = new LinkedHashMap<>();
+            values = new PropertyTable();
         }
         values.put(name, PropertyNameValidator.typed(name, value));
         hasActiveMqProperty |= name.startsWith("AMQ_") || name.startsWith("_AMQ_");
     }
 
-    void encodeTo(MessageFieldWriter out) throws JMSException {
-        if (encoded != null) {
-            out.putData(encoded);
-        } else if (values == null) {
-            out.putData(ByteArraySlice.EMPTY);
-        } else if (values.containsKey(PropertyNameValidator.REPLAYED)
-                || values.containsKey(PropertyNameValidator.ROUTED_FROM)) {
-            // A forwarded message is new at its destination. The send has decoded the properties, for its durability.
-            Map<String, Object> forwarded = new LinkedHashMap<>(values);
-            forwarded.remove(PropertyNameValidator.REPLAYED);
-            forwarded.remove(PropertyNameValidator.ROUTED_FROM);
-            out.putValues(forwarded, envelope);
-        } else {
-            out.putValues(values, envelope);
-        }
+    /** Whether the broker has added a property to say where it took the message from. */
+    private static boolean isAboutOrigin(String name) {
+        return PropertyNameValidator.REPLAYED.equals(name) || PropertyNameValidator.ROUTED_FROM.equals(name);
     }
 
-    private Map<String, Object> decoded() throws JMSException {
-        if (encoded != null) {
-            TypedValueGroupReader reader = new TypedValueGroupReader(encoded);
-            values = reader.named();
-            int end = reader.position();
-            receivedEnvelope = end == encoded.length()
-                    ? null
-                    : new ByteArraySlice(encoded.array(), encoded.offset() + end, encoded.length() - end);
+    /** A forwarded message is new at its destination, so it loses the properties about its origin. */
+    void encodeTo(MessageWriter out, RecentTexts names) throws JMSException {
+        PropertyTable table = decoded();
+        if (table == null) {
+            return;
+        }
+        int count = 0;
+        for (int i = 0; i < table.size(); i++) {
+            count += isAboutOrigin(table.name(i)) ? 0 : 1;
+        }
+        out.durability(durability())
+                .grouped(table.get(PropertyNameValidator.GROUP_ID) != null)
+                .beginValues(MessagePart.PROPERTIES, count);
+        for (int i = 0; i < table.size(); i++) {
+            if (count == table.size() || !isAboutOrigin(table.name(i))) {
+                out.putValue(names.encode(i, table.name(i)), table.value(i));
+            }
+        }
+        if (envelope != null) {
+            out.putEnvelope(envelope, 0, envelope.length);
+        }
+        out.endValues();
+    }
+
+    /** Returns null if there are no values. */
+    private PropertyTable decoded() throws JMSException {
+        ByteArraySlice received = encoded;
+        if (received != null) {
+            PropertyTable table = new PropertyTable();
+            int end = ReceivedValues.forEach(
+                    received,
+                    each -> table.put(
+                            receivedNames.decode(table.size(), received.array(), each.nameOffset(), each.nameLength()),
+                            each.value()));
+            int envelopeLength = received.offset() + received.length() - end;
+            receivedEnvelope = envelopeLength == 0 ? null : new ByteArraySlice(received.array(), end, envelopeLength);
+            values = table;
             encoded = null;
         }
-        return values == null ? Collections.emptyMap() : values;
+        return values;
     }
 }

@@ -2,7 +2,6 @@ package io.epona.jms.message;
 
 import jakarta.jms.JMSException;
 import java.util.Locale;
-import java.util.Set;
 
 /** Validates property names: they must be selector identifiers. Those that begin with JMS are accepted, as in ActiveMQ. */
 final class PropertyNameValidator {
@@ -20,8 +19,9 @@ final class PropertyNameValidator {
     static final String GROUP_ID = "JMSXGroupID";
     static final String GROUP_SEQUENCE = "JMSXGroupSeq";
 
-    private static final Set<String> SELECTOR_WORDS =
-            Set.of("NULL", "TRUE", "FALSE", "NOT", "AND", "OR", "BETWEEN", "LIKE", "IN", "IS", "ESCAPE");
+    private static final String[] SELECTOR_WORDS = {
+        "NULL", "TRUE", "FALSE", "NOT", "AND", "OR", "BETWEEN", "LIKE", "IN", "IS", "ESCAPE"
+    };
 
     private PropertyNameValidator() {}
 
@@ -71,7 +71,14 @@ final class PropertyNameValidator {
     }
 
     private static boolean isSelectorWord(String name) {
-        // No keyword is longer, and upper-casing every name would allocate on each send.
-        return name.length() <= "BETWEEN".length() && SELECTOR_WORDS.contains(name.toUpperCase(Locale.ROOT));
+        for (String word : SELECTOR_WORDS) {
+            // Upper case decides, as in a selector. It allocates, so the other comparisons come first.
+            if (word.length() == name.length()
+                    && word.equalsIgnoreCase(name)
+                    && word.equals(name.toUpperCase(Locale.ROOT))) {
+                return true;
+            }
+        }
+        return false;
     }
 }

@@ -1,15 +1,11 @@
 package io.epona.jms.receive;
 
-import io.epona.protocol.Protocol;
-import io.epona.protocol.wire.MessageDecoder;
+import io.epona.protocol.message.FixedFields;
 
 /** A message as the broker delivered it, still encoded. Mutable fields are guarded by the session lock. */
 public final class InboundDelivery {
     /** The number of priority levels. */
     static final int PRIORITIES = 10;
-
-    /** The offset of the priority in an encoded message. */
-    private static final int PRIORITY_AT = Protocol.HEADER_LENGTH + MessageDecoder.priorityEncodingOffset();
 
     private final long id;
     private final long messageNumber;
@@ -27,7 +23,7 @@ public final class InboundDelivery {
         this.deliveryCount = deliveryCount;
         this.isPersistent = isPersistent;
         this.length = message.length;
-        this.priority = message.length <= PRIORITY_AT ? 0 : message[PRIORITY_AT];
+        this.priority = (byte) FixedFields.priority(message, 0, message.length);
         this.message = message;
     }
 
@@ -78,7 +74,7 @@ public final class InboundDelivery {
 
     /** The message's priority; prefetched messages with the highest are delivered first. */
     int priority() {
-        return Math.min(priority & 0xff, PRIORITIES - 1);
+        return priority;
     }
 
     /** Keeps the message in arrival order, because an older broker cannot take back overtaken deliveries. */

@@ -3,14 +3,10 @@ package io.epona.jms.session;
 import io.epona.buffer.NioBuffer;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.compression.MessageCompression;
-import io.epona.protocol.wire.MessageDecoder;
-import io.epona.protocol.wire.MessageFlagsDecoder;
-import io.epona.protocol.wire.MessageHeaderDecoder;
+import io.epona.protocol.message.FixedFields;
 
 /** An encoded message in a slice of an array; valid only during the call that it is passed to. */
 public record EncodedMessageSlice(byte[] array, int offset, int length) {
-    private static final int FLAGS_AT = Protocol.HEADER_LENGTH + MessageDecoder.flagsEncodingOffset();
-
     /** A copy with a compressed body, or this message if that would not pay or it is too long for that. */
     public EncodedMessageSlice compressed() {
         byte[] compressed =
@@ -19,10 +15,7 @@ public record EncodedMessageSlice(byte[] array, int offset, int length) {
     }
 
     public boolean isPersistent() {
-        return new MessageDecoder()
-                .wrapAndApplyHeader(buffer(), offset, new MessageHeaderDecoder())
-                .flags()
-                .persistent();
+        return FixedFields.isPersistent(array, offset);
     }
 
     /** The length that counts against the broker's limit: that before compression. */
@@ -31,12 +24,7 @@ public record EncodedMessageSlice(byte[] array, int offset, int length) {
     }
 
     boolean isCompressed() {
-        return length >= FLAGS_AT + Short.BYTES && MessageFlagsDecoder.compressed(shortAt(FLAGS_AT));
-    }
-
-    /** Reads a field without wrapping the array, which every send would pay for. */
-    short shortAt(int index) {
-        return (short) (array[offset + index] & 0xFF | array[offset + index + 1] << Byte.SIZE);
+        return FixedFields.isCompressed(array, offset, length);
     }
 
     EncodedMessageSlice decompressed() {

@@ -2,9 +2,9 @@ package io.epona.jms.session;
 
 import io.epona.protocol.MessageBatch;
 import io.epona.protocol.MessageChecksum;
-import io.epona.protocol.OmittedMessage;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.loop.ClientLoop;
+import io.epona.protocol.message.OmittedMessage;
 import io.epona.protocol.transport.FrameLink;
 import io.epona.protocol.transport.OutgoingFrameBuffer;
 import io.epona.protocol.wire.ConsumerCreditEncoder;

@@ -2,13 +2,11 @@ package io.epona.jms.session;
 
 import io.epona.protocol.MessageBatch;
 import io.epona.protocol.MessageChecksum;
-import io.epona.protocol.Protocol;
-import io.epona.protocol.wire.MessageDecoder;
+import io.epona.protocol.message.FixedFields;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 
@@ -22,9 +20,6 @@ import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
  * <p>Guarded by the session lock, apart from {@link #takeEnd} and {@link #onCopied}, which run under the writer's.
  */
 public final class SendBatch {
-    /** The offset of the destination name's length in an encoded message. */
-    private static final int NAME_AT = Protocol.HEADER_LENGTH + MessageDecoder.BLOCK_LENGTH;
-
     private static final int CLOSED = -1;
     private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
     private static final AtomicIntegerFieldUpdater<SendBatch> OPEN_END =
@@ -114,11 +109,7 @@ public final class SendBatch {
     }
 
     private boolean hasSameDestination(EncodedMessageSlice message) {
-        int own = first.offset() + NAME_AT;
-        int other = message.offset() + NAME_AT;
-        int length = Short.BYTES + Short.toUnsignedInt(first.shortAt(NAME_AT));
-        return NAME_AT + length <= message.length()
-                && Arrays.equals(first.array(), own, own + length, message.array(), other, other + length);
+        return FixedFields.haveSameDestination(first.array(), first.offset(), message.array(), message.offset());
     }
 
     /** Ends the frame. On return the writer no longer reads the array, which may then be reused. */

@@ -39,7 +39,7 @@ class MalformedMessageTest {
             byte[] values = encodedBody(SampleMessages.all().get(kind));
             for (int length = 1; length < values.length; length++) {
                 EponaStreamMessage message = new EponaStreamMessage();
-                message.receive(ByteArraySlice.EMPTY, new ByteArraySlice(values, 0, length), 1);
+                message.receive(new ByteArraySlice(values, 0, length), 1);
 
                 JMSException refused = assertThrows(JMSException.class, message::readObject);
 

@@ -1,9 +1,6 @@
 package io.epona.gateway.core;
 
-import io.epona.protocol.Protocol;
-import io.epona.protocol.wire.MessageDecoder;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
+import io.epona.protocol.message.FixedFields;
 
 /**
  * A message for a client.
@@ -15,8 +12,6 @@ import java.nio.ByteOrder;
 public record CoreDelivery(long id, int deliveryCount, byte[] message) {
     /** When the message expires; 0 for never. */
     public long expirationMs() {
-        return ByteBuffer.wrap(message)
-                .order(ByteOrder.LITTLE_ENDIAN)
-                .getLong(Protocol.HEADER_LENGTH + MessageDecoder.expirationMsEncodingOffset());
+        return FixedFields.expirationMs(message);
     }
 }

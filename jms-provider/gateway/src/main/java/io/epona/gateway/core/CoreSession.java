@@ -3,9 +3,10 @@ package io.epona.gateway.core;
 import io.epona.buffer.NioBuffer;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.message.EncodedMessage;
+import io.epona.protocol.message.EncodedMessage.MessagePart;
+import io.epona.protocol.message.FixedFields;
 import io.epona.protocol.wire.DestinationKind;
-import io.epona.protocol.wire.MessageDecoder;
-import io.epona.protocol.wire.MessageHeaderDecoder;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -190,27 +191,24 @@ public final class CoreSession {
 
     /** Whether the message's destination has a kind. If it is not known, the core is asked. */
     private boolean hasKind(byte[] message) {
-        view.wrap(message);
-        int offset = Protocol.HEADER_LENGTH + MessageDecoder.destinationKindEncodingOffset();
-        if (message[offset] != DestinationKind.NONE.value()) {
+        if (FixedFields.hasDestinationKind(message)) {
             return true;
         }
-        String name = new MessageDecoder()
-                .wrapAndApplyHeader(view, 0, new MessageHeaderDecoder())
-                .destination();
+        view.wrap(message);
+        String name = EncodedMessage.of(view, 0, message.length).text(MessagePart.DESTINATION);
         DestinationKind kind = connection.destinations().resolvedKind(name);
         if (kind != null) {
-            message[offset] = (byte) kind.value();
+            FixedFields.setDestinationKind(message, kind);
             return true;
         }
         isResolving = true;
         connection.destinations().resolveForSends(name, (address, error) -> {
             isResolving = false;
             if (error == null) {
-                message[offset] = (byte) address.kind().value();
+                FixedFields.setDestinationKind(message, address.kind());
             } else if (error.code() == ErrorCode.INVALID_DESTINATION && name.startsWith(Protocol.TEMPORARY_PREFIX)) {
                 // The core decides whether a reply to a requester that has gone is dropped or rejected.
-                message[offset] = (byte) DestinationKind.QUEUE.value();
+                FixedFields.setDestinationKind(message, DestinationKind.QUEUE);
             } else {
                 complete(takeFirst(), error);
             }

@@ -1,5 +1,6 @@
 package io.epona.gateway.message;
 
+import io.epona.protocol.message.FixedFields;
 import io.epona.protocol.wire.BodyKind;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
@@ -31,7 +32,7 @@ public final class GatewayMessage {
     public static final int DEFAULT_PRIORITY = 4;
 
     /** The highest priority. */
-    public static final int MAX_PRIORITY = 9;
+    public static final int MAX_PRIORITY = FixedFields.MAX_PRIORITY;
 
     private Map<String, Object> properties = new LinkedHashMap<>();
     private Address destination;

@@ -1,65 +1,63 @@
 package io.epona.gateway.message;
 
+import io.epona.buffer.NioBuffer;
 import io.epona.protocol.compression.CompressedBody;
+import io.epona.protocol.message.EncodedMessage;
+import io.epona.protocol.message.EncodedMessage.MessagePart;
+import io.epona.protocol.message.MalformedMessageException;
+import io.epona.protocol.text.Utf8;
 import io.epona.protocol.wire.BodyKind;
 import io.epona.protocol.wire.DestinationKind;
-import io.epona.protocol.wire.MessageDecoder;
-import io.epona.protocol.wire.MessageFlagsDecoder;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
-/** Decodes a stored message. No length in it is trusted, because the core stores what a client has sent. */
+/** Decodes a stored message, which may be malformed: the core stores what a client has sent. */
 final class GatewayMessageDecoder {
     private GatewayMessageDecoder() {}
 
     static GatewayMessage decode(byte[] encoded) throws InvalidMessageException {
-        ByteBuffer in = ByteBuffer.wrap(encoded).order(ByteOrder.LITTLE_ENDIAN);
-        ByteBuffer block =
-                Fields.take(in, Fields.getHeader(in, MessageDecoder.BLOCK_LENGTH, MessageDecoder.TEMPLATE_ID));
-        short flags = block.getShort();
+        NioBuffer view = new NioBuffer();
+        view.wrap(encoded);
+        EncodedMessage in = new EncodedMessage();
+        try {
+            in.wrapValid(view, 0, encoded.length);
+        } catch (MalformedMessageException e) {
+            throw new InvalidMessageException(e.getMessage());
+        }
         GatewayMessage message = new GatewayMessage()
-                .persistent(MessageFlagsDecoder.persistent(flags))
-                .delayed(MessageFlagsDecoder.delayed(flags))
-                .priority(getAtMost(block, "priority", GatewayMessage.MAX_PRIORITY));
-        BodyKind bodyKind = BodyKind.get(getAtMost(block, "bodyKind", BodyKind.OBJECT.value()));
-        DestinationKind destinationKind = getKind(block, "destinationKind");
-        DestinationKind replyToKind = getKind(block, "replyToKind");
-        long timestampMs = block.getLong();
-        message.timestampMs(MessageFlagsDecoder.hasTimestamp(flags) ? timestampMs : 0)
-                .expirationMs(block.getLong())
-                .deliveryTimeMs(block.getLong())
-                .destination(new Address(destinationKind, Fields.text(Fields.getShortData(in))))
-                .messageId(getTextIf(MessageFlagsDecoder.hasMessageId(flags), in));
-        if (MessageFlagsDecoder.hasCorrelationId(flags) && MessageFlagsDecoder.correlationIdIsBytes(flags)) {
-            message.correlationIdBytes(Fields.copy(Fields.getShortData(in)));
+                .persistent(in.isPersistent())
+                .delayed(in.isDelayed())
+                .priority(in.priority())
+                .timestampMs(in.timestampMs())
+                .expirationMs(in.expirationMs())
+                .deliveryTimeMs(in.deliveryTimeMs())
+                .destination(address(in, in.destinationKind(), MessagePart.DESTINATION))
+                .replyTo(address(in, in.replyToKind(), MessagePart.REPLY_TO))
+                .messageId(text(in, MessagePart.MESSAGE_ID))
+                .type(text(in, MessagePart.TYPE));
+        if (in.has(MessagePart.CORRELATION_ID) && in.isCorrelationIdBytes()) {
+            message.correlationIdBytes(in.bytes(MessagePart.CORRELATION_ID));
         } else {
-            message.correlationId(getTextIf(MessageFlagsDecoder.hasCorrelationId(flags), in));
+            message.correlationId(text(in, MessagePart.CORRELATION_ID));
         }
-        message.type(getTextIf(MessageFlagsDecoder.hasType(flags), in));
-        String replyTo = getTextIf(replyToKind != DestinationKind.NONE, in);
-        message.replyTo(replyTo == null ? null : new Address(replyToKind, replyTo));
-        ByteBuffer properties = Fields.getData(in);
+        ByteBuffer properties = slice(in, MessagePart.PROPERTIES);
         message.properties(Values.decodeMap(properties)).envelope(properties.hasRemaining() ? properties : null);
-        ByteBuffer body = MessageFlagsDecoder.compressed(flags) ? decompress(Fields.getData(in)) : Fields.getData(in);
-        return message.body(bodyKind, MessageFlagsDecoder.hasBody(flags) ? body : null);
+        ByteBuffer body = in.isCompressed() ? decompress(slice(in, MessagePart.BODY)) : slice(in, MessagePart.BODY);
+        return message.body(BodyKind.get((short) in.bodyKind()), in.has(MessagePart.BODY) ? body : null);
     }
 
-    private static DestinationKind getKind(ByteBuffer block, String field) throws InvalidMessageException {
-        return DestinationKind.get(getAtMost(block, field, DestinationKind.TOPIC.value()));
+    private static Address address(EncodedMessage in, int kind, MessagePart part) {
+        return in.has(part) ? new Address(DestinationKind.get((short) kind), text(in, part)) : null;
     }
 
-    private static short getAtMost(ByteBuffer block, String field, int maximum) throws InvalidMessageException {
-        int value = Byte.toUnsignedInt(block.get());
-        if (value > maximum) {
-            throw new InvalidMessageException(
-                    "message field is out of range: field=" + field + " value=" + value + " maximum=" + maximum);
-        }
-        return (short) value;
+    private static String text(EncodedMessage in, MessagePart part) {
+        return in.has(part) ? Utf8.decode(in.buffer().byteArray(), in.offset(part), in.length(part)) : null;
     }
 
-    private static String getTextIf(boolean isPresent, ByteBuffer in) throws InvalidMessageException {
-        ByteBuffer field = Fields.getShortData(in);
-        return isPresent ? Fields.text(field) : null;
+    private static ByteBuffer slice(EncodedMessage in, MessagePart part) {
+        return ByteBuffer.wrap(in.buffer().byteArray())
+                .slice(in.offset(part), in.length(part))
+                .order(ByteOrder.LITTLE_ENDIAN);
     }
 
     private static ByteBuffer decompress(ByteBuffer compressed) throws InvalidMessageException {

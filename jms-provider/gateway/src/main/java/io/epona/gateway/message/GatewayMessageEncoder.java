@@ -1,61 +1,62 @@
 package io.epona.gateway.message;
 
+import io.epona.buffer.NioBuffer;
 import io.epona.protocol.Durability;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.message.EncodedMessage.MessagePart;
+import io.epona.protocol.message.MessageWriter;
+import io.epona.protocol.message.UnencodableMessageException;
 import io.epona.protocol.text.JmsNameValidator;
 import io.epona.protocol.text.Utf8;
 import io.epona.protocol.wire.BodyKind;
 import io.epona.protocol.wire.DestinationKind;
-import io.epona.protocol.wire.MessageEncoder;
-import io.epona.protocol.wire.MessageFlagsEncoder;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
 /** Validates and encodes a message. The core ends the connection for a malformed one, so none may get past this class. */
 final class GatewayMessageEncoder {
+    /** Enough for the headers and properties of most messages. */
+    private static final int INITIAL_LENGTH = 512;
+
     private GatewayMessageEncoder() {}
 
     static byte[] encode(GatewayMessage message) throws InvalidMessageException {
-        if (message.priority() < 0 || message.priority() > GatewayMessage.MAX_PRIORITY) {
-            throw new InvalidMessageException(
-                    "priority is out of range: priority=" + message.priority() + " minimum=0 maximum=9");
+        try {
+            MessageWriter out =
+                    new MessageWriter().begin(NioBuffer.growable(INITIAL_LENGTH), 0, Protocol.HIGHEST_MESSAGE_LIMIT);
+            putHeaders(out, message);
+            putProperties(out, storedProperties(message.properties()), orEmpty(message.envelope()));
+            byte[] encoded = out.finishInArray(checkedBody(message));
+            out.requireSendable(encoded.length);
+            return encoded;
+        } catch (UnencodableMessageException e) {
+            throw new InvalidMessageException(e.getMessage());
         }
-        byte[][] texts = textsOf(message);
-        Map<String, Object> properties = storedProperties(message.properties());
-        ByteBuffer envelope = orEmpty(message.envelope());
-        // An envelope follows the values, so it needs them even if there are none.
-        byte[] values = properties.isEmpty() && !envelope.hasRemaining() ? Fields.EMPTY : Values.encode(properties);
-        ByteBuffer body = checkedBody(message);
-        long headersLength = Protocol.HEADER_LENGTH + MessageEncoder.BLOCK_LENGTH + Integer.BYTES;
-        headersLength += (long) values.length + envelope.remaining();
-        for (byte[] text : texts) {
-            headersLength += Short.BYTES + text.length;
-        }
-        long length = headersLength + Integer.BYTES + body.remaining();
-        if (length > Protocol.MAX_MESSAGE_LENGTH && headersLength + Integer.BYTES > Protocol.MAX_HEADERS_LENGTH) {
-            throw new InvalidMessageException("headers and properties are too long for a message above 16 MiB: length="
-                    + headersLength + " limit=" + Protocol.MAX_HEADERS_LENGTH);
-        }
-        ByteBuffer out = Fields.allocate(length);
-        putBlock(out, message, flagsOf(message, properties));
-        for (byte[] text : texts) {
-            out.putShort((short) text.length).put(text);
-        }
-        out.putInt(values.length + envelope.remaining()).put(values).put(envelope);
-        return out.putInt(body.remaining()).put(body).array();
     }
 
-    private static byte[][] textsOf(GatewayMessage message) throws InvalidMessageException {
-        return new byte[][] {
-            nameOf("destination", message.destination()),
-            Fields.shortText("messageId", message.messageId()),
-            message.correlationIdBytes() == null
-                    ? Fields.shortText("correlationId", message.correlationId())
-                    : Fields.requireShort("correlationId", message.correlationIdBytes()),
-            Fields.shortText("type", message.type()),
-            message.replyTo() == null ? Fields.EMPTY : nameOf("reply-to address", message.replyTo())
-        };
+    private static void putHeaders(MessageWriter out, GatewayMessage message) throws InvalidMessageException {
+        out.priority(message.priority())
+                .persistent(message.isPersistent())
+                .delayed(message.isDelayed())
+                .bodyKind(message.bodyKind().value())
+                .timestampMs(message.timestampMs() != 0, message.timestampMs())
+                .expirationMs(message.expirationMs())
+                .deliveryTimeMs(message.deliveryTimeMs())
+                .put(MessagePart.DESTINATION, nameOf("destination", message.destination()))
+                .destinationKind(message.destination().kind())
+                .putText(MessagePart.MESSAGE_ID, message.messageId());
+        if (message.correlationIdBytes() == null) {
+            out.putText(MessagePart.CORRELATION_ID, message.correlationId());
+        } else {
+            out.correlationIdIsBytes(true).put(MessagePart.CORRELATION_ID, message.correlationIdBytes());
+        }
+        out.putText(MessagePart.TYPE, message.type());
+        Address replyTo = message.replyTo();
+        if (replyTo != null) {
+            out.replyToKind(replyTo.kind() == DestinationKind.TOPIC ? DestinationKind.TOPIC : DestinationKind.QUEUE)
+                    .put(MessagePart.REPLY_TO, nameOf("reply-to address", replyTo));
+        }
     }
 
     private static byte[] nameOf(String field, Address address) throws InvalidMessageException {
@@ -66,42 +67,18 @@ final class GatewayMessageEncoder {
         return Utf8.encode(address.name());
     }
 
-    private static void putBlock(ByteBuffer out, GatewayMessage message, short flags) {
-        DestinationKind replyToKind = DestinationKind.NONE;
-        if (message.replyTo() != null) {
-            replyToKind =
-                    message.replyTo().kind() == DestinationKind.TOPIC ? DestinationKind.TOPIC : DestinationKind.QUEUE;
-        }
-        Fields.putHeader(out, MessageEncoder.BLOCK_LENGTH, MessageEncoder.TEMPLATE_ID);
-        out.putShort(flags).put((byte) message.priority()).put((byte)
-                message.bodyKind().value());
-        out.put((byte) message.destination().kind().value()).put((byte) replyToKind.value());
-        out.putLong(message.timestampMs()).putLong(message.expirationMs()).putLong(message.deliveryTimeMs());
-    }
-
-    private static short flagsOf(GatewayMessage message, Map<String, Object> properties)
+    private static void putProperties(MessageWriter out, Map<String, Object> properties, ByteBuffer envelope)
             throws InvalidMessageException {
-        Durability durability = durabilityOf(properties.get(Durability.PROPERTY));
-        boolean hasBinaryId = message.correlationIdBytes() != null;
-        boolean hasBody =
-                switch (message.bodyKind()) {
-                    case BYTES, MAP, STREAM -> true;
-                    case TEXT, OBJECT -> message.body() != null;
-                    default -> false;
-                };
-        short flags = 0;
-        flags = MessageFlagsEncoder.persistent(flags, message.isPersistent());
-        flags = MessageFlagsEncoder.hasMessageId(flags, message.messageId() != null);
-        flags = MessageFlagsEncoder.hasCorrelationId(flags, hasBinaryId || message.correlationId() != null);
-        flags = MessageFlagsEncoder.correlationIdIsBytes(flags, hasBinaryId);
-        flags = MessageFlagsEncoder.hasType(flags, message.type() != null);
-        flags = MessageFlagsEncoder.hasBody(flags, hasBody);
-        flags = MessageFlagsEncoder.hasTimestamp(flags, message.timestampMs() != 0);
-        flags = MessageFlagsEncoder.asksForMemory(flags, durability == Durability.MEMORY);
-        flags = MessageFlagsEncoder.asksForOs(flags, durability == Durability.OS);
-        flags = MessageFlagsEncoder.asksForFsync(flags, durability == Durability.FSYNC);
-        flags = MessageFlagsEncoder.delayed(flags, message.isDelayed());
-        return MessageFlagsEncoder.grouped(flags, properties.get(GatewayMessage.GROUP_ID) != null);
+        // An envelope follows the values, so it needs them even if there are none.
+        if (properties.isEmpty() && !envelope.hasRemaining()) {
+            return;
+        }
+        out.beginValues(MessagePart.PROPERTIES, properties.size());
+        properties.forEach((name, value) -> out.putValue(Utf8.encode(name), value));
+        out.putEnvelope(envelope.array(), envelope.arrayOffset() + envelope.position(), envelope.remaining())
+                .endValues()
+                .durability(durabilityOf(properties.get(Durability.PROPERTY)))
+                .grouped(properties.get(GatewayMessage.GROUP_ID) != null);
     }
 
     private static Durability durabilityOf(Object label) throws InvalidMessageException {
@@ -144,6 +121,7 @@ final class GatewayMessageEncoder {
         return value != null && name.equals(GatewayMessage.GROUP_ID) ? value.toString() : value;
     }
 
+    /** Returns null if there is none. A bytes, map or stream message always has a body. */
     private static ByteBuffer checkedBody(GatewayMessage message) throws InvalidMessageException {
         BodyKind kind = message.bodyKind();
         ByteBuffer body = orEmpty(message.body());
@@ -153,11 +131,15 @@ final class GatewayMessageEncoder {
         } else if (kind == BodyKind.MAP || kind == BodyKind.STREAM) {
             Values.decodeList(body.slice());
         }
-        return body;
+        return switch (kind) {
+            case BYTES, MAP, STREAM -> body;
+            case TEXT, OBJECT -> message.body();
+            default -> null;
+        };
     }
 
     private static ByteBuffer orEmpty(ByteBuffer buffer) {
-        return buffer == null ? ByteBuffer.wrap(Fields.EMPTY) : buffer;
+        return buffer == null ? ByteBuffer.allocate(0) : buffer;
     }
 
     private static String excerpt(Object value) {

@@ -2,11 +2,11 @@ package io.epona.protocol.message;
 
 import io.epona.protocol.Durability;
 import io.epona.protocol.Protocol;
-import io.epona.protocol.compression.CompressedBody;
 import io.epona.protocol.wire.BodyKind;
 import io.epona.protocol.wire.DestinationKind;
 import io.epona.protocol.wire.MessageDecoder;
 import io.epona.protocol.wire.MessageFlagsDecoder;
+import io.epona.protocol.wire.MessageFlagsEncoder;
 import io.epona.protocol.wire.MessageHeaderDecoder;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
@@ -17,34 +17,73 @@ import org.agrona.DirectBuffer;
  * message at a time without allocating. Not thread-safe.
  */
 public final class EncodedMessage {
-    private static final int MAX_PRIORITY = 9;
     private static final MessagePart[] PARTS = MessagePart.values();
 
-    private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final MessageDecoder decoder = new MessageDecoder();
-    private final int[] offsets = new int[PARTS.length];
-    private final int[] lengths = new int[PARTS.length];
+
+    /** The offset of each part's length prefix, and lastly that of the end of the body. */
+    private final int[] starts = new int[PARTS.length + 1];
+
     private DirectBuffer buffer;
-    private int block;
+    private int start;
     private int end;
     private boolean arePartsParsed;
     private boolean arePartsValid;
 
     /** A variable-length part, in encoding order. */
     public enum MessagePart {
-        DESTINATION(MessageDecoder.destinationHeaderLength()),
-        MESSAGE_ID(MessageDecoder.messageIdHeaderLength()),
-        CORRELATION_ID(MessageDecoder.correlationIdHeaderLength()),
-        TYPE(MessageDecoder.jmsTypeHeaderLength()),
-        REPLY_TO(MessageDecoder.replyToHeaderLength()),
-        PROPERTIES(MessageDecoder.propertiesHeaderLength()),
-        BODY(MessageDecoder.bodyHeaderLength());
+        DESTINATION("destination", MessageDecoder.destinationHeaderLength(), (short) 0),
+        MESSAGE_ID(
+                "messageId", MessageDecoder.messageIdHeaderLength(), MessageFlagsEncoder.hasMessageId((short) 0, true)),
+        CORRELATION_ID(
+                "correlationId",
+                MessageDecoder.correlationIdHeaderLength(),
+                MessageFlagsEncoder.hasCorrelationId((short) 0, true)),
+        TYPE("type", MessageDecoder.jmsTypeHeaderLength(), MessageFlagsEncoder.hasType((short) 0, true)),
+        REPLY_TO("replyTo", MessageDecoder.replyToHeaderLength(), (short) 0),
+        PROPERTIES("properties", MessageDecoder.propertiesHeaderLength(), (short) 0),
+        BODY("body", MessageDecoder.bodyHeaderLength(), MessageFlagsEncoder.hasBody((short) 0, true));
+
+        private static final MessagePart[] ALL = values();
+
+        private final String label;
 
         /** The size of the part's length prefix. */
         private final int prefixLength;
 
-        MessagePart(int prefixLength) {
+        private final short presenceFlag;
+
+        MessagePart(String label, int prefixLength, short presenceFlag) {
+            this.label = label;
             this.prefixLength = prefixLength;
+            this.presenceFlag = presenceFlag;
+        }
+
+        static MessagePart of(int ordinal) {
+            return ALL[ordinal];
+        }
+
+        /** The size of the length prefixes of the parts from one ordinal up to another, exclusive. */
+        static int prefixesLength(int from, int to) {
+            int length = 0;
+            for (int i = from; i < to; i++) {
+                length += ALL[i].prefixLength;
+            }
+            return length;
+        }
+
+        /** The name in errors. */
+        String label() {
+            return label;
+        }
+
+        boolean isShort() {
+            return prefixLength == Short.BYTES;
+        }
+
+        /** The flag that tells an empty part from an absent one; 0 if there is none. */
+        short presenceFlag() {
+            return presenceFlag;
         }
     }
 
@@ -67,23 +106,58 @@ public final class EncodedMessage {
      * @return false if the bytes are not a message
      */
     public boolean wrap(DirectBuffer newBuffer, int offset, int length) {
-        buffer = newBuffer;
-        header.wrap(buffer, offset);
-        block = offset + Protocol.HEADER_LENGTH;
+        // Skipping a redundant store avoids the garbage collector's write barrier.
+        if (buffer != newBuffer) {
+            buffer = newBuffer;
+        }
+        start = offset;
         end = offset + length;
         arePartsParsed = false;
-        if (header.templateId() != MessageDecoder.TEMPLATE_ID
-                || header.schemaId() != MessageDecoder.SCHEMA_ID
-                || header.blockLength() < MessageDecoder.BLOCK_LENGTH) {
+        if (!FieldReader.hasHeader(buffer, offset, MessageDecoder.TEMPLATE_ID, MessageDecoder.BLOCK_LENGTH)) {
             return false;
         }
-        decoder.wrap(buffer, block, header.blockLength(), header.version());
+        decoder.wrap(
+                buffer,
+                offset + Protocol.HEADER_LENGTH,
+                FieldReader.blockLength(buffer, offset),
+                FieldReader.unsignedShort(buffer, offset + MessageHeaderDecoder.versionEncodingOffset()));
         return true;
+    }
+
+    /**
+     * Wraps a message for a consumer, who must also understand what the broker merely passes on. Properties and body are
+     * not checked before they are read.
+     *
+     * @throws MalformedMessageException if it is not {@linkplain #isWellFormed well-formed}, or its priority or one of its
+     *     kinds is invalid
+     */
+    public void wrapValid(DirectBuffer newBuffer, int offset, int length) {
+        FieldReader.requireRemaining(Protocol.HEADER_LENGTH, length);
+        if (!wrap(newBuffer, offset, length)) {
+            throw FieldReader.unexpectedHeader(buffer, offset);
+        }
+        requireWellFormed();
+        requireAtMost("priority", decoder.priority(), FixedFields.MAX_PRIORITY);
+        requireAtMost("bodyKind", bodyKind(), BodyKind.OBJECT.value());
+        requireAtMost("destinationKind", destinationKind(), DestinationKind.TOPIC.value());
+        requireAtMost("replyToKind", replyToKind(), DestinationKind.TOPIC.value());
+    }
+
+    private static void requireAtMost(String field, int value, int maximum) {
+        if (value > maximum) {
+            throw new MalformedMessageException(
+                    "message field is out of range: field=" + field + " value=" + value + " maximum=" + maximum);
+        }
     }
 
     /** Describes the header that {@link #wrap} found, for errors. */
     public String describe() {
-        return "template=" + header.templateId() + " blockLength=" + header.blockLength();
+        return "template=" + FieldReader.templateId(buffer, start) + " blockLength="
+                + FieldReader.blockLength(buffer, start);
+    }
+
+    short flags() {
+        return FixedFields.flags(buffer, start);
     }
 
     /** The raw {@link DestinationKind}, which may be invalid. */
@@ -108,12 +182,12 @@ public final class EncodedMessage {
 
     /** The priority, capped at the highest valid one. */
     public int priority() {
-        return Math.min(MAX_PRIORITY, decoder.priority());
+        return Math.min(FixedFields.MAX_PRIORITY, decoder.priority());
     }
 
     /** Whether the message has a send timestamp. */
     public boolean hasTimestamp() {
-        return decoder.flags().hasTimestamp();
+        return MessageFlagsDecoder.hasTimestamp(flags());
     }
 
     /** The send time, or 0 if there is none. */
@@ -133,7 +207,7 @@ public final class EncodedMessage {
 
     /** Whether the message has a delivery delay. */
     public boolean isDelayed() {
-        return decoder.flags().delayed();
+        return MessageFlagsDecoder.delayed(flags());
     }
 
     /** The earliest delivery time, or 0 if there is no delivery delay. */
@@ -143,39 +217,33 @@ public final class EncodedMessage {
 
     /** Whether the properties may contain a group id. Older clients do not set the flag. */
     public boolean mayHaveGroup() {
-        return decoder.flags().grouped()
-                || header.version() < Protocol.GROUP_VERSION && length(MessagePart.PROPERTIES) > 0;
+        return MessageFlagsDecoder.grouped(flags())
+                || decoder.actingVersion() < Protocol.GROUP_VERSION && length(MessagePart.PROPERTIES) > 0;
     }
 
     /** Whether the correlation id is a provider-specific byte array, not a string. */
     public boolean isCorrelationIdBytes() {
-        return decoder.flags().correlationIdIsBytes();
+        return MessageFlagsDecoder.correlationIdIsBytes(flags());
     }
 
-    /** Whether {@link MessagePart#BODY} is a {@link CompressedBody}. */
+    /** Whether {@link MessagePart#BODY} is a {@code CompressedBody}. */
     public boolean isCompressed() {
-        return decoder.flags().compressed();
-    }
-
-    /** A copy of the body, decompressed if necessary; null if that fails. Throws as {@link #offset}. */
-    public byte[] plainBody() {
-        byte[] body = bytes(MessagePart.BODY);
-        return isCompressed() ? CompressedBody.decompress(body, 0, body.length) : body;
+        return MessageFlagsDecoder.compressed(flags());
     }
 
     /** Whether the delivery mode is persistent. */
     public boolean isPersistent() {
-        return decoder.flags().persistent();
+        return MessageFlagsDecoder.persistent(flags());
     }
 
     /** The durability level that the message's confirmation must wait for. */
     public Durability level(Durability usualLevel) {
-        if (decoder.flags().asksForFsync()) {
+        if (MessageFlagsDecoder.asksForFsync(flags())) {
             return Durability.FSYNC;
-        } else if (decoder.flags().asksForOs()) {
+        } else if (MessageFlagsDecoder.asksForOs(flags())) {
             return Durability.OS;
         }
-        return decoder.flags().asksForMemory() ? Durability.MEMORY : usualLevel;
+        return MessageFlagsDecoder.asksForMemory(flags()) ? Durability.MEMORY : usualLevel;
     }
 
     /**
@@ -191,7 +259,7 @@ public final class EncodedMessage {
     }
 
     private boolean findParts() {
-        int at = block + header.blockLength();
+        int at = start + Protocol.HEADER_LENGTH + FieldReader.blockLength(buffer, start);
         for (int i = 0; i < PARTS.length; i++) {
             int prefixLength = PARTS[i].prefixLength;
             if (prefixLength > end - at) {
@@ -199,16 +267,16 @@ public final class EncodedMessage {
             }
             // A length beyond 2 GiB is read as negative.
             int length = prefixLength == Short.BYTES
-                    ? Short.toUnsignedInt(buffer.getShort(at, ByteOrder.LITTLE_ENDIAN))
+                    ? FieldReader.unsignedShort(buffer, at)
                     : buffer.getInt(at, ByteOrder.LITTLE_ENDIAN);
+            starts[i] = at;
             at += prefixLength;
             if (length < 0 || length > end - at) {
                 return false;
             }
-            offsets[i] = at;
-            lengths[i] = length;
             at += length;
         }
+        starts[PARTS.length] = at;
         return true;
     }
 
@@ -219,43 +287,54 @@ public final class EncodedMessage {
 
     /** Whether the message has a part, which may be empty. */
     public boolean has(MessagePart part) {
-        MessageFlagsDecoder flags = decoder.flags();
         return switch (part) {
             case DESTINATION -> true;
-            case MESSAGE_ID -> flags.hasMessageId();
-            case CORRELATION_ID -> flags.hasCorrelationId();
-            case TYPE -> flags.hasType();
             case REPLY_TO -> decoder.replyToKindRaw() != DestinationKind.NONE.value();
             case PROPERTIES -> length(part) > 0;
-            case BODY -> flags.hasBody();
+            default -> (flags() & part.presenceFlag) != 0;
         };
+    }
+
+    /** The offset of the message. */
+    int start() {
+        return start;
+    }
+
+    /** The offset after the message. */
+    int end() {
+        return end;
+    }
+
+    /** The offset of a part's length prefix; throws as {@link #offset}. */
+    int start(MessagePart part) {
+        requireWellFormed();
+        return starts[part.ordinal()];
     }
 
     /**
      * The buffer offset of a part's content.
      *
-     * @throws IndexOutOfBoundsException if the message is truncated
+     * @throws MalformedMessageException if the message is truncated
      */
     public int offset(MessagePart part) {
-        requireWellFormed();
-        return offsets[part.ordinal()];
+        return start(part) + part.prefixLength;
     }
 
     /** Length of the content of a part; throws as {@link #offset}. */
     public int length(MessagePart part) {
-        requireWellFormed();
-        return lengths[part.ordinal()];
+        return end(part) - starts[part.ordinal()] - part.prefixLength;
     }
 
     private void requireWellFormed() {
         if (!isWellFormed()) {
-            throw new IndexOutOfBoundsException("message is truncated: " + describe());
+            throw new MalformedMessageException("message is truncated: " + describe());
         }
     }
 
     /** The offset at which a part ends and the next length prefix begins; throws as {@link #offset}. */
     public int end(MessagePart part) {
-        return offset(part) + length(part);
+        requireWellFormed();
+        return starts[part.ordinal() + 1];
     }
 
     /** The content of a part that is text; throws as {@link #offset}. */
@@ -265,30 +344,33 @@ public final class EncodedMessage {
 
     /** Whether a part has this content; throws as {@link #offset}. */
     public boolean has(MessagePart part, byte[] content) {
-        if (content.length != length(part)) {
-            return false;
-        }
-        int start = offset(part);
-        for (int i = 0; i < content.length; i++) {
-            if (content[i] != buffer.getByte(start + i)) {
-                return false;
-            }
-        }
-        return true;
+        return FieldReader.hasContent(buffer, offset(part), length(part), content);
     }
 
-    /** A copy of the properties without the {@linkplain TypedValue#valuesLength envelope}; throws as {@link #offset}. */
+    /**
+     * Moves a reader before the first property.
+     *
+     * @throws MalformedMessageException if the message or the start of its properties is malformed
+     */
+    public ValueReader properties(ValueReader reader) {
+        return reader.wrap(buffer, offset(MessagePart.PROPERTIES), length(MessagePart.PROPERTIES));
+    }
+
+    /**
+     * A copy of the properties without the <em>envelope</em> that may follow them: bytes that only a gateway understands,
+     * and that every copy of the message must keep. Malformed properties are copied whole. Throws as {@link #offset}.
+     */
     public byte[] propertyValues() {
-        int start = offset(MessagePart.PROPERTIES);
-        byte[] values = new byte[TypedValue.valuesLength(buffer, start, length(MessagePart.PROPERTIES))];
-        buffer.getBytes(start, values);
-        return values;
+        int offset = offset(MessagePart.PROPERTIES);
+        try {
+            return FieldReader.copy(buffer, offset, properties(new ValueReader()).skipAll() - offset);
+        } catch (MalformedMessageException e) {
+            return bytes(MessagePart.PROPERTIES);
+        }
     }
 
     /** A copy of the content of a part; throws as {@link #offset}. */
     public byte[] bytes(MessagePart part) {
-        byte[] bytes = new byte[length(part)];
-        buffer.getBytes(offset(part), bytes);
-        return bytes;
+        return FieldReader.copy(buffer, offset(part), length(part));
     }
 }

@@ -1,6 +1,7 @@
 package io.epona.tools.inspect;
 
 import io.epona.protocol.Protocol;
+import io.epona.protocol.compression.MessageCompression;
 import io.epona.protocol.message.EncodedMessage;
 import io.epona.protocol.message.EncodedMessage.MessagePart;
 import io.epona.protocol.text.Utf8;
@@ -81,7 +82,7 @@ final class MessageExportDecoder {
         if (!message.has(MessagePart.BODY)) {
             return new ExportedMessage.Body(kind, false, null, null);
         }
-        byte[] plain = message.plainBody();
+        byte[] plain = MessageCompression.plainBody(message);
         Object content = plain == null ? null : decodeBody(known, plain);
         String malformed = content == null ? base64(message.bytes(MessagePart.BODY)) : null;
         return new ExportedMessage.Body(kind, message.isCompressed(), content, malformed);

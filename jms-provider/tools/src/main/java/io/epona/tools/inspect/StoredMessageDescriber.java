@@ -3,6 +3,7 @@ package io.epona.tools.inspect;
 import io.epona.broker.message.ExternalBody;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.protocol.compression.CompressedBody;
+import io.epona.protocol.compression.MessageCompression;
 import io.epona.protocol.message.EncodedMessage;
 import io.epona.protocol.message.EncodedMessage.MessagePart;
 import io.epona.protocol.text.Utf8;
@@ -46,7 +47,7 @@ final class StoredMessageDescriber {
                 ? CompressedBody.declaredLength(message.buffer(), message.offset(MessagePart.BODY), storedLength)
                 : storedLength;
         boolean isShown = withBodies && external == null && message.has(MessagePart.BODY);
-        byte[] plain = isShown ? message.plainBody() : null;
+        byte[] plain = isShown ? MessageCompression.plainBody(message) : null;
         return new StoredMessageRow.Body(
                 BodyKind.get((short) message.bodyKind()).name(),
                 plainLength,

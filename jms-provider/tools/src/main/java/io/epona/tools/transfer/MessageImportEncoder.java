@@ -7,12 +7,13 @@ import io.epona.protocol.Durability;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.compression.MessageCompression;
 import io.epona.protocol.message.EncodedMessage;
+import io.epona.protocol.message.EncodedMessage.MessagePart;
+import io.epona.protocol.message.FixedFields;
+import io.epona.protocol.message.MessageWriter;
+import io.epona.protocol.message.UnencodableMessageException;
 import io.epona.protocol.text.Utf8;
 import io.epona.protocol.wire.BodyKind;
 import io.epona.protocol.wire.DestinationKind;
-import io.epona.protocol.wire.MessageEncoder;
-import io.epona.protocol.wire.MessageFlagsEncoder;
-import io.epona.protocol.wire.MessageHeaderEncoder;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -27,14 +28,12 @@ import java.util.stream.Stream;
 
 /** Encodes messages from the fields of the export format. Not thread-safe. */
 public final class MessageImportEncoder {
-    private static final int SHORT_LIMIT = 65_534;
-    private static final int MAX_PRIORITY = 9;
+    private static final int INITIAL_LENGTH = 512;
     private static final int DEFAULT_PRIORITY = 4;
     private static final int MAX_DELIVERY_COUNT = 65_535;
     private static final int MAX_STORED_LENGTH = Protocol.HIGHEST_MESSAGE_LIMIT + Protocol.MAX_MESSAGE_GROWTH;
 
     private static final Pattern UNKNOWN_KIND = Pattern.compile("[0-9]{1,3}");
-    private static final byte[] NOTHING = {};
 
     private final Set<String> unknown = new TreeSet<>();
 
@@ -45,7 +44,14 @@ public final class MessageImportEncoder {
      * @throws InvalidImportException if the fields do not form a valid message
      */
     public ImportedMessage write(Map<String, Object> line) throws InvalidImportException {
-        ImportedFields fields = new ImportedFields(line);
+        try {
+            return write(new ImportedFields(line));
+        } catch (UnencodableMessageException e) {
+            throw new InvalidImportException(e.getMessage());
+        }
+    }
+
+    private ImportedMessage write(ImportedFields fields) throws InvalidImportException {
         DestinationUri destination = fields.destination("destination");
         ImportedMessage.History history = new ImportedMessage.History(
                 fields.number("number", 0), fields.bool("consumed", false), time(fields, "rescheduled"));
@@ -100,50 +106,29 @@ public final class MessageImportEncoder {
     private static byte[] encode(ImportedFields fields, DestinationUri destination) throws InvalidImportException {
         DestinationUri sentTo = fields.has("jmsDestination") ? fields.destination("jmsDestination") : destination;
         DestinationUri replyTo = fields.has("replyTo") ? fields.anyDestination("replyTo") : null;
-        byte[][] texts = {
-            shortText("destination", sentTo.name()),
-            shortText("messageId", fields.text("messageId")),
-            correlationId(fields),
-            shortText("type", fields.text("type")),
-            shortText("replyTo", replyTo == null ? null : replyTo.name())
-        };
-        byte[] properties = properties(fields);
+        boolean hasBinaryId = fields.has("correlationIdBytes");
+        MessageWriter out = new MessageWriter()
+                .begin(NioBuffer.growable(INITIAL_LENGTH), 0, MAX_STORED_LENGTH)
+                .put(MessagePart.DESTINATION, shortText("destination", sentTo.name()))
+                .put(MessagePart.MESSAGE_ID, shortText("messageId", fields.text("messageId")))
+                .put(MessagePart.CORRELATION_ID, correlationId(fields))
+                .correlationIdIsBytes(hasBinaryId)
+                .put(MessagePart.TYPE, shortText("type", fields.text("type")))
+                .put(MessagePart.REPLY_TO, replyTo == null ? null : shortText("replyTo", replyTo.name()))
+                .put(MessagePart.PROPERTIES, properties(fields));
         String kindName = fields.requiredText("bodyKind");
         BodyKind kind = kind(kindName);
         byte[] body = body(fields, kind);
-        byte[] bytes = new byte[length(texts, properties, body)];
-        NioBuffer buffer = new NioBuffer();
-        buffer.wrap(bytes);
-        MessageEncoder encoder = new MessageEncoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder());
-        encoder.flags()
-                .clear()
-                .persistent(fields.bool("persistent", true))
-                .hasMessageId(fields.has("messageId"))
-                .hasCorrelationId(fields.has("correlationId") || fields.has("correlationIdBytes"))
-                .correlationIdIsBytes(fields.has("correlationIdBytes"))
-                .hasType(fields.has("type"))
-                .hasBody(body != null)
-                .hasTimestamp(fields.has("timestamp"))
-                .delayed(fields.bool("delayed", false));
-        setPropertyFlags(encoder.flags(), fields.map("properties"));
-        encoder.priority((short) fields.number("priority", DEFAULT_PRIORITY, MAX_PRIORITY))
-                .bodyKind(kind)
+        out.persistent(fields.bool("persistent", true)).delayed(fields.bool("delayed", false));
+        setPropertyFlags(out, fields.map("properties"));
+        byte[] bytes = out.priority(fields.number("priority", DEFAULT_PRIORITY, FixedFields.MAX_PRIORITY))
+                .bodyKind(kind == BodyKind.NULL_VAL ? Integer.parseInt(kindName) : kind.value())
                 .destinationKind(kindOf(sentTo))
-                .replyToKind(kindOf(replyTo));
-        encoder.timestampMs(fields.number("timestamp", 0))
+                .replyToKind(kindOf(replyTo))
+                .timestampMs(fields.has("timestamp"), fields.number("timestamp", 0))
                 .expirationMs(fields.number("expiration", 0))
-                .deliveryTimeMs(fields.number("deliveryTime", 0));
-        if (kind == BodyKind.NULL_VAL) {
-            buffer.putByte(Protocol.HEADER_LENGTH + MessageEncoder.bodyKindEncodingOffset(), (byte)
-                    Integer.parseInt(kindName));
-        }
-        encoder.putDestination(texts[0], 0, texts[0].length)
-                .putMessageId(texts[1], 0, texts[1].length)
-                .putCorrelationId(texts[2], 0, texts[2].length)
-                .putJmsType(texts[3], 0, texts[3].length)
-                .putReplyTo(texts[4], 0, texts[4].length)
-                .putProperties(properties, 0, properties.length)
-                .putBody(body == null ? NOTHING : body, 0, body == null ? 0 : body.length);
+                .deliveryTimeMs(fields.number("deliveryTime", 0))
+                .finishInArray(body == null ? null : ByteBuffer.wrap(body));
         return fields.bool("compressed", false) ? compress(bytes, fields.has("bodyBase64")) : bytes;
     }
 
@@ -154,7 +139,7 @@ public final class MessageImportEncoder {
         }
         NioBuffer buffer = new NioBuffer();
         buffer.wrap(message);
-        new MessageEncoder().wrap(buffer, Protocol.HEADER_LENGTH).flags().compressed(true);
+        FixedFields.setCompressed(message, true);
         if (!MessageCompression.hasValidLength(buffer, 0, message.length)) {
             throw new InvalidImportException("compressed body declares an invalid length: field=bodyBase64 limit="
                     + Protocol.MAX_MESSAGE_LENGTH);
@@ -163,38 +148,20 @@ public final class MessageImportEncoder {
     }
 
     /** The broker reads these flags instead of the properties. */
-    private static void setPropertyFlags(MessageFlagsEncoder flags, Map<?, ?> properties) {
+    private static void setPropertyFlags(MessageWriter out, Map<?, ?> properties) {
         if (properties != null) {
             Object label = properties.get(Durability.PROPERTY) instanceof Map<?, ?> value ? value.get("string") : null;
             Durability level = Durability.named(String.valueOf(label)).orElse(null);
-            flags.grouped(properties.containsKey("JMSXGroupID"))
-                    .asksForMemory(level == Durability.MEMORY)
-                    .asksForOs(level == Durability.OS)
-                    .asksForFsync(level == Durability.FSYNC);
+            out.grouped(properties.containsKey("JMSXGroupID")).durability(level);
         }
     }
 
-    private static int length(byte[][] texts, byte[] properties, byte[] body) throws InvalidImportException {
-        long length = MessageHeaderEncoder.ENCODED_LENGTH
-                + MessageEncoder.BLOCK_LENGTH
-                + MessageEncoder.propertiesHeaderLength()
-                + (long) properties.length
-                + MessageEncoder.bodyHeaderLength()
-                + (body == null ? 0 : body.length);
-        for (byte[] text : texts) {
-            length += MessageEncoder.destinationHeaderLength() + text.length;
-        }
-        if (length > MAX_STORED_LENGTH) {
-            throw new InvalidImportException("message is too long: length=" + length + " limit=" + MAX_STORED_LENGTH);
-        }
-        return (int) length;
-    }
-
+    /** Returns null for null. */
     static byte[] shortText(String field, String text) throws InvalidImportException {
-        byte[] bytes = text == null ? NOTHING : Utf8.encode(text);
-        if (bytes.length > SHORT_LIMIT) {
+        byte[] bytes = text == null ? null : Utf8.encode(text);
+        if (bytes != null && bytes.length > Protocol.MAX_TEXT_LENGTH) {
             throw new InvalidImportException(
-                    "field is too long: field=" + field + " length=" + bytes.length + " limit=" + SHORT_LIMIT);
+                    "field is too long: field=" + field + " length=" + bytes.length + " limit=" + Protocol.MAX_TEXT_LENGTH);
         }
         return bytes;
     }
@@ -212,7 +179,7 @@ public final class MessageImportEncoder {
         Map<?, ?> properties = fields.map("properties");
         byte[] envelope = fields.bytes("envelope");
         if (envelope == null) {
-            return properties == null ? NOTHING : TypedValueImportEncoder.named("properties", properties);
+            return properties == null ? null : TypedValueImportEncoder.named("properties", properties);
         }
         byte[] values = TypedValueImportEncoder.named("properties", properties == null ? Map.of() : properties);
         return ByteBuffer.allocate(values.length + envelope.length)

@@ -2,8 +2,8 @@ package io.epona.broker.core.inbound;
 
 import io.epona.broker.destination.SendDestinationRegistry;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.message.FixedFields;
 import io.epona.protocol.transport.FrameCpuPrefetcher;
-import io.epona.protocol.wire.MessageDecoder;
 import io.epona.protocol.wire.MessageHeaderDecoder;
 import io.epona.protocol.wire.SendBatchDecoder;
 import io.epona.protocol.wire.SendDecoder;
@@ -14,16 +14,11 @@ import org.agrona.DirectBuffer;
  * Prefetches the destinations of a client's upcoming sends into the CPU cache. Useful only with very many destinations.
  */
 final class DestinationCpuPrefetcher implements FrameCpuPrefetcher {
-    /**
-     * The offset of the destination name's length in a send frame, if frame and message use the current schema version.
-     */
-    private static final int NAME_LENGTH_AT = Protocol.HEADER_LENGTH
-            + SendDecoder.BLOCK_LENGTH
-            + SendDecoder.messageHeaderLength()
-            + Protocol.HEADER_LENGTH
-            + MessageDecoder.BLOCK_LENGTH;
+    /** The offset of the message in a send frame of the current schema version. */
+    private static final int MESSAGE_AT =
+            Protocol.HEADER_LENGTH + SendDecoder.BLOCK_LENGTH + SendDecoder.messageHeaderLength();
 
-    private static final int NAME_AT = NAME_LENGTH_AT + MessageDecoder.destinationHeaderLength();
+    private static final int NAME_AT = MESSAGE_AT + FixedFields.DESTINATION_AT;
 
     private final SendDestinationRegistry sendDestinations;
 
@@ -40,7 +35,7 @@ final class DestinationCpuPrefetcher implements FrameCpuPrefetcher {
         int template =
                 buffer.getShort(offset + MessageHeaderDecoder.templateIdEncodingOffset(), ByteOrder.LITTLE_ENDIAN);
         if ((template == SendDecoder.TEMPLATE_ID || template == SendBatchDecoder.TEMPLATE_ID) && length > NAME_AT) {
-            int nameLength = Short.toUnsignedInt(buffer.getShort(offset + NAME_LENGTH_AT, ByteOrder.LITTLE_ENDIAN));
+            int nameLength = FixedFields.destinationLength(buffer, offset + MESSAGE_AT);
             // Another schema version may have other data there, which only wastes a prefetch.
             if (nameLength <= length - NAME_AT) {
                 sendDestinations.expect(buffer, offset + NAME_AT, nameLength);

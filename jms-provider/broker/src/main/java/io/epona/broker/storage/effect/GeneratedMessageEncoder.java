@@ -2,22 +2,20 @@ package io.epona.broker.storage.effect;
 
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.buffer.NioBuffer;
+import io.epona.protocol.message.EncodedMessage.MessagePart;
+import io.epona.protocol.message.MessageWriter;
 import io.epona.protocol.message.TypedValue;
 import io.epona.protocol.wire.BodyKind;
 import io.epona.protocol.wire.DestinationKind;
-import io.epona.protocol.wire.MessageEncoder;
-import io.epona.protocol.wire.MessageHeaderEncoder;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 
 /** Encodes messages that the broker itself produces. Holds one at a time. Not thread-safe. */
 public final class GeneratedMessageEncoder {
     private static final short PRIORITY = 4;
-    private static final byte[] NOTHING = {};
 
     private final NioBuffer message = NioBuffer.growable(4096);
+    private final MessageWriter writer = new MessageWriter();
 
     /**
      * The content of a message.
@@ -34,36 +32,20 @@ public final class GeneratedMessageEncoder {
 
     /** Like {@link #encode(MessageContent, long)}, with the given body instead of the fields' text. */
     public StoredMessage encode(MessageContent fields, BodyKind kind, byte[] body, long nowMs) {
-        byte[] destination = bytes(fields.destination());
-        byte[] id = bytes(fields.id());
-
-        List<TypedValue> values = new ArrayList<>();
-        fields.properties().forEach((name, value) -> values.add(TypedValue.of(name, value)));
-        byte[] properties = TypedValue.encodeAll(values);
-        message.checkLimit(256 + destination.length + id.length + properties.length + body.length);
-        // The flags and headers that are not set below are 0.
-        message.setMemory(MessageHeaderEncoder.ENCODED_LENGTH, MessageEncoder.BLOCK_LENGTH, (byte) 0);
-        MessageEncoder encoder = new MessageEncoder().wrapAndApplyHeader(message, 0, new MessageHeaderEncoder());
-        encoder.flags()
+        writer.begin(message, 0, MessageWriter.NO_LIMIT)
                 .persistent(true)
-                .hasMessageId(true)
-                .hasTimestamp(true)
-                .hasBody(true)
-                .grouped(fields.properties().containsKey("JMSXGroupID"));
-        encoder.priority(PRIORITY)
-                .bodyKind(kind)
+                .grouped(fields.properties().containsKey("JMSXGroupID"))
+                .priority(PRIORITY)
+                .bodyKind(kind.value())
                 .destinationKind(fields.isForQueue() ? DestinationKind.QUEUE : DestinationKind.TOPIC)
-                .replyToKind(DestinationKind.NONE)
-                .timestampMs(nowMs)
+                .timestampMs(true, nowMs)
                 .deliveryTimeMs(nowMs)
-                .putDestination(destination, 0, destination.length)
-                .putMessageId(id, 0, id.length)
-                .putCorrelationId(NOTHING, 0, 0)
-                .putJmsType(NOTHING, 0, 0)
-                .putReplyTo(NOTHING, 0, 0)
-                .putProperties(properties, 0, properties.length)
-                .putBody(body, 0, body.length);
-        return new StoredMessage(message, 0, encoder.limit());
+                .put(MessagePart.DESTINATION, bytes(fields.destination()))
+                .put(MessagePart.MESSAGE_ID, bytes(fields.id()))
+                .beginValues(MessagePart.PROPERTIES, fields.properties().size());
+        fields.properties().forEach((name, value) -> writer.putValue(TypedValue.of(name, value)));
+        int length = writer.endValues().put(MessagePart.BODY, body).finish();
+        return new StoredMessage(message, 0, length);
     }
 
     private static byte[] bytes(String text) {

@@ -1,13 +1,14 @@
-package io.epona.jms.message;
+package io.epona.protocol.message;
 
+import io.epona.protocol.ErrorCode;
 import io.epona.protocol.wire.ValueKind;
 
 /** Maps a property, map or stream value to its encoding: a kind, and either 64 bits or variable-length content. */
-final class TypedValueCodec {
+public final class TypedValueCodec {
     private TypedValueCodec() {}
 
     /** The kind of the value, {@link ValueKind#NULL_VAL} if its class is not one that a message can hold. */
-    static ValueKind kindOf(Object value) {
+    public static ValueKind kindOf(Object value) {
         if (value == null) {
             return ValueKind.NOTHING;
         } else if (value instanceof String) {
@@ -30,6 +31,17 @@ final class TypedValueCodec {
             return ValueKind.CHAR;
         }
         return value instanceof byte[] ? ValueKind.BYTES : ValueKind.NULL_VAL;
+    }
+
+    static ValueKind requireKindOf(Object value) {
+        ValueKind kind = kindOf(value);
+        if (kind == ValueKind.NULL_VAL) {
+            throw new UnencodableMessageException(
+                    ErrorCode.INVALID_MESSAGE,
+                    "class of a value is not supported: class="
+                            + value.getClass().getName());
+        }
+        return kind;
     }
 
     /** The bits of a value of this kind; 0 for a kind that has content instead. */

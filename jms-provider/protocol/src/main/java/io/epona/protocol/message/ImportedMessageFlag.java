@@ -1,7 +1,7 @@
-package io.epona.protocol;
+package io.epona.protocol.message;
 
-import io.epona.protocol.wire.MessageDecoder;
-import java.nio.ByteOrder;
+import io.epona.protocol.wire.MessageFlagsDecoder;
+import io.epona.protocol.wire.MessageFlagsEncoder;
 import org.agrona.DirectBuffer;
 
 /**
@@ -9,18 +9,15 @@ import org.agrona.DirectBuffer;
  * duplicate id. Consumers ignore the flag, and do not send it on.
  */
 public final class ImportedMessageFlag {
-    private static final int FLAGS_AT = Protocol.HEADER_LENGTH + MessageDecoder.flagsEncodingOffset();
-    private static final int MASK = 1 << 14;
-
     private ImportedMessageFlag() {}
 
     /** Sets the flag in an encoded message. */
     public static void set(byte[] message) {
-        message[FLAGS_AT + 1] |= (byte) (MASK >>> Byte.SIZE);
+        FixedFields.setFlags(message, MessageFlagsEncoder.imported(FixedFields.flags(message, 0), true));
     }
 
     /** Whether a well-formed message has the flag. */
     public static boolean isSet(DirectBuffer buffer, int offset) {
-        return (buffer.getShort(offset + FLAGS_AT, ByteOrder.LITTLE_ENDIAN) & MASK) != 0;
+        return MessageFlagsDecoder.imported(FixedFields.flags(buffer, offset));
     }
 }

@@ -1,0 +1,33 @@
+package io.epona.jms.message;
+
+import io.epona.buffer.NioBuffer;
+import io.epona.protocol.message.MalformedMessageException;
+import io.epona.protocol.message.ValueReader;
+import jakarta.jms.JMSException;
+import java.util.function.Consumer;
+
+/** Decodes the properties of a received message, or the body of a map or stream message, when they are first read. */
+final class ReceivedValues {
+    private ReceivedValues() {}
+
+    /**
+     * Calls an action with the reader at each value. The reader's offsets are indexes in the slice's array.
+     *
+     * @return the index after the last value
+     * @throws JMSException if the values are malformed
+     */
+    static int forEach(ByteArraySlice encoded, Consumer<ValueReader> action) throws JMSException {
+        NioBuffer buffer = new NioBuffer();
+        buffer.wrap(encoded.array());
+        try {
+            ValueReader reader = new ValueReader().wrap(buffer, encoded.offset(), encoded.length());
+            while (reader.next()) {
+                action.accept(reader);
+            }
+            return reader.position();
+        } catch (MalformedMessageException e) {
+            throw MessageExceptionFactory.malformed(
+                    "values of a message are malformed: length=" + encoded.length() + " reason=" + e.getMessage(), e);
+        }
+    }
+}
