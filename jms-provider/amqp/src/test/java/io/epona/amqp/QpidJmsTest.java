@@ -131,6 +131,23 @@ class QpidJmsTest {
     }
 
     @Test
+    void shouldKeepTheOrderOfPrefetchedMessagesAfterARollback() {
+        int count = 30;
+        for (int i = 0; i < count; i++) {
+            epona.createProducer().send(queue, "m" + i);
+        }
+        try (JMSContext amqp = amqp("?jms.prefetchPolicy.all=10", JMSContext.SESSION_TRANSACTED)) {
+            JMSConsumer consumer = amqp.createConsumer(queue);
+            for (int i = 0; i < count; i++) {
+                assertEquals("m" + i, consumer.receiveBody(String.class, WAIT_MS));
+                amqp.rollback();
+                assertEquals("m" + i, consumer.receiveBody(String.class, WAIT_MS));
+                amqp.commit();
+            }
+        }
+    }
+
+    @Test
     void shouldReplyToATemporaryQueue() throws JMSException {
         try (JMSContext amqp = amqp()) {
             TemporaryQueue replies = amqp.createTemporaryQueue();

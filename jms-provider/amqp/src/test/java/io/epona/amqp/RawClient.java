@@ -285,7 +285,8 @@ final class RawClient implements AutoCloseable {
         return delivery;
     }
 
-    private Delivery delivery(Transfer transfer) {
+    /** Decodes the transfer that was read last. */
+    Delivery delivery(Transfer transfer) {
         List<Object> sections = new ArrayList<>();
         while (payload.isReadable()) {
             sections.add(decoder.readObject(payload, decoder.newDecoderState()));

@@ -28,12 +28,14 @@ import org.apache.qpid.protonj2.types.transport.DeliveryState;
 import org.apache.qpid.protonj2.types.transport.Detach;
 import org.apache.qpid.protonj2.types.transport.End;
 import org.apache.qpid.protonj2.types.transport.ErrorCondition;
+import org.apache.qpid.protonj2.types.transport.Transfer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A job has the same fate however its worker exits, and whatever its library does with the deliveries that it holds. */
@@ -142,6 +144,25 @@ class WorkerExitTest {
             assertEquals(List.of("first", 0L), List.of(again.value(), again.failedDeliveries()));
             assertEquals("second", worker.drain(LINK).value());
             assertNull(worker.drain(LINK));
+        }
+    }
+
+    /** Qpid JMS drains before a rollback, releases what it has prefetched, and may drain again at once. */
+    @ParameterizedTest
+    @CsvSource({"true, 2, false", "true, 2, true", "false, 2, true", "false, 1, false", "true, 1, false"})
+    void shouldRedeliverAReleasedMessageFirstWhateverFlowsSurroundIt(
+            boolean drainsBefore, int lastCredit, boolean drainsAfter) throws IOException {
+        fill("first", "second");
+        try (RawClient worker = open(queue)) {
+            Delivery first = drainsBefore ? worker.drain(LINK) : worker.receive(LINK);
+            ByteArrayOutputStream frames = new ByteArrayOutputStream();
+            frames.writeBytes(frame(RawClient.disposition(first, Released.getInstance())));
+            frames.writeBytes(frame(worker.flow(LINK, 2)));
+            frames.writeBytes(frame(worker.flow(LINK, lastCredit).setDrain(drainsAfter)));
+
+            worker.writeBytes(frames.toByteArray());
+
+            assertEquals("first", worker.delivery(worker.expect(Transfer.class)).value());
         }
     }
 

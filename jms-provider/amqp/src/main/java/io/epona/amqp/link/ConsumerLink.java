@@ -31,6 +31,9 @@ final class ConsumerLink implements Link {
     private MessageSource source;
     private int deliveryCount;
     private long credit;
+    /** The part of the credit that the source has. */
+    private long sourceCredit;
+
     private boolean isDraining;
     private boolean isFlowDue;
     /** Whether the source has yet to get the credit, lest new messages overtake those that are being returned. */
@@ -105,25 +108,27 @@ final class ConsumerLink implements Link {
 
     @Override
     public void onFlow(Flow flow) {
-        long former = credit;
+        if (isDraining && credit == 0) {
+            // A client that has drained and asks for more carries on, as Qpid JMS does after a rollback.
+            returned.passOn();
+        }
         if (flow.hasLinkCredit()) {
             int known = flow.hasDeliveryCount() ? (int) flow.getDeliveryCount() : 0;
             credit = Math.max(0, flow.getLinkCredit() - Integer.toUnsignedLong(deliveryCount - known));
         }
-        isCreditDue = !returned.isEmpty() && !isDraining && credit >= former;
         isDraining = flow.getDrain();
-        if (!isCreditDue) {
-            passOnCredit();
-        }
+        passOnCredit();
         if (!isDraining && flow.getEcho()) {
             writeFlow();
         }
     }
 
+    /** While deliveries are being returned, the source's credit can only fall. */
     private void passOnCredit() {
-        isCreditDue = false;
-        source.setCredit(credit);
-        if (isDraining) {
+        isCreditDue = !returned.isEmpty();
+        sourceCredit = isCreditDue ? Math.min(sourceCredit, credit) : credit;
+        source.setCredit(sourceCredit);
+        if (isDraining && !isCreditDue) {
             source.drain(this::onDrained);
         }
     }
@@ -157,6 +162,7 @@ final class ConsumerLink implements Link {
     private void onDrained() {
         deliveryCount += (int) credit;
         credit = 0;
+        sourceCredit = 0;
         writeFlow();
     }
 
@@ -205,6 +211,7 @@ final class ConsumerLink implements Link {
             return null;
         }
         credit--;
+        sourceCredit--;
         deliveryCount++;
         presettledId = isPresettled() ? message.delivery().id() : 0;
         return message;
