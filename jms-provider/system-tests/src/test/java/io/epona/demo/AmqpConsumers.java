@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import org.apache.qpid.jms.JmsConnection;
 
 /** The jobs that receive with Qpid JMS. Thread-safe. */
 final class AmqpConsumers {
@@ -51,10 +52,13 @@ final class AmqpConsumers {
     /** Forwards every delivery, repeated or not, without knowing the outcome of a commit that has failed. */
     void move(BooleanSupplier isRunning) throws JMSException {
         try (Connection connection = load.connect()) {
+            QpidConnectionLosses losses = new QpidConnectionLosses();
+            ((JmsConnection) connection).addConnectionListener(losses);
             connection.start();
             while (isRunning.getAsBoolean()) {
+                int earlierLosses = losses.count();
                 try (Session session = connection.createSession(Session.SESSION_TRANSACTED)) {
-                    moveUntilInterrupted(session, isRunning);
+                    moveUntilInterrupted(session, isRunning, () -> losses.count() > earlierLosses);
                 }
             }
         }
@@ -63,9 +67,12 @@ final class AmqpConsumers {
     /**
      * Returns when a reconnect may have made the session unsafe. After a failed commit, Qpid JMS releases the prefetched
      * messages, but still passes them to the application, and later commits do not acknowledge them. In a rollback
-     * that overlaps a reconnect, it drops prefetched messages without releasing them.
+     * that overlaps a reconnect, it drops prefetched messages without releasing them, and later ones overtake them.
+     *
+     * @param wasInterrupted whether this connection was lost since the session began; it may reconnect long after the others
      */
-    private void moveUntilInterrupted(Session session, BooleanSupplier isRunning) throws JMSException {
+    private void moveUntilInterrupted(Session session, BooleanSupplier isRunning, BooleanSupplier wasInterrupted)
+            throws JMSException {
         MessageConsumer consumer = session.createConsumer(session.createQueue(GatewayLedgerLoad.TO_MOVE));
         MessageProducer producer = session.createProducer(DemoWorkload.destination(session, GatewayLedgerLoad.MOVED));
         int open = 0;
@@ -80,7 +87,7 @@ final class AmqpConsumers {
             if (open == load.batch() || message == null && open > 0) {
                 boolean isToRollBack = ++transactions % ROLLBACK_INTERVAL == 0;
                 SendOutcome outcome = AmqpProducer.end(session, isToRollBack);
-                if (isToRollBack ? repeats.isOutage() : outcome != SendOutcome.CONFIRMED) {
+                if (isToRollBack ? wasInterrupted.getAsBoolean() : outcome != SendOutcome.CONFIRMED) {
                     return;
                 }
                 open = 0;
