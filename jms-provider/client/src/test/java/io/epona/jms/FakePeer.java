@@ -22,6 +22,7 @@ import io.epona.protocol.wire.SendEncoder;
 import io.epona.protocol.wire.SendRejectedEncoder;
 import io.epona.protocol.wire.SessionOpenedEncoder;
 import io.epona.protocol.wire.WelcomeEncoder;
+import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -40,6 +41,9 @@ final class FakePeer {
     private final Queue<NioBuffer> batched = new ArrayDeque<>();
     private final NioBuffer buffer = NioBuffer.growable(1024);
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
+
+    /** Holds the output during {@link #deliverTogether}; otherwise null. */
+    private ByteArrayOutputStream gathered;
 
     /** How many frames with messages have arrived. */
     final AtomicInteger sendFrameCount = new AtomicInteger();
@@ -99,8 +103,12 @@ final class FakePeer {
     private synchronized void write(int bodyLength) {
         int length = Protocol.HEADER_LENGTH + bodyLength;
         buffer.putInt(0, length);
+        write(buffer.byteArray(), Protocol.LENGTH_PREFIX + length);
+    }
+
+    private void write(byte[] bytes, int length) {
         try {
-            socket.getOutputStream().write(buffer.byteArray(), 0, Protocol.LENGTH_PREFIX + length);
+            (gathered == null ? socket.getOutputStream() : gathered).write(bytes, 0, length);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -233,6 +241,15 @@ final class FakePeer {
                 .lastMessage(99)
                 .afterMessage(numbers.length == 0 ? 0 : numbers[numbers.length - 1]);
         write(encoder.encodedLength());
+    }
+
+    /** Delivers in one write, so that the client reads the frames together. */
+    synchronized void deliverTogether(List<FakeBroker.FakeDelivery> deliveries) {
+        gathered = new ByteArrayOutputStream();
+        deliveries.forEach(this::deliver);
+        byte[] frames = gathered.toByteArray();
+        gathered = null;
+        write(frames, frames.length);
     }
 
     synchronized void deliver(FakeBroker.FakeDelivery delivery) {

@@ -33,7 +33,7 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ConsumerWit
     private final SessionLock lock;
 
     private final ShardedConsumer consumer;
-    private MessageListener listener;
+    private volatile MessageListener listener;
     private boolean isListening;
     private boolean isQueued;
     /**
@@ -42,7 +42,7 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ConsumerWit
      */
     private boolean isClosing;
 
-    private boolean isClosed;
+    private volatile boolean isClosed;
     /** The thread that is blocked in a receive; null if there is none. */
     private Thread receiver;
     /** Whether that receive was already blocked the last time a close checked. */
@@ -104,6 +104,7 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ConsumerWit
             checkOpen();
             session.loaded().checkNoSessionListener("MessageConsumer.setMessageListener");
             listener = newListener;
+            peeked = null;
             if (newListener == null) {
                 consumer.onArrival(null);
                 session.dispatcher().remove(this);
@@ -315,10 +316,10 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ConsumerWit
         session.xa().checkBranchNotEnded();
         InboundDelivery delivery = consumer.peek();
         while (delivery != null) {
-            if (peeked == null || peeked.delivery() != delivery) {
-                peeked = new Received(session.peek(consumer.source(), delivery), consumer.source(), delivery);
-            }
-            if (!isExpired(peeked.message())) {
+            if (!isExpired(delivery)) {
+                if (peeked == null || peeked.delivery() != delivery) {
+                    peeked = new Received(session.peek(consumer.source(), delivery), consumer.source(), delivery);
+                }
                 return peeked;
             }
             consumer.source().expire(consumer.takePeeked());
@@ -328,19 +329,21 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ConsumerWit
         return takeNext(mayFetch);
     }
 
-    /** Takes the next message that has not expired; null if there is none. */
+    /** Takes and decodes the next message; null if there is none. */
     private Received takeNext(boolean mayFetch) throws JMSException {
+        InboundDelivery delivery = takeUnexpired(mayFetch);
+        return delivery == null ? null : new Received(decode(delivery), consumer.source(), delivery);
+    }
+
+    /** Takes the next delivery that has not expired; null if there is none. */
+    private InboundDelivery takeUnexpired(boolean mayFetch) throws JMSException {
         session.xa().checkBranchNotEnded();
         InboundDelivery delivery = session.xa().mayDeliver() ? consumer.next(mayFetch) : null;
-        while (delivery != null) {
-            EponaMessage message = decode(delivery);
-            if (!isExpired(message)) {
-                return new Received(message, consumer.source(), delivery);
-            }
+        while (delivery != null && isExpired(delivery)) {
             consumer.source().expire(delivery);
             delivery = consumer.next(mayFetch);
         }
-        return null;
+        return delivery;
     }
 
     private EponaMessage decode(InboundDelivery delivery) throws JMSException {
@@ -351,8 +354,8 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ConsumerWit
                 : session.decode(consumer.source(), delivery);
     }
 
-    static boolean isExpired(EponaMessage message) {
-        long expirationMs = message.getJMSExpiration();
+    static boolean isExpired(InboundDelivery delivery) {
+        long expirationMs = delivery.expirationMs();
         return expirationMs != 0 && expirationMs <= WallClock.nowMs();
     }
 
@@ -388,11 +391,8 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ConsumerWit
             return null;
         }
         try {
-            Received next = takeNext(true);
-            return next == null
-                    ? null
-                    : new MessageListenerInvocation(
-                            session, this, next.source(), listener, next.delivery(), next.message());
+            InboundDelivery first = takeUnexpired(true);
+            return first == null ? null : MessageListenerInvocation.begin(session, this, consumer, listener, first);
         } catch (JMSException e) {
             LOG.warn("message could not be delivered to a listener: destination={}", destination, e);
             if (consumer.hasFailed()) {
@@ -406,13 +406,8 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ConsumerWit
     }
 
     private void checkOpen() throws JMSException {
-        lock.lock();
-        try {
-            if (isClosed) {
-                throw JmsExceptionFactory.of(ErrorCode.CLOSED, "consumer is closed: destination=" + destination);
-            }
-        } finally {
-            lock.unlock();
+        if (isClosed) {
+            throw JmsExceptionFactory.of(ErrorCode.CLOSED, "consumer is closed: destination=" + destination);
         }
     }
 

@@ -45,6 +45,9 @@ final class JmsSessionState {
     /** Guarded by the monitor. */
     private final List<EponaConsumer> consumers = new ArrayList<>();
 
+    /** Null until a consumer's listener is called. */
+    private JmsMessageDecoder listenerDecoder;
+
     private volatile boolean isClosed;
 
     private JmsSessionState(SessionOwnerConnection connection, ShardedSession protocolSession, int mode, boolean isXa) {
@@ -52,8 +55,7 @@ final class JmsSessionState {
         this.connection = connection;
         this.protocolSession = protocolSession;
         this.lock = protocolSession.lock();
-        this.decoder = new JmsMessageDecoder(
-                connection.objectFilter(), connection.temporaries().forReceived());
+        this.decoder = newDecoder();
         this.mode = mode;
         ListenerThreadPool threads = connection.listenerThreads();
         this.dispatcher = new MessageListenerDispatcher(protocolSession.link(), threads);
@@ -66,6 +68,11 @@ final class JmsSessionState {
         this.sender = new JmsMessageSender(protocolSession, completions, connection.foreignSyntax());
         this.loaded = new ServerSessionRunner(this);
         this.closer = new SessionCloser(this, connection);
+    }
+
+    private JmsMessageDecoder newDecoder() {
+        return new JmsMessageDecoder(
+                connection.objectFilter(), connection.temporaries().forReceived());
     }
 
     static JmsSessionState of(SessionOwnerConnection connection, ShardedSession protocolSession, int mode) {
@@ -157,17 +164,28 @@ final class JmsSessionState {
     /** Decodes a message that was delivered. Lock held. */
     EponaMessage decode(ShardConsumer consumer, InboundDelivery delivery) throws JMSException {
         assert lock.isHeld();
-        return decode(consumer, delivery, delivery.takeMessage());
+        return decode(decoder, consumer, delivery, delivery.takeMessage());
     }
 
     /** Decodes a message without consuming it. Lock held. */
     EponaMessage peek(ShardConsumer consumer, InboundDelivery delivery) throws JMSException {
         assert lock.isHeld();
-        return decode(consumer, delivery, delivery.message());
+        return decode(decoder, consumer, delivery, delivery.message());
     }
 
-    private EponaMessage decode(ShardConsumer consumer, InboundDelivery delivery, byte[] encoded) throws JMSException {
-        EponaMessage message = decoder.decode(encoded, 0, encoded.length, delivery.deliveryCount());
+    /** The decoder of the consumers' listeners, which use it one at a time and without the lock. Lock held. */
+    JmsMessageDecoder listenerDecoder() {
+        assert lock.isHeld();
+        if (listenerDecoder == null) {
+            listenerDecoder = newDecoder();
+        }
+        return listenerDecoder;
+    }
+
+    /** Decodes a delivered message with a decoder that no other thread is using. */
+    EponaMessage decode(JmsMessageDecoder own, ShardConsumer consumer, InboundDelivery delivery, byte[] encoded)
+            throws JMSException {
+        EponaMessage message = own.decode(encoded, 0, encoded.length, delivery.deliveryCount());
         if (delivery.isFirstInGroup()) {
             message.markFirstInGroup();
         }
@@ -207,6 +225,14 @@ final class JmsSessionState {
         if (current == Session.AUTO_ACKNOWLEDGE || current == Session.DUPS_OK_ACKNOWLEDGE) {
             consumer.acknowledge(delivery, current == Session.DUPS_OK_ACKNOWLEDGE);
         }
+    }
+
+    /** How many calls of {@link #settle} can wait for the next holder of the lock without a delay on the wire. Lock held. */
+    int deferrableSettlements(ShardConsumer consumer) {
+        int current = acknowledgeMode();
+        return current == Session.AUTO_ACKNOWLEDGE || current == Session.DUPS_OK_ACKNOWLEDGE
+                ? consumer.session().receiving().deferrableAcknowledgements(current == Session.DUPS_OK_ACKNOWLEDGE)
+                : Integer.MAX_VALUE;
     }
 
     /** In the automatic modes the message is redelivered; in the others the application decides. */

@@ -1,46 +1,111 @@
 package io.epona.jms.facade;
 
+import io.epona.logging.AsyncLogger;
 import io.epona.jms.listener.ConsumerWithListener;
 import io.epona.jms.listener.ListenerInvocation;
 import io.epona.jms.message.EponaMessage;
+import io.epona.jms.message.JmsMessageDecoder;
+import io.epona.jms.receive.DeliveryRun;
 import io.epona.jms.receive.InboundDelivery;
 import io.epona.jms.shard.ShardConsumer;
+import io.epona.jms.shard.ShardedConsumer;
+import jakarta.jms.JMSException;
 import jakarta.jms.MessageListener;
 
-/** One invocation of a consumer's message listener. */
+/**
+ * Calls a consumer's listener for one delivery and the {@link DeliveryRun} behind it, with no lock between the calls.
+ *
+ * <p>The next thread to take the session lock, for whatever reason, first ends the run and records its progress. Every
+ * holder of the lock thus sees the state that locking for each message would have left, and its changes apply to the
+ * very next message: a stop, a close, a rollback, a lost link, a higher priority, or another consumer's turn.
+ */
 final class MessageListenerInvocation implements ListenerInvocation {
+    private static final AsyncLogger LOG = AsyncLogger.of(MessageListenerInvocation.class);
+
     private final JmsSessionState session;
-    private final EponaConsumer consumer;
+    private final ConsumerWithListener owner;
+    private final ShardedConsumer consumer;
     private final ShardConsumer source;
     private final MessageListener listener;
-    private final InboundDelivery delivery;
-    private final EponaMessage message;
+    private final JmsMessageDecoder decoder;
+    private final InboundDelivery first;
+    private final DeliveryRun rest;
+
+    /** The last delivery that was taken from the prefetch buffer; earlier ones are settled. Guarded by the lock. */
+    private InboundDelivery taken;
+
+    /** Whether the last call has returned normally. Confined to the listener's thread. */
     private boolean isConsumed;
 
-    MessageListenerInvocation(
+    /**
+     * Begins the run; the caller must then release the lock, without another change to the consumer. Lock held.
+     *
+     * @param first the delivery that was just taken from the consumer
+     */
+    static MessageListenerInvocation begin(
             JmsSessionState session,
-            EponaConsumer consumer,
-            ShardConsumer source,
+            ConsumerWithListener owner,
+            ShardedConsumer consumer,
             MessageListener listener,
-            InboundDelivery delivery,
-            EponaMessage message) {
+            InboundDelivery first) {
+        MessageListenerInvocation invocation = new MessageListenerInvocation(session, owner, consumer, listener, first);
+        session.protocolSession().lock().onNextAcquisition(invocation::endRun);
+        return invocation;
+    }
+
+    private MessageListenerInvocation(
+            JmsSessionState session,
+            ConsumerWithListener owner,
+            ShardedConsumer consumer,
+            MessageListener listener,
+            InboundDelivery first) {
         this.session = session;
+        this.owner = owner;
         this.consumer = consumer;
-        this.source = source;
+        this.source = consumer.source();
         this.listener = listener;
-        this.delivery = delivery;
-        this.message = message;
+        this.decoder = session.listenerDecoder();
+        this.first = first;
+        this.taken = first;
+        this.rest = consumer.beginRun(session.dispatcher().hasReady() ? 0 : session.deferrableSettlements(source));
     }
 
     @Override
     public void run() {
+        InboundDelivery delivery = first;
+        while (call(delivery)) {
+            delivery = rest.peek();
+            if (delivery == null || EponaConsumer.isExpired(delivery) || !rest.claim()) {
+                return;
+            }
+            // The next call must not see an interrupt that the application has left.
+            Thread.interrupted();
+        }
+    }
+
+    /** Returns false if the message is malformed or the listener throws. */
+    private boolean call(InboundDelivery delivery) {
+        isConsumed = false;
+        EponaMessage message = null;
         try {
+            message = session.decode(decoder, source, delivery, delivery.takeMessage());
             listener.onMessage(message);
             isConsumed = true;
-        } finally {
-            if (!isConsumed) {
-                session.onListenerFailed();
-            }
+        } catch (JMSException e) {
+            LOG.warn("message could not be delivered to a listener: destination={}", consumer.destination(), e);
+        } catch (Throwable e) {
+            // A failing listener must not stop delivery to the others.
+            LOG.warn("listener failed: message={}", message, e);
+            session.onListenerFailed();
+        }
+        return isConsumed;
+    }
+
+    /** A claim proves that the listener has returned normally for the delivery before it. Lock held. */
+    private void endRun() {
+        for (int claimed = rest.end(); claimed > 0; claimed--) {
+            session.settle(source, taken);
+            taken = consumer.takeClaimed();
         }
     }
 
@@ -48,17 +113,12 @@ final class MessageListenerInvocation implements ListenerInvocation {
     public void finish() {
         session.xa().onListenerReturned();
         if (isConsumed) {
-            session.settle(source, delivery);
+            session.settle(source, taken);
         }
     }
 
     @Override
     public boolean isFor(ConsumerWithListener other) {
-        return consumer == other;
-    }
-
-    @Override
-    public String toString() {
-        return message.toString();
+        return owner == other;
     }
 }

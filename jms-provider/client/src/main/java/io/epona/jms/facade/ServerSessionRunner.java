@@ -130,9 +130,8 @@ final class ServerSessionRunner {
     /** Returns null if the message has expired or cannot be decoded. */
     private EponaMessage decode(ShardConsumer load, InboundDelivery delivery) {
         try {
-            EponaMessage message = session.decode(load, delivery);
-            if (!EponaConsumer.isExpired(message)) {
-                return message;
+            if (!EponaConsumer.isExpired(delivery)) {
+                return session.decode(load, delivery);
             }
             load.expire(delivery);
         } catch (JMSException e) {

@@ -2,7 +2,7 @@ package io.epona.jms.link;
 
 import io.epona.jms.receive.ClientConsumer;
 import io.epona.jms.receive.InboundDelivery;
-import io.epona.jms.receive.InboundDeliveryBatch;
+import io.epona.jms.receive.DeliveryCollector;
 import io.epona.jms.session.ErrorCodeAndText;
 import io.epona.jms.xa.XaBranchListDecoder;
 import io.epona.protocol.ErrorCode;
@@ -45,7 +45,7 @@ final class InboundFrameRouter {
     private final Runnable afterResponse;
     private final ShardListener shards;
     private final Runnable afterMap;
-    private final InboundDeliveryBatch inboundDeliveryBatch = new InboundDeliveryBatch();
+    private final DeliveryCollector collector = new DeliveryCollector();
 
     private final DeliveryDecoder delivery = new DeliveryDecoder();
     private final MessageBatch batch = new MessageBatch();
@@ -72,7 +72,7 @@ final class InboundFrameRouter {
                 && template != DeliveryBatchDecoder.TEMPLATE_ID
                 && template != SendConfirmedDecoder.TEMPLATE_ID) {
             // The frame may concern consumers with batched deliveries, which must be processed first.
-            inboundDeliveryBatch.dispatch();
+            collector.dispatch();
         }
         switch (template) {
             case DeliveryDecoder.TEMPLATE_ID, DeliveryBatchDecoder.TEMPLATE_ID -> {
@@ -157,7 +157,7 @@ final class InboundFrameRouter {
             verify(message, checksum, number);
             InboundDelivery received = new InboundDelivery(id++, number++, count, isPersistent, message);
             received.setGroup(isGrouped, isFirstInGroup);
-            inboundDeliveryBatch.add(consumer, received);
+            collector.add(consumer, received);
             if (!batch.hasNext()) {
                 return;
             } else if (!batch.next()) {
@@ -179,7 +179,7 @@ final class InboundFrameRouter {
 
     /** Called when all available frames have been read. */
     void endFrames() {
-        inboundDeliveryBatch.dispatch();
+        collector.dispatch();
     }
 
     private void onSendConfirmed(SendConfirmedDecoder frame) {

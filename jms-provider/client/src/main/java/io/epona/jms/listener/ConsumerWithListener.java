@@ -6,7 +6,7 @@ package io.epona.jms.listener;
  * message. Lock held.
  */
 public interface ConsumerWithListener {
-    /** The next message for the listener; null if there is none. */
+    /** The next messages for the listener; null if there are none. The caller must run the invocation next. */
     ListenerInvocation nextForListener();
 
     /** Whether its listener is to be called. */

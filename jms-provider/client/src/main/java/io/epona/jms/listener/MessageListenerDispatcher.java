@@ -92,6 +92,12 @@ public final class MessageListenerDispatcher {
         return null;
     }
 
+    /** Whether a consumer is waiting for its turn. Lock held. */
+    public boolean hasReady() {
+        assert lock.isHeld();
+        return !ready.isEmpty();
+    }
+
     /** Whether a consumer has a listener. Lock held. */
     public boolean isListening() {
         assert lock.isHeld();

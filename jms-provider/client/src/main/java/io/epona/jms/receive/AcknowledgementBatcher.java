@@ -62,6 +62,11 @@ public final class AcknowledgementBatcher {
         }
     }
 
+    /** Whether a flush is pending, which will take the lock and write what is marked by then. */
+    boolean isScheduled() {
+        return isScheduled;
+    }
+
     /** Event loop, without the lock. */
     private void writeScheduled() {
         lock.lock();

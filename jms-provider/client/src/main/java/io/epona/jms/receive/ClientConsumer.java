@@ -48,6 +48,8 @@ public final class ClientConsumer {
     private ErrorCodeAndText failure;
     /** Null if none is set. */
     private MessageArrivalListener onArrival;
+    /** The index of its last batch in the {@link DeliveryCollector}, which may be stale. Event loop only. */
+    private int collectorIndex;
 
     /**
      * Creates a consumer that the broker has yet to accept.
@@ -89,7 +91,7 @@ public final class ClientConsumer {
             List<InboundDelivery> moved) {
         ClientConsumer consumer = new ClientConsumer(number, handler, spec, prefetch, table, true);
         for (InboundDelivery delivery : moved) {
-            consumer.deliveries.add(delivery.renumbered(consumer.deliveries.nextId()));
+            consumer.deliveries.add(new DeliveryBatch(delivery.renumbered(consumer.deliveries.nextId())));
         }
         consumer.moveTo(State.CLOSED);
         consumer.setOpenOnLink(true);
@@ -115,6 +117,14 @@ public final class ClientConsumer {
 
     PrefetchCredit prefetch() {
         return prefetch;
+    }
+
+    int collectorIndex() {
+        return collectorIndex;
+    }
+
+    void setCollectorIndex(int index) {
+        collectorIndex = index;
     }
 
     Surplus surplus() {

@@ -42,7 +42,7 @@ public final class ConsumerDeliveryTracker {
         void onRefused(long id, boolean wasAcknowledged);
     }
 
-    /** Touches this object to warm the CPU cache; see {@link InboundDeliveryBatch}. */
+    /** Touches this object to warm the CPU cache; see {@link DeliveryCollector}. */
     int touch() {
         return (int) nextId;
     }
@@ -52,14 +52,14 @@ public final class ConsumerDeliveryTracker {
         return prefetched.count() + delivered.touch() + unsent.count();
     }
 
-    void add(InboundDelivery delivery) {
-        nextId = delivery.id() + 1;
-        prefetched.add(delivery);
+    void add(DeliveryBatch batch) {
+        nextId = batch.lastId() + 1;
+        prefetched.add(batch);
     }
 
-    /** Records the id of a delivery that is dropped. */
-    void skip(InboundDelivery delivery) {
-        nextId = delivery.id() + 1;
+    /** Records the ids of deliveries that are dropped. */
+    void skip(DeliveryBatch batch) {
+        nextId = batch.lastId() + 1;
     }
 
     public boolean hasPrefetched() {
@@ -74,6 +74,11 @@ public final class ConsumerDeliveryTracker {
             deliveredTo = Math.max(deliveredTo, delivery.id());
         }
         return delivery;
+    }
+
+    /** Returns a run of the deliveries that {@link #deliverNext} would take, within both limits. */
+    DeliveryRun beginRun(int maxCount, long maxBytes) {
+        return prefetched.run(maxCount, maxBytes);
     }
 
     /** Forgets the delivery that was just taken, because it has expired. */

@@ -7,8 +7,8 @@ public interface ConsumerFrameHandler {
     /** The number of the session. */
     int session();
 
-    /** Receives the batch's deliveries from index {@code from} up to, but excluding, {@code to}. */
-    void onDeliveries(InboundDeliveryBatch batch, int from, int to);
+    /** Receives the collected batches from index {@code from} up to, but excluding, {@code to}. */
+    void onDeliveries(DeliveryCollector collector, int from, int to);
 
     /**
      * @param hasHoldEnded whether the consumer's unacknowledged messages were available to other consumers meanwhile

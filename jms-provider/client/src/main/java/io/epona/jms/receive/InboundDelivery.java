@@ -2,7 +2,10 @@ package io.epona.jms.receive;
 
 import io.epona.protocol.message.FixedFields;
 
-/** A message as the broker delivered it, still encoded. Mutable fields are guarded by the session lock. */
+/**
+ * A message as the broker delivered it, still encoded. The message is guarded by the session lock while it is
+ * prefetched, and then belongs to the thread that has taken or claimed the delivery.
+ */
 public final class InboundDelivery {
     /** The number of priority levels. */
     static final int PRIORITIES = 10;
@@ -12,7 +15,8 @@ public final class InboundDelivery {
     private final int deliveryCount;
     private final boolean isPersistent;
     private final int length;
-    private byte priority;
+    private final byte priority;
+    private final long expirationMs;
     private boolean isInGroup;
     private boolean isFirstInGroup;
     private byte[] message;
@@ -24,6 +28,7 @@ public final class InboundDelivery {
         this.isPersistent = isPersistent;
         this.length = message.length;
         this.priority = (byte) FixedFields.priority(message, 0, message.length);
+        this.expirationMs = FixedFields.expirationMs(message);
         this.message = message;
     }
 
@@ -77,9 +82,9 @@ public final class InboundDelivery {
         return priority;
     }
 
-    /** Keeps the message in arrival order, because an older broker cannot take back overtaken deliveries. */
-    void ignorePriority() {
-        priority = 0;
+    /** The message's {@code JMSExpiration}; 0 if it never expires. */
+    public long expirationMs() {
+        return expirationMs;
     }
 
     /** The size of the encoded message. */

@@ -5,7 +5,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** The prefetched deliveries of one consumer, ordered by priority and then by arrival. Guarded by the session lock. */
+/**
+ * The prefetched deliveries of one consumer: a list of batches, none of them empty, ordered by priority and then by
+ * arrival. Guarded by the session lock.
+ */
 final class PrefetchBuffer {
     private final PrefetchSlotTable table;
     private int first = PrefetchSlotTable.NONE;
@@ -22,22 +25,22 @@ final class PrefetchBuffer {
         this.table = table;
     }
 
-    void add(InboundDelivery delivery) {
-        int slot = table.add(delivery);
+    void add(DeliveryBatch batch) {
+        int slot = table.add(batch);
         if (count == 0) {
             first = slot;
             last = slot;
-        } else if (table.get(last).priority() >= delivery.priority()) {
+        } else if (table.get(last).priority() >= batch.priority()) {
             table.follow(last, slot);
             last = slot;
         } else {
-            overtake(slot, delivery.priority());
+            overtake(slot, batch.priority());
         }
         if (lastByPriority != null) {
-            lastByPriority[delivery.priority()] = slot;
+            lastByPriority[batch.priority()] = slot;
         }
-        count++;
-        bytes += delivery.length();
+        count += batch.count();
+        bytes += batch.bytes();
     }
 
     /** Inserts a slot after the last one of the same or a higher priority. */
@@ -71,18 +74,34 @@ final class PrefetchBuffer {
         if (count == 0) {
             return null;
         }
-        int slot = first;
-        InboundDelivery delivery = table.get(slot);
-        first = table.following(slot);
-        table.remove(slot);
+        DeliveryBatch batch = table.get(first);
+        InboundDelivery delivery = batch.poll();
         count--;
         bytes -= delivery.length();
-        if (count == 0) {
-            lastByPriority = null;
-        } else if (lastByPriority != null && lastByPriority[delivery.priority()] == slot) {
-            lastByPriority[delivery.priority()] = PrefetchSlotTable.NONE;
+        if (batch.count() == 0) {
+            removeFirstBatch();
         }
         return delivery;
+    }
+
+    private DeliveryBatch removeFirstBatch() {
+        int slot = first;
+        DeliveryBatch batch = table.get(slot);
+        first = table.following(slot);
+        table.remove(slot);
+        count -= batch.count();
+        bytes -= batch.bytes();
+        if (count == 0) {
+            lastByPriority = null;
+        } else if (lastByPriority != null && lastByPriority[batch.priority()] == slot) {
+            lastByPriority[batch.priority()] = PrefetchSlotTable.NONE;
+        }
+        return batch;
+    }
+
+    /** Returns a run of the first batch's deliveries, within both limits. */
+    DeliveryRun run(int maxCount, long maxBytes) {
+        return count == 0 ? DeliveryRun.empty() : table.get(first).run(maxCount, maxBytes);
     }
 
     /** Whether some prefetched deliveries may have arrived before others that were already taken. */
@@ -92,13 +111,14 @@ final class PrefetchBuffer {
 
     void keepIf(Predicate<InboundDelivery> isKept) {
         boolean wasMixed = isReordered();
-        List<InboundDelivery> all = first(count);
-        clear();
-        for (InboundDelivery delivery : all) {
-            if (isKept.test(delivery)) {
-                add(delivery);
+        List<DeliveryBatch> kept = new ArrayList<>();
+        while (count > 0) {
+            DeliveryBatch batch = removeFirstBatch().filter(isKept);
+            if (batch != null) {
+                kept.add(batch);
             }
         }
+        kept.forEach(this::add);
         if (wasMixed && count > 0) {
             findLast();
         }
@@ -106,7 +126,7 @@ final class PrefetchBuffer {
 
     void clear() {
         while (count > 0) {
-            poll();
+            removeFirstBatch();
         }
     }
 
@@ -114,7 +134,8 @@ final class PrefetchBuffer {
     List<InboundDelivery> first(int limit) {
         List<InboundDelivery> found = new ArrayList<>(Math.min(limit, count));
         for (int slot = first; found.size() < Math.min(limit, count); slot = table.following(slot)) {
-            found.add(table.get(slot));
+            List<InboundDelivery> batch = table.get(slot).remaining();
+            found.addAll(batch.subList(0, Math.min(batch.size(), limit - found.size())));
         }
         return found;
     }

@@ -110,6 +110,16 @@ final class PrefetchCredit {
         usedBytes += delivery.length();
     }
 
+    /** How many more messages can be used before a grant is due; not positive for none. */
+    int messagesBeforeGrant() {
+        return isOnDemand() ? 0 : (messages - 1) / 2 - usedMessages;
+    }
+
+    /** Like {@link #messagesBeforeGrant}, in bytes. */
+    long bytesBeforeGrant() {
+        return (bytes - 1) / 2 - usedBytes;
+    }
+
     /** Requests one message on demand, because the application wants one and none is prefetched. */
     void requestOne(int consumer, FrameWriter writer) {
         if (isOnDemand() && isGranted && usedMessages > 0) {
@@ -119,7 +129,7 @@ final class PrefetchCredit {
 
     /** Grants the used credit again once half of it is used. */
     void replenish(int consumer, FrameWriter writer) {
-        if (!isOnDemand() && isGranted && (usedMessages * 2L >= messages || usedBytes * 2 >= bytes)) {
+        if (!isOnDemand() && isGranted && (messagesBeforeGrant() < 0 || bytesBeforeGrant() < 0)) {
             grant(consumer, usedMessages, writer);
         }
     }

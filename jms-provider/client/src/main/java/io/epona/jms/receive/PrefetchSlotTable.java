@@ -3,8 +3,8 @@ package io.epona.jms.receive;
 import java.util.Arrays;
 
 /**
- * Stores the prefetched deliveries of all consumers of a session, which refer to them by slot number. If each of
- * thousands of consumers held references itself, nearly every message would dirty another card for the garbage
+ * Stores the prefetched batches of all consumers of a session, which refer to them by slot number. If each of
+ * thousands of consumers held references itself, nearly every batch would dirty another card for the garbage
  * collector to scan. Guarded by the session lock.
  */
 final class PrefetchSlotTable {
@@ -13,12 +13,12 @@ final class PrefetchSlotTable {
 
     private static final int INITIAL_CAPACITY = 16;
     /**
-     * The array is replaced after this many deliveries, before it is tenured: references stored in old objects cause
+     * The array is replaced after this many batches, before it is tenured: references stored in old objects cause
      * work for the garbage collector.
      */
     private static final int FRESH_COUNT = 4_096;
 
-    private InboundDelivery[] deliveries = new InboundDelivery[INITIAL_CAPACITY];
+    private DeliveryBatch[] batches = new DeliveryBatch[INITIAL_CAPACITY];
     private int addedCount;
     /** The next slot in a consumer's list or in the free list. */
     private int[] following = new int[INITIAL_CAPACITY];
@@ -27,29 +27,29 @@ final class PrefetchSlotTable {
     /** The first slot that has never been used. */
     private int end;
 
-    /** Stores a delivery and returns its slot, which has no successor. */
-    int add(InboundDelivery delivery) {
+    /** Stores a batch and returns its slot, which has no successor. */
+    int add(DeliveryBatch batch) {
         int slot = firstFree;
         if (slot == NONE) {
-            if (end == deliveries.length) {
-                deliveries = Arrays.copyOf(deliveries, end * 2);
+            if (end == batches.length) {
+                batches = Arrays.copyOf(batches, end * 2);
                 following = Arrays.copyOf(following, end * 2);
             }
             slot = end++;
         } else {
             firstFree = following[slot];
         }
-        if (++addedCount >= Math.max(FRESH_COUNT, deliveries.length)) {
-            deliveries = deliveries.clone();
+        if (++addedCount >= Math.max(FRESH_COUNT, batches.length)) {
+            batches = batches.clone();
             addedCount = 0;
         }
-        deliveries[slot] = delivery;
+        batches[slot] = batch;
         following[slot] = NONE;
         return slot;
     }
 
-    InboundDelivery get(int slot) {
-        return deliveries[slot];
+    DeliveryBatch get(int slot) {
+        return batches[slot];
     }
 
     int following(int slot) {
@@ -62,7 +62,7 @@ final class PrefetchSlotTable {
 
     /** Frees a slot. The most recently freed slot is reused first, since it is still in the CPU cache. */
     void remove(int slot) {
-        deliveries[slot] = null;
+        batches[slot] = null;
         following[slot] = firstFree;
         firstFree = slot;
     }

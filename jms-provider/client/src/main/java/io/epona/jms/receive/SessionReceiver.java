@@ -135,11 +135,9 @@ public final class SessionReceiver implements ConsumerFrameHandler {
             throw consumer.failure().toException();
         }
         refetch.beginIfFenced(consumer);
-        InboundDelivery delivery = null;
         if (flow.mayDeliver(consumer)) {
-            delivery = consumer.deliveries().deliverNext();
-            if (delivery != null) {
-                consumer.prefetch().use(delivery);
+            if (consumer.deliveries().hasPrefetched()) {
+                InboundDelivery delivery = take(consumer);
                 replenish(consumer);
                 return delivery;
             }
@@ -151,6 +149,25 @@ public final class SessionReceiver implements ConsumerFrameHandler {
             consumer.prefetch().reportStarved(consumer, writer);
         }
         endBatch();
+        return null;
+    }
+
+    /**
+     * Returns a run of the deliveries behind the one that {@link #next} has just returned. It stops short of the next
+     * grant of credit, which it would delay. Lock held.
+     */
+    public DeliveryRun beginRun(ClientConsumer consumer, int maxCount) {
+        assert lock.isHeld();
+        PrefetchCredit credit = consumer.prefetch();
+        return consumer.deliveries()
+                .beginRun(Math.min(maxCount, credit.messagesBeforeGrant()), credit.bytesBeforeGrant());
+    }
+
+    /** Takes the first prefetched delivery, which must exist, such as one that a run has claimed. Lock held. */
+    public InboundDelivery take(ClientConsumer consumer) {
+        assert lock.isHeld();
+        InboundDelivery delivery = consumer.deliveries().deliverNext();
+        consumer.prefetch().use(delivery);
         return delivery;
     }
 
@@ -296,6 +313,20 @@ public final class SessionReceiver implements ConsumerFrameHandler {
         }
     }
 
+    /**
+     * How many acknowledgements can wait for the next holder of the lock without reaching the broker later. A pending
+     * flush is such a holder. Lock held.
+     *
+     * @param isLazy whether they are for {@link #acknowledgeLazily}
+     */
+    public int deferrableAcknowledgements(boolean isLazy) {
+        assert lock.isHeld();
+        if (acknowledgements.isScheduled()) {
+            return Integer.MAX_VALUE;
+        }
+        return isLazy ? LAZY_BATCH_COUNT - 1 - lazyCount : 0;
+    }
+
     private void schedule() {
         lazyCount = 0;
         acknowledgements.schedule();
@@ -312,11 +343,11 @@ public final class SessionReceiver implements ConsumerFrameHandler {
     // Called by the event loop; these methods take the lock
 
     @Override
-    public void onDeliveries(InboundDeliveryBatch batch, int from, int to) {
+    public void onDeliveries(DeliveryCollector collector, int from, int to) {
         lock.lock();
         try {
             for (int i = from; i < to; i++) {
-                onDelivery(batch.consumer(i), batch.delivery(i));
+                onBatch(collector.consumer(i), collector.batch(i));
             }
             lock.signalArrival();
         } finally {
@@ -324,16 +355,16 @@ public final class SessionReceiver implements ConsumerFrameHandler {
         }
     }
 
-    private void onDelivery(ClientConsumer consumer, InboundDelivery delivery) {
+    private void onBatch(ClientConsumer consumer, DeliveryBatch batch) {
         if (flow.isRecovering() || consumer.isClosing() || !consumer.isOpenOnLink()) {
-            consumer.deliveries().skip(delivery);
+            consumer.deliveries().skip(batch);
             return;
         }
         if (transport.protocolVersion() < Protocol.HOLD_VERSION) {
-            delivery.ignorePriority();
+            batch.ignorePriority();
         }
-        consumer.deliveries().add(delivery);
-        if (delivery.isInGroup()) {
+        consumer.deliveries().add(batch);
+        if (batch.hasGroups()) {
             consumer.prefetch().expectGroups();
         }
         consumer.arrived();

@@ -22,6 +22,9 @@ public final class SessionLock {
     /** See {@link #wakeAfterUnlock}; null for none. */
     private Runnable wakeUps;
 
+    /** See {@link #onNextAcquisition}; null for none. */
+    private Runnable acquisitionTask;
+
     /** A single timed wait, for either a response or an arrival. */
     interface TimedWait {
         void await(long timeoutNs) throws InterruptedException;
@@ -40,6 +43,24 @@ public final class SessionLock {
 
     public void lock() {
         lock.lock();
+        onAcquired();
+    }
+
+    /**
+     * Has the next thread that acquires the lock, or returns from a wait, run this task first. A thread that works on
+     * guarded state without the lock can so be stopped before anyone else sees that state. Lock held.
+     */
+    public void onNextAcquisition(Runnable task) {
+        assert isHeld() && acquisitionTask == null;
+        acquisitionTask = task;
+    }
+
+    private void onAcquired() {
+        Runnable task = acquisitionTask;
+        if (task != null) {
+            acquisitionTask = null;
+            task.run();
+        }
     }
 
     public void unlock() {
@@ -116,6 +137,7 @@ public final class SessionLock {
             return arrival.awaitNanos(timeoutNs);
         } finally {
             loop.endWait(false);
+            onAcquired();
         }
     }
 
@@ -161,7 +183,7 @@ public final class SessionLock {
             try {
                 loop.runBorrowed(timeoutNs);
             } finally {
-                lock.lock();
+                lock();
             }
             if (Thread.interrupted()) {
                 throw new InterruptedException();
@@ -172,6 +194,7 @@ public final class SessionLock {
                 response.awaitNanos(timeoutNs);
             } finally {
                 loop.endWait(true);
+                onAcquired();
             }
         }
     }

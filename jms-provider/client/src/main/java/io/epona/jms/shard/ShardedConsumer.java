@@ -3,6 +3,7 @@ package io.epona.jms.shard;
 import io.epona.jms.link.ClientSession;
 import io.epona.jms.receive.ClientConsumer;
 import io.epona.jms.receive.ConsumerDestinationSpec;
+import io.epona.jms.receive.DeliveryRun;
 import io.epona.jms.receive.InboundDelivery;
 import io.epona.jms.receive.MessageArrivalListener;
 import io.epona.jms.receive.SessionReceiver;
@@ -25,6 +26,11 @@ public final class ShardedConsumer {
 
     ShardedConsumer(ConsumerDestinationSpec spec) {
         this.spec = spec;
+    }
+
+    /** The name of its queue or topic. Any thread. */
+    public String destination() {
+        return spec.destination();
     }
 
     /** The consumers on the shards. */
@@ -83,6 +89,18 @@ public final class ShardedConsumer {
             return delivery;
         }
         return take(true);
+    }
+
+    /** See {@link SessionReceiver#beginRun}. The run stays on the {@link #source}. */
+    public DeliveryRun beginRun(int maxCount) {
+        int limit = attached.size() == 1 ? maxCount : Math.min(maxCount, RUN_LENGTH - runCount);
+        return source.session().receiving().beginRun(source.consumer(), limit);
+    }
+
+    /** Takes the next delivery that a run has claimed. */
+    public InboundDelivery takeClaimed() {
+        runCount = Math.min(runCount + 1, RUN_LENGTH);
+        return source.session().receiving().take(source.consumer());
     }
 
     private void passTurn() {

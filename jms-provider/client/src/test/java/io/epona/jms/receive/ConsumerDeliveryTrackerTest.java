@@ -18,7 +18,7 @@ class ConsumerDeliveryTrackerTest {
 
     private void add(long... ids) {
         for (long id : ids) {
-            deliveries.add(new InboundDelivery(id, 100 + id, 1, true, new byte[10]));
+            deliveries.add(new DeliveryBatch(new InboundDelivery(id, 100 + id, 1, true, new byte[10])));
         }
     }
 
@@ -35,7 +35,7 @@ class ConsumerDeliveryTrackerTest {
     private void addWithPriority(long id, int priority) {
         byte[] message = new byte[20];
         message[Protocol.HEADER_LENGTH + MessageDecoder.priorityEncodingOffset()] = (byte) priority;
-        deliveries.add(new InboundDelivery(id, 100 + id, 1, true, message));
+        deliveries.add(new DeliveryBatch(new InboundDelivery(id, 100 + id, 1, true, message)));
     }
 
     private void show(int count) {
@@ -166,9 +166,9 @@ class ConsumerDeliveryTrackerTest {
     @Test
     void shouldDropNonPersistentDeliveriesThatTheBrokerLost() {
         InboundDelivery shown = new InboundDelivery(1, 101, 1, false, new byte[10]);
-        deliveries.add(shown);
-        deliveries.add(new InboundDelivery(2, 102, 1, false, new byte[10]));
-        deliveries.add(new InboundDelivery(3, 103, 1, true, new byte[5]));
+        deliveries.add(new DeliveryBatch(shown));
+        deliveries.add(new DeliveryBatch(new InboundDelivery(2, 102, 1, false, new byte[10])));
+        deliveries.add(new DeliveryBatch(new InboundDelivery(3, 103, 1, true, new byte[5])));
         deliveries.deliverNext();
 
         deliveries.loseNonPersistent();

@@ -36,9 +36,14 @@ class PrefetchBufferTest {
             PrefetchBuffer waiting = consumers.get(each);
             Queue<Long> model = expected.get(each);
             int action = random.nextInt(100);
-            if (action < 50) {
-                waiting.add(delivery(id));
+            if (action < 42) {
+                DeliveryBatch batch = new DeliveryBatch(delivery(id));
                 model.add(id);
+                while (random.nextInt(4) == 0) {
+                    batch.append(delivery(++id));
+                    model.add(id);
+                }
+                waiting.add(batch);
             } else if (action < 99) {
                 InboundDelivery next = waiting.poll();
                 assertEquals(model.poll(), next == null ? null : next.id());
@@ -73,12 +78,17 @@ class PrefetchBufferTest {
 
         for (long id = 1; id <= STEPS; id++) {
             int action = random.nextInt(100);
-            if (action < 48) {
+            if (action < 42) {
                 int priority = random.nextInt(InboundDelivery.PRIORITIES);
-                InboundDelivery delivery = delivery(id, priority);
-                waiting.add(delivery);
-                other.add(delivery(id, 0));
-                model.put((InboundDelivery.PRIORITIES - priority) * 10L * STEPS + id, delivery);
+                DeliveryBatch batch = new DeliveryBatch(delivery(id, priority));
+                while (random.nextInt(4) == 0) {
+                    batch.append(delivery(++id, priority));
+                }
+                waiting.add(batch);
+                other.add(new DeliveryBatch(delivery(id, 0)));
+                for (InboundDelivery delivery : batch.remaining()) {
+                    model.put((InboundDelivery.PRIORITIES - priority) * 10L * STEPS + delivery.id(), delivery);
+                }
             } else if (action < 99) {
                 Map.Entry<Long, InboundDelivery> expected = model.pollFirstEntry();
                 assertSame(expected == null ? null : expected.getValue(), waiting.poll(), "seed=" + seed);

@@ -1,12 +1,13 @@
 package io.epona.protocol.message;
 
-import io.epona.buffer.NioBuffer;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.BodyKind;
 import io.epona.protocol.wire.DestinationKind;
 import io.epona.protocol.wire.MessageDecoder;
 import io.epona.protocol.wire.MessageFlagsDecoder;
 import io.epona.protocol.wire.MessageFlagsEncoder;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 import org.agrona.DirectBuffer;
@@ -34,6 +35,8 @@ public final class FixedFields {
 
     /** The bit that the schema leaves to the journal. */
     private static final int EXTERNAL_BODY = 1 << 15;
+
+    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
     private FixedFields() {}
 
@@ -92,11 +95,9 @@ public final class FixedFields {
         return length <= PRIORITY_AT ? 0 : Math.min(MAX_PRIORITY, array[offset + PRIORITY_AT] & 0xFF);
     }
 
-    /** The expiration time, or 0 for never. */
+    /** The expiration time, or 0 for never. Accepts any bytes. */
     public static long expirationMs(byte[] message) {
-        NioBuffer view = new NioBuffer();
-        view.wrap(message);
-        return view.getLong(EXPIRATION_AT, ByteOrder.LITTLE_ENDIAN);
+        return message.length < EXPIRATION_AT + Long.BYTES ? 0 : (long) LONGS.get(message, EXPIRATION_AT);
     }
 
     public static boolean hasDestinationKind(byte[] message) {
