@@ -7,6 +7,7 @@ import io.epona.bridge.provider.UndeliverableMessageException;
 import io.epona.logging.AsyncLogger;
 import jakarta.jms.InvalidSelectorException;
 import jakarta.jms.JMSException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
@@ -146,12 +147,12 @@ public final class Flow {
         long lastBatchNs = System.nanoTime();
         while (stopped.getCount() > 0) {
             protocol.beginSource(connection);
-            List<BatchEntry> batch = source.receive();
+            List<BatchEntry> batch = receiveAndSend(source);
             if (batch.isEmpty()) {
                 protocol.cancelSource(connection);
                 retryTarget(connected -> connected.connection().checkConnected());
             } else {
-                transfer(batch, source, connection);
+                commit(batch, source, connection);
                 lastBatchNs = System.nanoTime();
             }
             onProgress(batch);
@@ -165,21 +166,40 @@ public final class Flow {
     }
 
     /**
+     * Sends each message as soon as it is received, so that both brokers work at once. The next batch cannot begin before this one
+     * is committed: the source's commit covers all that its session has received.
+     */
+    private List<BatchEntry> receiveAndSend(FlowSource source) throws JMSException {
+        List<BatchEntry> batch = new ArrayList<>();
+        while (source.receiveInto(batch)) {
+            BatchEntry entry = batch.get(batch.size() - 1);
+            if (batch.size() == 1 || !tryTarget(connected -> connected.send(entry))) {
+                sendInNewTransaction(batch);
+            }
+        }
+        return batch;
+    }
+
+    /**
      * Keeps the batch while the target fails. Returning it would count as a delivery each time, and the source would end up
      * dead-lettering it.
      */
-    private void transfer(List<BatchEntry> batch, FlowSource source, ProviderSession connection)
-            throws JMSException, XAException, MessageStaysException {
-        TargetStep send = connected -> {
+    private void sendInNewTransaction(List<BatchEntry> batch) {
+        retryTarget(connected -> {
             protocol.beginTarget(connected.connection());
-            connected.send(batch);
-        };
-        retryTarget(send);
+            for (BatchEntry entry : batch) {
+                connected.send(entry);
+            }
+        });
+    }
+
+    private void commit(List<BatchEntry> batch, FlowSource source, ProviderSession connection)
+            throws JMSException, XAException, MessageStaysException {
         List<BatchEntry> parked = parked(batch);
         source.release(batch);
         protocol.prepareSource(connection);
         while (!tryTarget(connected -> protocol.secureTarget(connected.connection()))) {
-            retryTarget(send);
+            sendInNewTransaction(batch);
             protocol.checkSource(connection);
             if (parked(batch).size() > parked.size()) {
                 throw new JMSException("target has rejected a message too late to park it, so the batch starts again");

@@ -6,7 +6,6 @@ import io.epona.bridge.provider.UndeliverableMessageException;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageProducer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -31,6 +30,11 @@ final class FlowSource {
     private final BatchLimit limit;
     private UndeliverableMessageException undeliverable;
 
+    // Of the current batch.
+    private int maxCount;
+    private long batchStartNs;
+    private long batchBytes;
+
     FlowSource(
             MessageReader reader,
             ProviderSession connection,
@@ -44,12 +48,20 @@ final class FlowSource {
         this.limit = limit;
     }
 
-    /** Empty if no message arrives for a while. */
-    List<BatchEntry> receive() throws JMSException {
-        int maxCount = parking.problem().isPresent() ? 1 : limit.maxCount();
-        List<BatchEntry> batch = new ArrayList<>();
+    /**
+     * Adds the next message to a batch, unless that is complete. An empty one is complete if no message arrives for a while.
+     *
+     * @param batch empty, or as the last call has left it
+     * @return whether it has added a message
+     */
+    boolean receiveInto(List<BatchEntry> batch) throws JMSException {
         try {
-            fill(batch, maxCount);
+            Message message = batch.isEmpty() ? receiveFirst() : receiveNext(batch);
+            if (message != null) {
+                BatchEntry entry = reader.read(message, connection.session());
+                batchBytes += entry.size();
+                return batch.add(entry);
+            }
         } catch (UndeliverableMessageException e) {
             undeliverable = e;
         } catch (JMSException | RuntimeException e) {
@@ -58,23 +70,24 @@ final class FlowSource {
         }
         connection.checkConnected();
         feed.checkDeliverable(0);
-        return batch;
+        return false;
     }
 
-    private void fill(List<BatchEntry> batch, int maxCount) throws JMSException {
+    private Message receiveFirst() throws JMSException {
+        maxCount = parking.problem().isPresent() ? 1 : limit.maxCount();
         Message message = feed.receive(POLL_MS);
         // With some clients, only this call asks the broker, and so tells an empty queue from a slow one.
         message = message == null ? feed.receive(0) : message;
-        long startNs = System.nanoTime();
-        long bytes = 0;
-        while (message != null) {
-            BatchEntry entry = reader.read(message, connection.session());
-            batch.add(entry);
-            bytes += entry.size();
-            boolean isFull =
-                    batch.size() == maxCount || bytes >= MAX_BATCH_BYTES || System.nanoTime() - startNs > MAX_BATCH_NS;
-            message = isFull || limit.endsBatch(message) ? null : feed.receive(LINGER_MS);
-        }
+        batchStartNs = System.nanoTime();
+        batchBytes = 0;
+        return message;
+    }
+
+    private Message receiveNext(List<BatchEntry> batch) throws JMSException {
+        boolean isFull = batch.size() == maxCount
+                || batchBytes >= MAX_BATCH_BYTES
+                || System.nanoTime() - batchStartNs > MAX_BATCH_NS;
+        return isFull || limit.endsBatch(batch.get(batch.size() - 1).original()) ? null : feed.receive(LINGER_MS);
     }
 
     /** The message that has ended the last batch, after which this source receives nothing. */

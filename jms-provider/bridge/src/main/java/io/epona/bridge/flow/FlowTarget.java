@@ -12,7 +12,6 @@ import jakarta.jms.MessageFormatException;
 import jakarta.jms.MessageProducer;
 import java.time.Clock;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 
 /** Converts and sends a flow's messages. Confined to the flow's thread. */
@@ -40,16 +39,14 @@ final class FlowTarget implements AutoCloseable {
         return connection;
     }
 
-    /** Sends the entries that are not parked, and parks those that turn out to be unfit for the target. */
-    void send(List<BatchEntry> batch) throws JMSException {
+    /** Sends an entry unless it is parked, and parks it if it turns out to be unfit for the target. */
+    void send(BatchEntry entry) throws JMSException {
         if (producer == null) {
             producer = provider.producer(connection.session(), target);
         }
-        for (BatchEntry entry : batch) {
-            Message message = convert(entry);
-            if (message != null) {
-                send(message, entry);
-            }
+        Message message = convert(entry);
+        if (message != null) {
+            send(message, entry);
         }
     }
 
