@@ -138,8 +138,10 @@ class OpenBatchTest {
     }
 
     private static void await(FlowStatus status, int movedCount) throws Exception {
-        Await.until(() -> status.moved() == movedCount, Await.TIMEOUT_MS, () -> status.problem()
-                .toString());
+        Await.until(
+                () -> status.moved() == movedCount,
+                Await.TIMEOUT_MS,
+                () -> status.problem().toString());
     }
 
     private static ConnectionFactory factory(EponaBroker broker) {

@@ -5,13 +5,18 @@ import io.epona.gateway.budget.Peer;
 import io.epona.gateway.budget.SocketBudget;
 import io.epona.gateway.core.CoreConnection;
 import io.epona.gateway.core.CoreError;
+import io.epona.gateway.core.ReadBatching;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.loop.LoopClock;
 import io.epona.shaded.io.netty.buffer.Unpooled;
 import io.epona.shaded.io.netty.channel.Channel;
 import io.epona.shaded.io.netty.channel.ChannelOutboundBuffer;
 import java.util.concurrent.TimeUnit;
 
-/** Reports what a socket holds to the gateway's budget, and pauses reading as that decides. Event loop only. */
+/**
+ * Reports what a socket holds to the gateway's budget, and pauses reading as that and {@link ReadBatching} decide. Event
+ * loop only.
+ */
 final class SocketMeter implements Peer {
     private static final long MAX_RECHECK_MS = 256;
 
@@ -21,6 +26,7 @@ final class SocketMeter implements Peer {
     private long writtenBytes;
     private boolean isAwaitingDrain;
     private boolean isAwaitingRecheck;
+    private boolean isAwaitingBatch;
     private long recheckMs = 1;
 
     SocketMeter(GatewaySocket socket, SocketBudget budget) {
@@ -37,6 +43,7 @@ final class SocketMeter implements Peer {
     /** Pauses at once, since the event loop would read many times before the next flush. */
     void onRead(int bytes) {
         account.onRead(bytes);
+        core().readBatching().onRead(bytes);
         applyReading();
     }
 
@@ -46,6 +53,7 @@ final class SocketMeter implements Peer {
 
     void onFlushed() {
         account.update();
+        awaitBatch();
         applyReading();
         if (!isAwaitingDrain && !core().hasEnded() && unsentOutput() > 0) {
             isAwaitingDrain = true;
@@ -58,7 +66,24 @@ final class SocketMeter implements Peer {
     }
 
     private void applyReading() {
-        channel.config().setAutoRead(core().hasEnded() || account.mayRead());
+        channel.config().setAutoRead(core().hasEnded() || account.mayRead() && !isAwaitingBatch);
+    }
+
+    /** Not while acknowledgements are due: unread input delays the TCP acknowledgement. See {@link TcpQuickAck}. */
+    private void awaitBatch() {
+        long pauseNs = core().readBatching().onFlushed(LoopClock.nanoTime(channel.eventLoop()));
+        if (pauseNs > 0
+                && !isAwaitingBatch
+                && !core().hasEnded()
+                && !socket.handler().awaitsAcknowledgements()) {
+            isAwaitingBatch = true;
+            channel.eventLoop().schedule(this::onBatchDue, pauseNs, TimeUnit.NANOSECONDS);
+        }
+    }
+
+    private void onBatchDue() {
+        isAwaitingBatch = false;
+        applyReading();
     }
 
     /** No event tells that the core has read its link, and not every frame has a response. */

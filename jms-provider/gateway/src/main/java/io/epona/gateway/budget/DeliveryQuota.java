@@ -43,6 +43,11 @@ public final class DeliveryQuota {
         return budget.unsettled().allowance(needed.source(), unsettledCount);
     }
 
+    /** How many polled messages have yet to be settled. */
+    public long unsettledCount() {
+        return unsettledCount;
+    }
+
     /** Asks to be told when the {@link #allowance} is no longer 0. */
     public void awaitAllowance() {
         if (!isClosed) {

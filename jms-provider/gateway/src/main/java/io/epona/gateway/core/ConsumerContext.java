@@ -14,6 +14,8 @@ interface ConsumerContext {
     /** The socket's part of the gateway's budget. */
     Account account();
 
+    ReadBatching readBatching();
+
     void requestFlush();
 
     /** Runs a task in a later turn of the event loop, unless the connection has ended by then. */

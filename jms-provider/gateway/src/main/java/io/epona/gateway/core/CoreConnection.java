@@ -42,6 +42,7 @@ public final class CoreConnection {
     private final Owner owner;
     private final CoreFrameWriter frames;
     private final PendingRequests requests = new PendingRequests();
+    private final ReadBatching readBatching = new ReadBatching();
     private final CoreLogin login;
     private final CoreConsumers consumers;
     private final CoreDestinations destinations;
@@ -137,6 +138,11 @@ public final class CoreConnection {
     public CoreError tooLong(long length) {
         return new CoreError(
                 ErrorCode.MESSAGE_TOO_LONG, "message too long: length=" + length + " limit=" + maxMessageLength);
+    }
+
+    /** Decides when the client's socket is left unread, to gather a batch. */
+    public ReadBatching readBatching() {
+        return readBatching;
     }
 
     /** Opens consumers and browsers. */
@@ -270,6 +276,9 @@ public final class CoreConnection {
     /** Passes on the deliveries that have arrived, and sends the buffered frames to the core. */
     public void flush() {
         guard(consumers::beforeFlush);
+        if (requests.count() > 0 || consumers.awaitsConfirmation()) {
+            readBatching.onRequest();
+        }
         if (hasEnded) {
             frames.discard();
         } else if (link != null) {
@@ -340,6 +349,11 @@ public final class CoreConnection {
         @Override
         public void loadIntoTransactions(CoreConsumer consumer) {
             transactions.forEach(transaction -> transaction.load(consumer));
+        }
+
+        @Override
+        public ReadBatching readBatching() {
+            return readBatching;
         }
 
         @Override

@@ -242,6 +242,7 @@ public final class CoreConsumer implements MessageSource {
     @Override
     public void settle(long deliveryId, Settlement settlement) {
         frames.settle(number, deliveryId, deliveryId, settlement);
+        connection.readBatching().onMessage(quota.unsettledCount() + Math.min(credit, quota.allowance()));
         quota.onSettled();
     }
 

@@ -78,6 +78,10 @@ public final class CoreConsumers {
         }
     }
 
+    boolean awaitsConfirmation() {
+        return !confirmations.isEmpty();
+    }
+
     void onSettlementsConfirmed(long sequence) {
         while (!confirmations.isEmpty() && confirmations.peek().sequence() <= sequence) {
             confirmations.remove().tasks().forEach(Runnable::run);

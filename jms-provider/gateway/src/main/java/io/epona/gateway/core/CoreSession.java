@@ -28,6 +28,7 @@ public final class CoreSession {
 
     private final Map<Long, CoreError> rejections = new HashMap<>();
     private final List<Runnable> onIdle = new ArrayList<>();
+    private final SendWindow window = new SendWindow();
     private final NioBuffer view = new NioBuffer();
 
     private boolean isOpen;
@@ -82,6 +83,8 @@ public final class CoreSession {
     public void send(byte[] message, Completion completion) {
         connection.addBuffered(message.length);
         waiting.add(new Operation(message, completion));
+        int count = mode == Mode.TRANSACTED ? 1 : waiting.size() + unconfirmed.size();
+        connection.readBatching().onSend(window.onSend(count), count == 1);
         process();
     }
 
@@ -219,6 +222,7 @@ public final class CoreSession {
 
     /** Commits the transacted sends, none of which may be waiting, together with the deliveries of these consumers. */
     void commit(List<LoadedConsumer> consumers, Completion completion) {
+        connection.readBatching().onRequest();
         unconfirmed.add(completion);
         frames.commit(number, settledSequence + unconfirmed.size(), transactedSends, consumers);
         transactedSends = 0;

@@ -14,6 +14,7 @@ public final class AcceptedSocket {
     private final SimulatedSocket socket;
     private Consumer<String> onError = text -> {};
     private boolean isLinked;
+    private long handoverCount;
     /** When the core closed its connection; 0 unless it did so while the broker was running. */
     private long unlinkedMs;
 
@@ -40,6 +41,15 @@ public final class AcceptedSocket {
 
     void onLinked() {
         isLinked = true;
+    }
+
+    void onHandover() {
+        handoverCount++;
+    }
+
+    /** How often the gateway has passed frames of this connection to the core. */
+    public long handoverCount() {
+        return handoverCount;
     }
 
     void onUnlinked(long nowMs) {

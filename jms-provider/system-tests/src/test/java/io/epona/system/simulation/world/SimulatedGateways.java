@@ -164,6 +164,7 @@ public final class SimulatedGateways implements GatewayPlatform {
 
         @Override
         public void onFramesEnd() {
+            side.onHandover();
             core.onFramesEnd();
         }
 
