@@ -171,14 +171,20 @@ public final class CoreSession {
             return false;
         } else if (mode == Mode.TRANSACTED) {
             credit -= message.length;
-            frames.send(number, true, ++transactedSends, view);
+            frames.send(number, true, ++transactedSends, viewOf(message));
             takeFirst().done(null);
         } else {
             credit -= message.length;
             unconfirmed.add(takeFirst());
-            frames.send(number, false, settledSequence + unconfirmed.size(), view);
+            frames.send(number, false, settledSequence + unconfirmed.size(), viewOf(message));
         }
         return true;
+    }
+
+    /** Valid until the next call. */
+    private NioBuffer viewOf(byte[] message) {
+        view.wrap(message);
+        return view;
     }
 
     private Completion takeFirst() {
@@ -197,8 +203,7 @@ public final class CoreSession {
         if (FixedFields.hasDestinationKind(message)) {
             return true;
         }
-        view.wrap(message);
-        String name = EncodedMessage.of(view, 0, message.length).text(MessagePart.DESTINATION);
+        String name = EncodedMessage.of(viewOf(message), 0, message.length).text(MessagePart.DESTINATION);
         DestinationKind kind = connection.destinations().resolvedKind(name);
         if (kind != null) {
             FixedFields.setDestinationKind(message, kind);
