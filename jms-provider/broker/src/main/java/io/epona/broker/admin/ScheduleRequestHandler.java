@@ -55,7 +55,7 @@ public final class ScheduleRequestHandler {
             ScheduleSizeValidator.check(definition.properties(), definition.body());
             return parse(cron, definition.zone());
         });
-        if (line.needsEffectsVersion7() && !state.effects().versions().allows(CRON_VERSION)) {
+        if (line.needsEffectsVersion7() && !state.versions().allows(CRON_VERSION)) {
             throw rejection("cron expression is not supported by all nodes, upgrade them first: cron=\"" + cron + '"');
         }
         state.destinations().target(destination, isForQueue, request.authorizer());

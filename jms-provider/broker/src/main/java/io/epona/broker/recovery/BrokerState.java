@@ -7,6 +7,7 @@ import io.epona.broker.destination.delivery.QueuedMessageReader;
 import io.epona.broker.destination.delivery.RelocationOrigins;
 import io.epona.broker.destination.delivery.SentMessageRouter;
 import io.epona.broker.destination.policy.DestinationPolicyResolver;
+import io.epona.broker.destination.policy.ShardMembership;
 import io.epona.broker.destination.schedule.CronScheduleRegistry;
 import io.epona.broker.message.MessageAges;
 import io.epona.broker.message.collections.DeadlineHeap;
@@ -17,6 +18,7 @@ import io.epona.broker.runtime.CoreSettings;
 import io.epona.broker.storage.archive.HistoryGaps;
 import io.epona.broker.storage.archive.MessageHistoryMetadata;
 import io.epona.broker.storage.body.ExternalBodyStore;
+import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.broker.storage.effect.ExpectedJournalStart;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournaledState;
@@ -115,6 +117,16 @@ public record BrokerState(
         history.open(journal);
         bodies.open(journal);
         retainAll(journal);
+    }
+
+    /** The schema version of the effects that may be written. */
+    public EffectsSchemaVersions versions() {
+        return effects.versions();
+    }
+
+    /** The broker's place among the shards. */
+    public ShardMembership shards() {
+        return destinations.shards();
     }
 
     /** Creates a reader of the messages in the queues. */

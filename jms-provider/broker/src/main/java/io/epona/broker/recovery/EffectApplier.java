@@ -89,7 +89,7 @@ final class EffectApplier implements EffectHandler {
         history = state.history();
         bodies = state.bodies();
         logStart = state.logStart();
-        versions = state.effects().versions();
+        versions = state.versions();
         largeTransactions = new LargeTransactionRecovery(state.large(), state.bodies(), router, this::queue);
         branches = new XaBranchRecovery(state.branches(), state.memory(), router, largeTransactions);
     }

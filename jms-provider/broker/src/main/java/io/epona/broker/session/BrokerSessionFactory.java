@@ -35,7 +35,7 @@ public final class BrokerSessionFactory implements BrokerConnection.SessionFacto
             ResponsesAwaitingDurability awaitingDurability,
             BrokerFrameEncoder frames) {
         this.state = state;
-        this.validator = new SentMessageValidator(messageLimit, state.effects().versions(), deliveries.statistics());
+        this.validator = new SentMessageValidator(messageLimit, state.versions(), deliveries.statistics());
         this.flow = flow;
         this.deliveries = deliveries;
         this.branches = branches;

@@ -82,7 +82,7 @@ final class DestinationsStatsCommand implements Callable<Integer> {
         return options.listingExitCode();
     }
 
-    /** Has the effective limits, whether they come from the destination's properties or from the configuration. */
+    /** Fetches the destination's row, with the limits in effect: from its properties, or else from the configuration. */
     private Optional<DestinationRow> report(EponaAdmin admin) throws JMSException {
         try {
             return BrokerReports.list(admin, ReportType.DESTINATIONS, destination).stream()

@@ -123,7 +123,7 @@ public final class JournalExportSource implements AutoCloseable {
 
     /** Whether the log may retain consumed messages without recording for which destinations. */
     public boolean mayHaveUnknownRetention() {
-        return hasRemovals && !state.effects().versions().allows(EffectType.HISTORY_RETAINED);
+        return hasRemovals && !state.versions().allows(EffectType.HISTORY_RETAINED);
     }
 
     /** The queues and subscriptions that have messages, but whose creation record is lost. */
@@ -146,7 +146,7 @@ public final class JournalExportSource implements AutoCloseable {
 
     /** The broker's number as a shard; empty if it is none. */
     public OptionalInt shard() {
-        ShardMembership membership = state.destinations().shards();
+        ShardMembership membership = state.shards();
         return membership.map() == null ? OptionalInt.empty() : OptionalInt.of(membership.shard());
     }
 

@@ -1,7 +1,9 @@
 package io.epona.broker.admin.report;
 
+import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.delivery.DeliveryScheduler;
 import io.epona.broker.destination.delivery.DequeueCounters;
+import io.epona.broker.destination.delivery.SentMessageRouter;
 import io.epona.broker.destination.flow.FlowControl;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueuePager;
@@ -16,6 +18,7 @@ import io.epona.broker.settings.DestinationSettings;
 import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.broker.storage.effect.PendingCorruptionReports;
 import io.epona.broker.storage.index.IndexedJournal;
+import io.epona.broker.storage.memory.HeapBudget;
 import io.epona.broker.storage.memory.InMemoryMessageStore;
 import io.epona.broker.transaction.xa.XaBranch;
 import io.epona.journal.Journal;
@@ -27,6 +30,8 @@ import org.agrona.concurrent.EpochClock;
 /** Reports the state of the whole broker in one row. */
 final class BrokerStatusReport implements Report<StatusRow> {
     private final BrokerState state;
+    private final DestinationRegistry destinations;
+    private final SentMessageRouter router;
     private final DeliveryScheduler deliveries;
     private final FlowControl flow;
     private final CoreSettings settings;
@@ -47,6 +52,8 @@ final class BrokerStatusReport implements Report<StatusRow> {
             AccessControl access,
             EpochClock clock) {
         this.state = state;
+        this.destinations = state.destinations();
+        this.router = state.router();
         this.deliveries = deliveries;
         this.flow = flow;
         this.settings = settings;
@@ -68,7 +75,7 @@ final class BrokerStatusReport implements Report<StatusRow> {
                 .summaryStatistics();
         DequeueCounters exits = deliveries.statistics().all();
         InMemoryMessageStore memory = state.memory();
-        QueuePager pager = state.destinations().queueMemory().pager();
+        QueuePager pager = destinations.queueMemory().pager();
         page.add(new StatusRow(
                 startedMs,
                 nowMs,
@@ -78,7 +85,7 @@ final class BrokerStatusReport implements Report<StatusRow> {
                 connections.sessionCount(),
                 connections.consumerCount(),
                 flow.waitingCount(),
-                state.router().publishedCount(),
+                router.publishedCount(),
                 exits.acknowledged(deliveries.removal().removedCount()),
                 exits.redelivered(),
                 exits.deadLettered(),
@@ -89,7 +96,7 @@ final class BrokerStatusReport implements Report<StatusRow> {
                 memory.limit(),
                 budgets(sockets),
                 storage(),
-                state.effects().versions().active(),
+                state.versions().active(),
                 EffectsSchemaVersions.SUPPORTED,
                 journal.syncTimes().sumNs(),
                 connections.failedRequestCount(),
@@ -100,16 +107,17 @@ final class BrokerStatusReport implements Report<StatusRow> {
                 indexedJournal.lastBackupMs(),
                 pager == null ? 0L : pager.fileLength(),
                 pager == null ? 0L : pager.readCount(),
-                state.router().duplicates().droppedCount(),
+                router.duplicates().droppedCount(),
                 gateways(sockets.gateways()),
-                state.destinations().addresses().conflictCount()));
+                destinations.addresses().conflictCount()));
     }
 
     private StatusRow.Budgets budgets(BrokerEventLoop.SocketUsage sockets) {
+        HeapBudget heap = flow.throttle().heap();
         return new StatusRow.Budgets(
-                flow.throttle().heap().used(),
-                flow.throttle().heap().limit(),
-                flow.throttle().heap().rejectionCount(),
+                heap.used(),
+                heap.limit(),
+                heap.rejectionCount(),
                 sockets.bufferBytes(),
                 sockets.bufferBudgetBytes(),
                 sockets.sockets(),
@@ -127,7 +135,7 @@ final class BrokerStatusReport implements Report<StatusRow> {
     }
 
     private StatusRow.Integrity integrity() {
-        MessageQueue quarantine = state.destinations().findQueue(DestinationSettings.QUARANTINE_QUEUE);
+        MessageQueue quarantine = destinations.findQueue(DestinationSettings.QUARANTINE_QUEUE);
         PendingCorruptionReports corruption = state.corruption();
         return new StatusRow.Integrity(
                 quarantine == null ? 0 : quarantine.messageCount(),

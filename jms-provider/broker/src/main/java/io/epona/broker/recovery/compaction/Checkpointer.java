@@ -79,7 +79,7 @@ public final class Checkpointer {
         this.destinations = state.destinations();
         this.recorded = recorded;
         logStart = state.logStart();
-        effects = new JournalEffectWriter(Durability.OS, state.effects().versions());
+        effects = new JournalEffectWriter(Durability.OS, state.versions());
         lastPosition = recovery.checkpointPosition();
         lastLength = recovery.checkpointLength();
     }
