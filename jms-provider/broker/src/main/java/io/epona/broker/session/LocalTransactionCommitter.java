@@ -112,7 +112,8 @@ public final class LocalTransactionCommitter {
             for (DeliveryIdRange range : ranges) {
                 deliveries.removeInTransaction(range);
             }
-            // Without a record, a restarted broker would take the replay of a commit for a new one, and deliver it again.
+            // Without a record, a restarted broker would take the replay of a commit for a new one, and deliver it
+            // again.
             if (!group.isEmpty() || transaction.hasPublishedUnjournaled()) {
                 effects.transactionCommitted(confirmer.producerId(), sequence);
                 transaction.onCommitRecorded();

@@ -104,16 +104,15 @@ final class ImportedDefinitionsWriter {
             long number = state.router().takeNumber();
             try (RecordGroup group = effects.openGroup()) {
                 new CronScheduleRecordEncoder(effects)
-                        .created(
-                                new CronScheduleRecordEncoder.ScheduleFields(
-                                        number,
-                                        schedule.destination().isQueue(),
-                                        schedule.name(),
-                                        schedule.cron(),
-                                        schedule.zone().getId(),
-                                        schedule.destination().name(),
-                                        schedule.properties(),
-                                        schedule.body()));
+                        .created(new CronScheduleRecordEncoder.ScheduleFields(
+                                number,
+                                schedule.destination().isQueue(),
+                                schedule.name(),
+                                schedule.cron(),
+                                schedule.zone().getId(),
+                                schedule.destination().name(),
+                                schedule.properties(),
+                                schedule.body()));
                 effects.transactionCommitted(number, source.firedUntilMs().getOrDefault(schedule.name(), nowMs));
                 group.end();
             }

@@ -260,8 +260,7 @@ public final class OfflineMessageImporter implements AutoCloseable {
         long rescheduledMs = message.history().rescheduledMs();
         try (RecordGroup group = effects.openGroup()) {
             if (rescheduledMs != ImportedMessage.AS_SENT && effects.versions().allows(EffectType.HISTORY_RESCHEDULED)) {
-                new HistoryRecordEncoder(effects)
-                        .rescheduled(new long[] {previousNumber}, new long[] {rescheduledMs});
+                new HistoryRecordEncoder(effects).rescheduled(new long[] {previousNumber}, new long[] {rescheduledMs});
             }
             List<Integer> requeued = IntStream.range(0, queues.size())
                     .filter(i -> !message.targets().get(i).isAsSent())
@@ -270,7 +269,8 @@ public final class OfflineMessageImporter implements AutoCloseable {
             effects.messageAdded(previousNumber, NO_ORIGIN, queues, false, stored);
             for (int i = 0; i < requeued.size(); i++) {
                 ImportedMessage.Target target = message.targets().get(requeued.get(i));
-                long dueMs = target.dueMs() == ImportedMessage.AS_SENT ? 0 : target.dueMs() == 0 ? PAST_MS : target.dueMs();
+                long dueMs =
+                        target.dueMs() == ImportedMessage.AS_SENT ? 0 : target.dueMs() == 0 ? PAST_MS : target.dueMs();
                 RequeuedMessages entry = new RequeuedMessages();
                 entry.add(previousNumber, target.deliveryCount(), dueMs);
                 new RequeueRecordEncoder(effects).write(queues.getInt(requeued.get(i)), entry);

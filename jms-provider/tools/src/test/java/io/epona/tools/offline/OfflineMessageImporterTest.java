@@ -189,9 +189,8 @@ class OfflineMessageImporterTest {
             effects.open(writer.journal());
             Map<String, String> properties = Map.of("region", "north", "kind", "daily");
             new CronScheduleRecordEncoder(effects)
-                    .created(
-                            new CronScheduleRecordEncoder.ScheduleFields(
-                                    7, true, "report", "0 6 * * *", "UTC", "jobs", properties, "run"));
+                    .created(new CronScheduleRecordEncoder.ScheduleFields(
+                            7, true, "report", "0 6 * * *", "UTC", "jobs", properties, "run"));
         }
 
         List<JournalEffectDescription> found = new ArrayList<>();

@@ -127,9 +127,7 @@ public final class HistoryArchive implements JournaledState {
 
     /** Drops the history of one destination up to a message number, and journals that. */
     public void truncate(RetainedDestination destination, long start) {
-        truncate(
-                new IntArrayList(new int[] {destination.number()}, 1, 0),
-                new LongArrayList(new long[] {start}, 1, 0));
+        truncate(new IntArrayList(new int[] {destination.number()}, 1, 0), new LongArrayList(new long[] {start}, 1, 0));
     }
 
     void restoreTruncation(int number, long start) {

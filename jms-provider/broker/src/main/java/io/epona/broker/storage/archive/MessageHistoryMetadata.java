@@ -281,8 +281,8 @@ public final class MessageHistoryMetadata implements JournaledState, EffectHandl
             long first = block.firstNumber();
             long last = block.lastNumber();
             statements.add(journalEffectWriter -> dueTimes.blocks(first, last)
-                    .forEach(part -> new HistoryRecordEncoder(journalEffectWriter)
-                            .rescheduled(part.numbers(), part.duesMs())));
+                    .forEach(part ->
+                            new HistoryRecordEncoder(journalEffectWriter).rescheduled(part.numbers(), part.duesMs())));
         }
         deletions.forEach((name, last) -> statements.add(journalEffectWriter ->
                 new HistoryRecordEncoder(journalEffectWriter).deleted(name.isQueue(), name.text(), last)));

@@ -16,8 +16,7 @@ public final class DuplicateIdRecordEncoder {
      * @param ids null for an ordinal whose id is unknown
      * @return the position of the record
      */
-    public static long write(
-            JournalEffectWriter effects, int destination, long start, long first, List<UUID> ids) {
+    public static long write(JournalEffectWriter effects, int destination, long start, long first, List<UUID> ids) {
         MutableDirectBuffer buffer = effects.claim(
                 EffectType.DUPLICATE_IDS_ADDED,
                 MessageHeaderEncoder.ENCODED_LENGTH

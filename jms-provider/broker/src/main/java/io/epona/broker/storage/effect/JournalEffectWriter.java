@@ -186,11 +186,7 @@ public final class JournalEffectWriter {
      * @return the journal position of the record
      */
     public long messageAdded(
-            long number,
-            ProducerSequence origin,
-            IntArrayList targets,
-            boolean isSpilled,
-            StoredMessage message) {
+            long number, ProducerSequence origin, IntArrayList targets, boolean isSpilled, StoredMessage message) {
         messages.added(number, origin, targets, isSpilled, message);
         return commit();
     }
