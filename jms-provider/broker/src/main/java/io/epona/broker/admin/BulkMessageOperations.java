@@ -103,7 +103,7 @@ public final class BulkMessageOperations {
                     ErrorCode.RESOURCES_EXHAUSTED, "too many pending requests: limit=" + PENDING_LIMIT);
         }
         long last = bulkRequest.cursor().lastMessage() == 0
-                ? state.router().lastNumber()
+                ? state.numbers().last()
                 : bulkRequest.cursor().lastMessage();
         QueueIterator iterator = new QueueIterator(
                 queue,
@@ -320,7 +320,7 @@ public final class BulkMessageOperations {
             }
             StoredMessage moved = copier.toQueue(original, targetName, chunk.dueMs(index));
             try (RecordGroup group = state.effects().openGroup()) {
-                state.router().publish(destination, moved, null, null);
+                state.router().publish(destination, moved, null);
                 removed.clear();
                 deliveries.statistics().trace().onLeft(queue, chunk.number(index), "moved");
                 deliveries.remove(queue, chunk, index, removed);

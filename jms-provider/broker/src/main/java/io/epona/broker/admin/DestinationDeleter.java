@@ -28,7 +28,8 @@ public final class DestinationDeleter {
 
     /** @return how many messages were dropped */
     long deleteQueue(MessageQueue queue, boolean isForced) throws RequestRejectedException {
-        long preparedCount = state.branches().countPreparedFor(queue, state.router());
+        long preparedCount =
+                state.branches().countPreparedFor(queue, state.router().lookup());
         if (!isForced && (preparedCount > 0 || !isUnused(queue))) {
             throw new RequestRejectedException(
                     ErrorCode.DESTINATION_IN_USE,
@@ -46,7 +47,7 @@ public final class DestinationDeleter {
         long count = empty(queue);
         try (RecordGroup group = state.effects().openGroup()) {
             if (mayHaveHistory) {
-                state.history().onDeleted(true, queue.name(), state.router().takeNumber());
+                state.history().onDeleted(true, queue.name(), state.numbers().take());
             }
             state.destinations().deleteQueue(queue);
             group.end();
@@ -88,7 +89,8 @@ public final class DestinationDeleter {
                             + " inFlight=" + queue.lockedCount());
         }
         long count = queue.messageCount();
-        long preparedCount = state.branches().countPreparedFor(queue, state.router());
+        long preparedCount =
+                state.branches().countPreparedFor(queue, state.router().lookup());
         if (!isForced && (count > 0 || preparedCount > 0)) {
             throw new RequestRejectedException(
                     ErrorCode.SUBSCRIPTION_IN_USE,
@@ -133,7 +135,7 @@ public final class DestinationDeleter {
     void remove(Topic topic, boolean mayHaveHistory) {
         try (RecordGroup group = state.effects().openGroup()) {
             if (mayHaveHistory) {
-                state.history().onDeleted(false, topic.name(), state.router().takeNumber());
+                state.history().onDeleted(false, topic.name(), state.numbers().take());
             }
             state.destinations().deleteTopic(topic);
             group.end();

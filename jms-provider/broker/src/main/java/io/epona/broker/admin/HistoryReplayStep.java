@@ -149,7 +149,7 @@ final class HistoryReplayStep implements ProducerThrottle.Waiter {
             StoredMessage copy =
                     copier.replayToQueue(history.message(), parameters.target(), history.dueMs(replays.nowMs()));
             ProducerSequence origin = new ProducerSequence(parameters.replay(), history.number());
-            state.router().publish(destination, copy, null, origin);
+            state.router().publish(destination, copy, origin);
             state.duplicateDetector().advance(parameters.replay(), history.number(), effects.lastPosition());
             count++;
         }

@@ -131,7 +131,9 @@ public final class IdleDestinationSweeper implements DestinationListener {
     }
 
     private long changeCount() {
-        return state.effects().writtenLength() + state.router().publishedCount() - connections.consumerCount();
+        return state.effects().writtenLength()
+                + state.router().appender().publishedCount()
+                - connections.consumerCount();
     }
 
     private long elapsedMs(long sinceNs) {

@@ -59,7 +59,7 @@ public final class ScheduleRequestHandler {
             throw rejection("cron expression is not supported by all nodes, upgrade them first: cron=\"" + cron + '"');
         }
         state.destinations().target(destination, isForQueue, request.authorizer());
-        long number = state.router().takeNumber();
+        long number = state.numbers().take();
         CronSchedule schedule = new CronSchedule(
                 number, name, line, isForQueue, destination, definition.properties(), definition.body());
         request.authorizer().checkRoomFor(schedule.heapBytes());

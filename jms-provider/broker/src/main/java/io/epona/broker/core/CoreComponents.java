@@ -198,7 +198,7 @@ final class CoreComponents {
         QueueOverflowEvictor overflow =
                 new QueueOverflowEvictor(backlogs, deadLetters, deliveries, effects, journal, loop, clock);
         BacklogIndexUpdater backlogIndexer = new BacklogIndexUpdater(
-                backlogs, deliveries, state.router(), effects, flow.throttle().heap(), clock);
+                backlogs, deliveries, state.numbers(), effects, flow.throttle().heap(), clock);
         MessageDeadlineTimer dueMessages =
                 new MessageDeadlineTimer(deadlines, expiry, deliveries.redelivery(), deadLetters, loop, clock);
         DutyCycle cycle = new DutyCycle(

@@ -2,6 +2,7 @@ package io.epona.broker.recovery;
 
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.SendDestinationRegistry;
+import io.epona.broker.destination.delivery.MessageAppender;
 import io.epona.broker.destination.delivery.MessageNumberSequence;
 import io.epona.broker.destination.delivery.QueuedMessageReader;
 import io.epona.broker.destination.delivery.RelocationOrigins;
@@ -85,10 +86,10 @@ public record BrokerState(
                 new DuplicateSendDetector(settings.xa().producerRetentionMs(), settings.rejectionLimit());
         HistoryGaps gaps = new HistoryGaps(duplicateDetector, effects);
 
-        SentMessageRouter router = new SentMessageRouter(
-                destinations, effects, memory, bodies, references, gaps, numbers, settings.isDurable());
-        MessageHistoryMetadata history =
-                new MessageHistoryMetadata(effects, gaps, router::lastNumber, settings.isDurable());
+        MessageAppender appender =
+                new MessageAppender(effects, memory, bodies, references, gaps, numbers, settings.isDurable());
+        SentMessageRouter router = new SentMessageRouter(destinations, effects, appender, references, gaps, numbers);
+        MessageHistoryMetadata history = new MessageHistoryMetadata(effects, gaps, numbers::last, settings.isDurable());
         LargeTransactionStore large = new LargeTransactionStore(effects, references, bodies, history);
         return new BrokerState(
                 effects,

@@ -5,7 +5,7 @@ import io.epona.broker.destination.SelectorTextParser;
 import io.epona.broker.destination.SubscriptionDefinition;
 import io.epona.broker.destination.SubscriptionKey;
 import io.epona.broker.destination.Topic;
-import io.epona.broker.destination.delivery.SentMessageRouter;
+import io.epona.broker.destination.delivery.MessageNumberSequence;
 import io.epona.broker.destination.schedule.CronScheduleRegistry;
 import io.epona.broker.effects.BatchAgreedDecoder;
 import io.epona.broker.effects.BatchLinkedDecoder;
@@ -61,7 +61,7 @@ import org.agrona.DirectBuffer;
 final class EffectApplier implements EffectHandler {
     private final DestinationRegistry destinations;
     private final DuplicateSendDetector duplicateDetector;
-    private final SentMessageRouter router;
+    private final MessageNumberSequence numbers;
     private final XaBranchRecovery branches;
     private final LargeTransactionRecovery largeTransactions;
     private final CronScheduleRegistry schedules;
@@ -84,14 +84,14 @@ final class EffectApplier implements EffectHandler {
     EffectApplier(BrokerState state) {
         destinations = state.destinations();
         duplicateDetector = state.duplicateDetector();
-        router = state.router();
+        numbers = state.numbers();
         schedules = state.schedules();
         history = state.history();
         bodies = state.bodies();
         logStart = state.logStart();
         versions = state.versions();
-        largeTransactions = new LargeTransactionRecovery(state.large(), state.bodies(), router, this::queue);
-        branches = new XaBranchRecovery(state.branches(), state.memory(), router, largeTransactions);
+        largeTransactions = new LargeTransactionRecovery(state.large(), state.bodies(), numbers, this::queue);
+        branches = new XaBranchRecovery(state.branches(), state.memory(), numbers, largeTransactions);
     }
 
     @Override
@@ -147,8 +147,8 @@ final class EffectApplier implements EffectHandler {
 
     @Override
     public void onNumbersGiven(NumbersGivenDecoder effect, long position) {
-        router.resumeAfter(effect.lastMessage());
-        router.resumeAfter(effect.lastCoarseMessage());
+        numbers.resumeAfter(effect.lastMessage());
+        numbers.resumeAfter(effect.lastCoarseMessage());
         destinations.resumeAfter((int) effect.lastDestination());
         logStart.restore(effect);
     }
@@ -207,7 +207,7 @@ final class EffectApplier implements EffectHandler {
     public void onQueuedMessages(int type, DirectBuffer buffer, int offset, long position) {
         record.wrap(type, buffer, offset);
         int lastIndex = record.count() - 1;
-        router.resumeAfter(record.number() + lastIndex);
+        numbers.resumeAfter(record.number() + lastIndex);
         if (record.sequence() != 0) {
             duplicateDetector.advance(record.producerId(), record.sequence() + lastIndex, position);
         }
@@ -358,6 +358,6 @@ final class EffectApplier implements EffectHandler {
         duplicateDetector.abandonAll();
         branches.finish(destinations::queueByNumber, nowMs);
         largeTransactions.finish(checkpointPosition);
-        router.resumeAfter(history.lastRecovered());
+        numbers.resumeAfter(history.lastRecovered());
     }
 }

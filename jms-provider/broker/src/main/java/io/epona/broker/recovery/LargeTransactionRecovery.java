@@ -1,6 +1,6 @@
 package io.epona.broker.recovery;
 
-import io.epona.broker.destination.delivery.SentMessageRouter;
+import io.epona.broker.destination.delivery.MessageNumberSequence;
 import io.epona.broker.effects.PendingCommittedDecoder;
 import io.epona.broker.effects.PendingIndexedDecoder;
 import io.epona.broker.message.queue.MessageGroupKey;
@@ -29,7 +29,7 @@ import org.agrona.DirectBuffer;
 public final class LargeTransactionRecovery implements EffectHandler.LargeTransactions {
     private final LargeTransactionStore large;
     private final ExternalBodyStore bodies;
-    private final SentMessageRouter router;
+    private final MessageNumberSequence numbers;
     private final IntFunction<MessageQueue> queues;
     private final JournalMessageRecord added = new JournalMessageRecord();
     private final PackedEntries packed = new PackedEntries();
@@ -42,16 +42,16 @@ public final class LargeTransactionRecovery implements EffectHandler.LargeTransa
     public LargeTransactionRecovery(
             LargeTransactionStore large,
             ExternalBodyStore bodies,
-            SentMessageRouter router,
+            MessageNumberSequence numbers,
             IntFunction<MessageQueue> queues) {
         this.queues = queues;
         this.bodies = bodies;
         this.large = large;
-        this.router = router;
+        this.numbers = numbers;
     }
 
     private LargeTransaction transaction(long number) {
-        router.resumeAfter(number);
+        numbers.resumeAfter(number);
         LargeTransaction known = large.find(number);
         return known == null ? large.begin(number) : known;
     }
@@ -97,11 +97,11 @@ public final class LargeTransactionRecovery implements EffectHandler.LargeTransa
             routes.computeIfAbsent((int) route.destination(), key -> new IntArrayList())
                     .addInt((int) route.queue());
         }
-        router.resumeAfter(shift);
+        numbers.resumeAfter(shift);
         large.noteCommitted(number, shift, position);
         LargeTransaction transaction = large.find(number);
         if (transaction != null) {
-            router.resumeAfter(shift + transaction.lastOrdinal());
+            numbers.resumeAfter(shift + transaction.lastOrdinal());
             // Another record of the group may have routes for the rest.
             List<DestinationSends> moved = new ArrayList<>(transaction.parts());
             moved.removeIf(sends -> !routes.containsKey(sends.destination()));

@@ -1,7 +1,7 @@
 package io.epona.broker.recovery;
 
 import io.epona.broker.destination.SendingConnectionIdentity;
-import io.epona.broker.destination.delivery.SentMessageRouter;
+import io.epona.broker.destination.delivery.MessageNumberSequence;
 import io.epona.broker.effects.BranchAcknowledgedDecoder;
 import io.epona.broker.effects.BranchCompletedDecoder;
 import io.epona.broker.effects.BranchForgottenDecoder;
@@ -35,7 +35,7 @@ public final class XaBranchRecovery implements EffectHandler.Branches {
 
     private final XaBranchStore store;
     private final InMemoryMessageStore memory;
-    private final SentMessageRouter router;
+    private final MessageNumberSequence numbers;
     private final LargeTransactionRecovery largeTransactions;
     /** The work read so far for each branch number. The prepare record of a branch comes last. */
     private final Long2ObjectHashMap<RecoveredWork> works = new Long2ObjectHashMap<>();
@@ -60,12 +60,12 @@ public final class XaBranchRecovery implements EffectHandler.Branches {
     public XaBranchRecovery(
             XaBranchStore store,
             InMemoryMessageStore memory,
-            SentMessageRouter router,
+            MessageNumberSequence numbers,
             LargeTransactionRecovery largeTransactions) {
         this.largeTransactions = largeTransactions;
         this.store = store;
         this.memory = memory;
-        this.router = router;
+        this.numbers = numbers;
     }
 
     private RecoveredWork work(long branch, long position) {
@@ -75,7 +75,7 @@ public final class XaBranchRecovery implements EffectHandler.Branches {
             drop(branch);
             work = new RecoveredWork(store.newWork(), position);
             works.put(branch, work);
-            router.resumeAfter(branch);
+            numbers.resumeAfter(branch);
         }
         return work;
     }

@@ -17,6 +17,7 @@ import java.util.function.Supplier;
 public final class BrokerSessionFactory implements BrokerConnection.SessionFactory {
     private final BrokerState state;
     private final SentMessageValidator validator;
+    private final SendBatch received;
     private final FlowControl flow;
     private final DeliveryScheduler deliveries;
     private final XaBranchAssociations branches;
@@ -36,6 +37,7 @@ public final class BrokerSessionFactory implements BrokerConnection.SessionFacto
             BrokerFrameEncoder frames) {
         this.state = state;
         this.validator = new SentMessageValidator(messageLimit, state.versions(), deliveries.statistics());
+        this.received = new SendBatch(state.router().parser());
         this.flow = flow;
         this.deliveries = deliveries;
         this.branches = branches;
@@ -63,15 +65,14 @@ public final class BrokerSessionFactory implements BrokerConnection.SessionFacto
                 frames);
         SessionAcknowledger acknowledger =
                 new SessionAcknowledger(connection.consumers(), confirmer, effects, deliveries.removal());
-        SendCapacityCheck capacity = new SendCapacityCheck(flow.throttle(), acknowledger::hasUnacknowledged);
         SendPipeline sendPipeline = new SendPipeline(
                 connection,
+                received,
                 validator,
                 transaction,
                 credit,
                 blocked,
-                new SendDeadlockBreaker(flow.loop(), connection, blocked)::tryPass,
-                capacity,
+                newAdmission(connection, blocked, confirmer, acknowledger),
                 confirmer,
                 state.router(),
                 effects,
@@ -89,5 +90,21 @@ public final class BrokerSessionFactory implements BrokerConnection.SessionFacto
                 acknowledger,
                 sendPipeline,
                 committer);
+    }
+
+    private SendAdmission newAdmission(
+            BrokerConnection connection,
+            BlockedSendQueue blocked,
+            SessionConfirmationSender confirmer,
+            SessionAcknowledger acknowledger) {
+        return new SendAdmission(
+                connection.authorizer(),
+                validator,
+                new SendCapacityCheck(flow.throttle(), acknowledger::hasUnacknowledged),
+                confirmer,
+                state.router(),
+                state.memory(),
+                flow.throttle(),
+                new SendDeadlockBreaker(flow.loop(), connection, blocked)::tryPass);
     }
 }

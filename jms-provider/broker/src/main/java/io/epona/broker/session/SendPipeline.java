@@ -3,18 +3,19 @@ package io.epona.broker.session;
 import io.epona.broker.destination.DestinationSendGate;
 import io.epona.broker.destination.SendDestination;
 import io.epona.broker.destination.SendingConnectionIdentity;
+import io.epona.broker.destination.TemporaryDestinations;
+import io.epona.broker.destination.delivery.SentMessage;
 import io.epona.broker.destination.delivery.SentMessageRouter;
 import io.epona.broker.destination.flow.BlockedSendQueue;
 import io.epona.broker.destination.flow.ConsumerBackpressure;
 import io.epona.broker.destination.flow.FlowControl;
 import io.epona.broker.destination.flow.ProducerCredit;
 import io.epona.broker.destination.flow.ProducerThrottle;
-import io.epona.broker.destination.flow.SendCapacityCheck;
 import io.epona.broker.destination.flow.SendMode;
-import io.epona.broker.message.ExternalBody;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.runtime.ProtocolViolationException;
 import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.session.SendAdmission.Run;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournalEffectWriter.ProducerSequence;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
@@ -24,62 +25,51 @@ import io.epona.broker.storage.memory.ReferenceCountCheck;
 import io.epona.broker.transaction.TransactionSendBuffer;
 import io.epona.buffer.NioBuffer;
 import io.epona.logging.AsyncLogger;
-import io.epona.protocol.Durability;
 import io.epona.protocol.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BiPredicate;
 
 /**
- * Processes the messages that one session sends: authorize, admit, append, confirm. Event loop only.
+ * Processes the messages that one session sends: check, admit, append, confirm. Event loop only.
  *
- * <p>The unit of that path is a <em>run</em>: consecutive messages of a batch that have the same outcome. A message that
- * may have an outcome of its own is a run of one.
+ * <p>A frame is checked and parsed in one pass. {@link SendAdmission} then cuts it into runs, and each run is appended and
+ * confirmed as a whole. The outcome is that of sending the messages one by one; a single message is a batch of one.
  *
  * <p>Sends are processed in arrival order. If a destination is full or paused, that send and all later sends and
  * commits of the session wait in {@link BlockedSendQueue}.
  */
 public final class SendPipeline {
     private static final AsyncLogger LOGGER = AsyncLogger.of(SendPipeline.class);
-    /**
-     * After this many single messages in a row, the rest of a batch is not searched for runs. One is normal: a message for
-     * another destination than the last one goes alone, which authorizes the destination.
-     */
-    private static final int MAX_RUN_MISSES = 2;
 
     private final SendingConnectionIdentity sender;
     private final ConnectionAuthorizer authorizer;
     private final TransactionSendBuffer transaction;
     private final ProducerCredit credit;
     private final BlockedSendQueue blocked;
-    /** Whether a send may pass a closed gate, because it would otherwise deadlock. */
-    private final BiPredicate<DestinationSendGate, List<SendDestination>> mayPass;
+    private final SendAdmission admission;
+    private final SessionConfirmationSender confirmer;
+
+    /** The frame that is being processed. All sessions share it. */
+    private final SendBatch received;
 
     private final SentMessageValidator validator;
-    private final SendCapacityCheck capacity;
-    private final SessionConfirmationSender confirmer;
     private final SentMessageRouter router;
     private final JournalEffectWriter effects;
     private final InMemoryMessageStore memory;
     private final ProducerThrottle throttle;
     private final ConsumerBackpressure backpressure;
 
-    /** The destination of the previous send, already authorized; null if there is none. */
-    private SendDestination lastDestination;
-    /** The destinations that stored the previous send: its own, or the targets of its routes. */
-    private List<SendDestination> lastTargets = List.of();
-
     /** The last sequence that the client may have sent to an earlier run of the broker. */
     private long earlierRunTo;
 
     SendPipeline(
             SendingClient connection,
+            SendBatch received,
             SentMessageValidator validator,
             TransactionSendBuffer transaction,
             ProducerCredit credit,
             BlockedSendQueue blocked,
-            BiPredicate<DestinationSendGate, List<SendDestination>> mayPass,
-            SendCapacityCheck capacity,
+            SendAdmission admission,
             SessionConfirmationSender confirmer,
             SentMessageRouter router,
             JournalEffectWriter effects,
@@ -87,17 +77,16 @@ public final class SendPipeline {
             FlowControl flow) {
         this.sender = connection.sender();
         this.authorizer = connection.authorizer();
+        this.received = received;
         this.validator = validator;
         this.transaction = transaction;
         this.credit = credit;
         this.blocked = blocked;
-        this.mayPass = mayPass;
-        this.capacity = capacity;
+        this.admission = admission;
         this.confirmer = confirmer;
         this.router = router;
         this.effects = effects;
         this.memory = memory;
-
         this.throttle = flow.throttle();
         this.backpressure = flow.backpressure();
     }
@@ -107,232 +96,133 @@ public final class SendPipeline {
     }
 
     /**
-     * Processes messages with consecutive sequences. The outcome is that of sending them one by one.
+     * Processes messages with consecutive sequences.
      *
      * @param sequence that of the first message; 0 if the client expects no confirmations
      * @param messages not retained
      */
     public void send(long sequence, boolean isTransacted, List<StoredMessage> messages) {
-        SendMode mode = SendMode.of(sequence, isTransacted);
-        int count = messages.size();
-        int misses = 0;
-        int from = 0;
-        while (from < count) {
-            long next = sequence == 0 ? 0 : sequence + from;
-            int end = misses < MAX_RUN_MISSES && count - from > 1 ? endOfRun(next, mode, messages, from) : from;
-            int to = Math.max(end, from + 1);
-            if (end > from || validate(next, mode, messages.get(from))) {
-                sendOrBlock(next, mode, messages, from, to);
+        received.begin(sequence, SendMode.of(sequence, isTransacted));
+        try {
+            for (int i = 0; i < messages.size(); i++) {
+                receive(messages.get(i), isTransacted);
             }
-            misses = to - from > 1 ? 0 : misses + 1;
-            from = to;
+            process(received);
+        } finally {
+            received.clear();
         }
     }
 
     /** Processes a message whose external body has just been received intact. */
     public void sendHead(long sequence, boolean isTransacted, StoredMessage head) {
         validator.checkLength(head.size());
-        sendOrBlock(sequence, SendMode.of(sequence, isTransacted), List.of(head), 0, 1);
+        received.begin(sequence, SendMode.of(sequence, isTransacted));
+        try {
+            credit.use(received.add(head).size());
+            process(received);
+        } finally {
+            received.clear();
+        }
     }
 
-    /**
-     * The index up to which messages have the same outcome: they are valid, within the credit, alike in destination and
-     * durability, have no duplicate id, and there is room for all of them.
-     */
-    private int endOfRun(long sequence, SendMode mode, List<StoredMessage> messages, int from) {
-        if (mode == SendMode.UNCONFIRMED
-                || lastDestination == null
-                || router.routes().hasRoutes(lastDestination)
-                || !blocked.isEmpty()
-                || mode == SendMode.CONFIRMED && (sequence <= earlierRunTo || confirmer.isDuplicate(sequence))
-                || throttle.isDiskFull()) {
-            return from;
+    /** Checks a message as a part of the frame, charges its credit, and adds it to the batch. */
+    private void receive(StoredMessage message, boolean isTransacted) {
+        boolean isIntact = message.isIntact();
+        ProtocolViolationException violation = isIntact ? validator.violationOf(message) : null;
+        if (!isIntact || violation != null || credit.isUsedUp()) {
+            // The connection may end here, but the messages before this one get their outcome. That may return credit.
+            process(received);
         }
-        // A transaction meets the destination's limits at its commit.
-        DestinationSendGate gate = mode == SendMode.CONFIRMED ? lastDestination.sendGate() : null;
-        DestinationSendGate.Room room = gate == null ? DestinationSendGate.Room.UNLIMITED : gate.room();
-        Durability level = null;
-        int length = 0;
-        int end = from;
-        while (end < messages.size() && room.acceptsAfter(end - from, length)) {
-            StoredMessage message = messages.get(end);
-            if (!credit.covers(length)
-                    || !message.isIntact()
-                    || !validator.accepts(message)
-                    || !router.isFor(lastDestination, message)
-                    || router.duplicateIdOf(lastDestination, message) != null
-                    || !authorizer.shards().accepts(message, confirmer.producerId())
-                    || level != null && router.levelOf(message) != level) {
-                break;
+        if (!isIntact) {
+            rejectCorrupt(received.sequence(), isTransacted, message.length(), message.checksum());
+        } else if (violation != null) {
+            throw violation;
+        } else {
+            credit.use(message.length());
+            received.add(message);
+        }
+    }
+
+    /** Gives each message of a batch its outcome, or queues it until its destination accepts messages. */
+    private void process(SendBatch batch) {
+        while (batch.size() > 0) {
+            if (!blocked.isEmpty() && !admission.admitBehindBlocked()) {
+                blocked.rejectAllBlocked();
             }
-            level = router.levelOf(message);
-            length += message.length();
-            end++;
-        }
-        return capacity.hasRoomFor(mode, lastDestination, end - from, length) ? end : from;
-    }
-
-    /** @return false if the message was dropped */
-    private boolean validate(long sequence, SendMode mode, StoredMessage message) {
-        if (!message.isIntact()) {
-            rejectCorrupt(sequence, mode == SendMode.TRANSACTED, message.length(), message.checksum());
-            return false;
-        }
-        validator.checkProtocol(message);
-        return true;
-    }
-
-    /** Processes the run {@code [from, to)} now, or queues it until its destination accepts messages. */
-    private void sendOrBlock(long sequence, SendMode mode, List<StoredMessage> messages, int from, int to) {
-        int length = 0;
-        for (int i = from; i < to; i++) {
-            int size = messages.get(i).size();
-            credit.use(size);
-            length += size;
-        }
-        if (!blocked.isEmpty() && !capacity.tryChargeBlockedSend()) {
-            blocked.rejectAllBlocked();
-        }
-        DestinationSendGate gate = blocked.isEmpty() ? trySend(sequence, mode, messages, from, to, length) : null;
-        if (gate != null || !blocked.isEmpty()) {
-            assert to == from + 1 : "a run of several messages is blocked";
-            router.requireWellFormed(messages.get(from));
-            blocked.add(new BlockedSend(sequence, mode, memory.store(messages.get(from))), gate);
+            boolean isBehind = !blocked.isEmpty();
+            DestinationSendGate gate = isBehind ? null : trySend(batch);
+            if (isBehind || gate != null) {
+                SentMessage message = batch.get(0);
+                message.requireWellFormed();
+                blocked.add(new BlockedSend(batch.sequence(), batch.mode(), memory.store(message.stored())), gate);
+                batch.remove(1);
+            }
         }
     }
 
     /**
-     * @param length the total size of the run's messages
-     * @return the gate that the run must wait for, or null if it was accepted or rejected
+     * Accepts the first run of a batch or rejects its first message, and removes that from the batch.
+     *
+     * @return the gate that the first message must wait for instead, or null
      */
-    private DestinationSendGate trySend(
-            long sequence, SendMode mode, List<StoredMessage> messages, int from, int to, int length) {
+    private DestinationSendGate trySend(SendBatch batch) {
+        SendMode mode = batch.mode();
+        long sequence = batch.sequence();
+        SentMessage first = batch.get(0);
         // Sequences may have gaps: a message that no queue stored was confirmed without a journal record.
         if (mode == SendMode.CONFIRMED && confirmer.isDuplicate(sequence)) {
-            confirmer.repeatOutcome(sequence, length);
+            confirmer.repeatOutcome(sequence, first.size());
+            batch.remove(1);
             return null;
         }
-        StoredMessage first = messages.get(from);
+        boolean isResent = mode == SendMode.CONFIRMED && sequence <= earlierRunTo;
+        int maxCount = isResent ? 1 + (int) Math.min(batch.size() - 1, earlierRunTo - sequence) : batch.size();
         boolean isDiskFull = throttle.isDiskFull();
+        Run run;
         try {
-            if (isDiskFull && (mode != SendMode.UNCONFIRMED || memory.isFull())) {
-                throw new RequestRejectedException(ErrorCode.RESOURCES_EXHAUSTED, throttle.describeFullDisk());
-            }
-            if (confirmer.isStopped()) {
-                throw new RequestRejectedException(ErrorCode.ILLEGAL_STATE, "an earlier send was rejected");
-            }
-            validator.checkLimit(first);
-            // 1. Authorize. Nobody would learn that an unconfirmed send was for another shard, and consumers find it
-            // here too.
-            if (mode != SendMode.UNCONFIRMED) {
-                authorizer.shards().checkSend(first, confirmer.producerId());
-            }
-            SendDestination destination = router.route(first, lastDestination, authorizer);
-            lastDestination = destination;
-            requireBody(first);
-            List<SendDestination> targets = router.routes().resolve(destination, first, throttle.heap());
-            lastTargets = targets;
-            DestinationSendGate saturated = targets.size() > 1 ? throttle.admitCopies(mode) : null;
-            if (saturated != null) {
-                return saturated;
-            }
-            // 2. Admit: check the disk and the heap, then the destinations' own limits, which a longer run is within.
-            admit(mode, targets, first, to - from, length);
-            DestinationSendGate closed = mode == SendMode.CONFIRMED && to - from == 1 ? closedGate(targets) : null;
-            if (closed != null) {
-                return closed;
-            }
-            // 3. Append. The credit of a confirmed send returns with its confirmation.
-            if (mode == SendMode.CONFIRMED) {
-                appendAndConfirm(destination, targets, sequence, messages, from, to, length);
-                return null;
-            } else if (mode == SendMode.TRANSACTED) {
-                addToTransaction(destination, targets, messages, from, to, length);
-            } else {
-                publishUnconfirmed(destination, targets, first);
-            }
+            run = admission.admit(batch, maxCount, isDiskFull);
         } catch (RequestRejectedException e) {
-            // Even a run of several: the disk may have filled up since it was chosen.
-            for (int i = from; i < to; i++) {
-                reject(sequence + (i - from), mode, messages.get(i), e, isDiskFull);
-            }
+            reject(sequence, mode, first, e, isDiskFull);
+            returnCredit(mode, first.size());
+            batch.remove(1);
+            return null;
         }
+        if (run.gate() != null) {
+            return run.gate();
+        } else if (mode == SendMode.CONFIRMED) {
+            appendAndConfirm(run, batch, isResent);
+        } else if (mode == SendMode.TRANSACTED) {
+            addToTransaction(run, batch);
+        } else {
+            appendUnconfirmed(run, batch);
+        }
+        batch.remove(run.count());
+        return null;
+    }
+
+    private void returnCredit(SendMode mode, int length) {
         if (mode == SendMode.UNCONFIRMED) {
             // The warning precedes the credit, so that the client sends no more than a window without heeding it.
             requireConfirmationsNearLimit();
         }
         credit.replenish(length);
-        return null;
     }
 
-    /** A body that was discarded for the message limit or a missing permission does not get this far. */
-    private void requireBody(StoredMessage message) throws RequestRejectedException {
-        ExternalBody body = message.externalBody();
-        if (body != null && body.id() == ExternalBody.DISCARDED) {
-            throw new RequestRejectedException(
-                    ErrorCode.RESOURCES_EXHAUSTED,
-                    "no room for the message: length=" + message.size() + " " + throttle.describeSpace());
-        }
-    }
-
-    private void admit(SendMode mode, List<SendDestination> targets, StoredMessage first, int count, int length)
-            throws RequestRejectedException {
-        for (int i = 0; i < targets.size(); i++) {
-            SendDestination target = targets.get(i);
-            if (count == 1 && router.duplicateIdOf(target, first) != null) {
-                // Nobody would learn of the rejection of an unconfirmed send, so it is stored in any case.
-                if (mode != SendMode.UNCONFIRMED) {
-                    router.duplicates().admit(target, first);
-                }
-                capacity.admitDuplicateId(mode);
-            }
-            // The disk needs room for all copies at once. They share an external body, which is there already.
-            capacity.admit(mode, target, count, (count == 1 ? first.length() : length) * targets.size());
-        }
-    }
-
-    /** The gate that a confirmed send must wait for, or null. Rejects the send if it cannot wait. */
-    private DestinationSendGate closedGate(List<SendDestination> targets) throws RequestRejectedException {
-        boolean hasGate = targets.size() > 1 || targets.get(0).sendGate() != null;
-        DestinationSendGate gate = hasGate ? DestinationSendGate.firstClosed(targets, queue -> false) : null;
-        if (gate != null && (gate.isRejecting() || !hasMemoryToWaitFor(gate))) {
-            throw new RequestRejectedException(ErrorCode.RESOURCES_EXHAUSTED, confirmer.describe(gate));
-        }
-        return gate == null || mayPass.test(gate, targets) ? null : gate;
-    }
-
-    /** A destination that only awaits its exact counts may have room, so that wait may use the heap's reserve. */
-    private boolean hasMemoryToWaitFor(DestinationSendGate gate) {
-        return !memory.isExhausted() || !gate.isCertain() && capacity.tryChargeBlockedSend();
-    }
-
-    /** Appends a run, and confirms it once the append has reached the run's durability level. */
-    private void appendAndConfirm(
-            SendDestination destination,
-            List<SendDestination> targets,
-            long sequence,
-            List<StoredMessage> messages,
-            int from,
-            int to,
-            int length) {
+    /** Appends a run, and confirms it once the append has reached the run's durability level. Its credit returns then. */
+    private void appendAndConfirm(Run run, SendBatch batch, boolean isResent) {
+        SendDestination destination = run.destination();
+        List<SendDestination> targets = run.targets();
         confirmer.recordDeferredRejections();
-        try (WriteDurabilityScope scope = effects.require(router.levelOf(messages.get(from)))) {
+        try (WriteDurabilityScope scope = effects.require(batch.get(0).level())) {
             long before = effects.lastPosition();
-            long last = sequence + (to - from) - 1;
-            ProducerSequence origin = new ProducerSequence(confirmer.producerId(), sequence);
-            boolean isResent = sequence <= earlierRunTo;
-            boolean areStored;
-            if (targets != destination.alone()) {
-                areStored = router.publishRouted(destination, targets, messages.get(from), sender, origin, isResent);
-            } else if (to - from == 1) {
-                areStored = router.publishSent(destination, messages.get(from), sender, origin, isResent);
-            } else {
-                areStored = router.publishAll(destination, messages, from, to, sender, origin);
-            }
-            backpressure.onAccepted(
-                    credit, targets.size() == 1 ? router.lastQueues(targets.get(0)) : queuesOf(targets), length);
+            long last = batch.sequence() + run.count() - 1;
+            ProducerSequence origin = new ProducerSequence(confirmer.producerId(), batch.sequence());
+            boolean areStored = targets == destination.alone()
+                    ? router.publishSent(destination, batch.first(run.count()), sender, origin, isResent)
+                    : router.publishRouted(destination, targets, batch.get(0).stored(), sender, origin, isResent);
+            backpressure.onAccepted(credit, lastQueues(targets), run.length());
             confirmer.advance(last, before);
-            confirmer.confirm(scope.confirmablePosition(), last, length, to - from);
+            confirmer.confirm(scope.confirmablePosition(), last, run.length(), run.count());
             if (!areStored) {
                 requireConfirmationsNearLimit();
             }
@@ -340,24 +230,34 @@ public final class SendPipeline {
     }
 
     /** The commit publishes and confirms the messages. */
-    private void addToTransaction(
-            SendDestination destination,
-            List<SendDestination> targets,
-            List<StoredMessage> messages,
-            int from,
-            int to,
-            int length) {
-        for (int i = from; i < to; i++) {
-            transaction.add(destination, targets, messages.get(i));
+    private void addToTransaction(Run run, SendBatch batch) {
+        List<SendDestination> targets = run.targets();
+        for (int i = 0; i < run.count(); i++) {
+            transaction.add(run.destination(), targets, batch.get(i).stored());
         }
-        backpressure.onAccepted(credit, targets.size() == 1 ? targets.get(0).queues() : queuesOf(targets), length);
+        backpressure.onAccepted(
+                credit, targets.size() == 1 ? targets.get(0).queues() : queuesOf(targets), run.length());
+        returnCredit(SendMode.TRANSACTED, run.length());
+    }
+
+    /** Backpressure is all that bounds unconfirmed sends, so it sees the limits and the subscribers after each message. */
+    private void appendUnconfirmed(Run run, SendBatch batch) {
+        for (int i = 0; i < run.count(); i++) {
+            publishUnconfirmed(run.destination(), run.targets(), batch.get(i));
+        }
+        returnCredit(SendMode.UNCONFIRMED, run.length());
+    }
+
+    /** The queues that may have received the message that was just published. */
+    private List<MessageQueue> lastQueues(List<SendDestination> targets) {
+        return targets.size() == 1 ? router.lastQueues(targets.get(0)) : queuesOf(targets);
     }
 
     private static List<MessageQueue> queuesOf(List<SendDestination> targets) {
         return targets.stream().flatMap(target -> target.queues().stream()).toList();
     }
 
-    private void publishUnconfirmed(SendDestination destination, List<SendDestination> targets, StoredMessage message) {
+    private void publishUnconfirmed(SendDestination destination, List<SendDestination> targets, SentMessage message) {
         List<DestinationSendGate> exceeded = List.of();
         for (int i = 0; i < targets.size(); i++) {
             DestinationSendGate gate = targets.get(i).sendGate();
@@ -371,10 +271,7 @@ public final class SendPipeline {
         if (!exceeded.isEmpty()) {
             backpressure.onAcceptedOverLimit(credit, exceeded.get(exceeded.size() - 1), message.size());
         } else {
-            backpressure.onAcceptedUnconfirmed(
-                    credit,
-                    targets.size() == 1 ? router.lastQueues(targets.get(0)) : queuesOf(targets),
-                    message.size());
+            backpressure.onAcceptedUnconfirmed(credit, lastQueues(targets), message.size());
         }
     }
 
@@ -384,14 +281,12 @@ public final class SendPipeline {
      * if it is non-persistent, as a JMS client's unconfirmed one is.
      */
     private void reject(
-            long sequence, SendMode mode, StoredMessage message, RequestRejectedException reason, boolean isDiskFull) {
-        boolean isLateReply = reason.code() == ErrorCode.INVALID_DESTINATION && router.isForTemporary(message);
+            long sequence, SendMode mode, SentMessage message, RequestRejectedException reason, boolean isDiskFull) {
+        boolean isLateReply = reason.code() == ErrorCode.INVALID_DESTINATION
+                && TemporaryDestinations.isTemporary(message.destinationName());
         if (mode == SendMode.CONFIRMED && (isDiskFull || confirmer.isStopped())) {
             confirmer.rejectUnjournaled(sequence, reason.code(), reason.getMessage());
-        } else if (mode == SendMode.CONFIRMED
-                && isLateReply
-                && confirmer.isForGateway()
-                && !router.isPersistent(message)) {
+        } else if (mode == SendMode.CONFIRMED && isLateReply && confirmer.isForGateway() && !message.isPersistent()) {
             router.logRejection(sender.name(), reason);
             confirmer.advance(sequence, effects.lastPosition());
             confirmer.confirm(0, sequence, 0);
@@ -409,7 +304,7 @@ public final class SendPipeline {
 
     /** Authorizes the open transaction's sends again, and marks it rollback-only if one is no longer permitted. */
     void onPermissionsChanged() {
-        lastDestination = null;
+        admission.onPermissionsChanged();
         transaction.sources().forEach(destination -> {
             try {
                 authorizer.checkSend(destination.nameText(), destination.isQueue());
@@ -426,9 +321,7 @@ public final class SendPipeline {
 
     /** If the next send might be rejected, makes the client wait for its outcome even if it is non-persistent. */
     void requireConfirmationsNearLimit() {
-        // Any send to a source of routes might exceed their limits.
-        if (capacity.isNearLimit(lastTargets)
-                || lastDestination != null && router.routes().hasRoutes(lastDestination)) {
+        if (admission.isNearLimit()) {
             confirmer.requireConfirmations();
         }
     }
@@ -469,8 +362,10 @@ public final class SendPipeline {
 
         @Override
         public DestinationSendGate attempt() {
-            StoredMessage message = memory.message(slot, new NioBuffer());
-            DestinationSendGate gate = trySend(sequence, mode, List.of(message), 0, 1, message.size());
+            SendBatch batch = new SendBatch(router.parser());
+            batch.begin(sequence, mode);
+            batch.add(memory.message(slot, new NioBuffer()));
+            DestinationSendGate gate = trySend(batch);
             if (gate == null) {
                 drop();
             }

@@ -25,11 +25,6 @@ final class SentMessageValidator {
         this.statistics = statistics;
     }
 
-    /** Whether a message passes both {@link #checkProtocol} and {@link #checkLimit}. */
-    boolean accepts(StoredMessage message) {
-        return message.externalBody() == null && hasValidCompression(message) && isWithinLimit(message);
-    }
-
     /** Counts a message that does not match its checksum. */
     void countDamaged() {
         statistics.onDamagedInTransit();
@@ -37,26 +32,36 @@ final class SentMessageValidator {
 
     /** Ends the connection for a length that no client of any version sends. */
     void checkLength(int length) {
-        if (length > Math.max(limit, Protocol.MAX_MESSAGE_LENGTH)) {
-            throw new ProtocolViolationException(
-                    ErrorCode.FRAME_TOO_LONG, "message too long: length=" + length + " limit=" + limit);
+        ProtocolViolationException violation = violationOf(length);
+        if (violation != null) {
+            throw violation;
         }
     }
 
-    /** Ends the connection for a message that no client of any version sends. */
-    void checkProtocol(StoredMessage message) {
-        checkLength(message.length());
-        if (message.externalBody() != null) {
+    private ProtocolViolationException violationOf(int length) {
+        return length <= Math.max(limit, Protocol.MAX_MESSAGE_LENGTH)
+                ? null
+                : new ProtocolViolationException(
+                        ErrorCode.FRAME_TOO_LONG, "message too long: length=" + length + " limit=" + limit);
+    }
+
+    /** The error that ends the connection for a message that no client of any version sends; null for any other. */
+    ProtocolViolationException violationOf(StoredMessage message) {
+        ProtocolViolationException tooLong = violationOf(message.length());
+        if (tooLong != null) {
+            return tooLong;
+        } else if (message.externalBody() != null) {
             // It could name the body of another message.
-            throw new ProtocolViolationException(
+            return new ProtocolViolationException(
                     ErrorCode.MALFORMED_FRAME, "message has a reserved flag: length=" + message.length());
         } else if (!hasValidCompression(message)) {
-            throw new ProtocolViolationException(
+            return new ProtocolViolationException(
                     ErrorCode.MALFORMED_FRAME,
                     "compressed message declares an invalid length, or compression is not accepted yet: length="
                             + message.length() + " limit=" + Protocol.MAX_MESSAGE_LENGTH + " effectsVersion="
                             + versions.active());
         }
+        return null;
     }
 
     /** Rejects a message whose client did not know the limit: it is older, or sent it to another broker first. */

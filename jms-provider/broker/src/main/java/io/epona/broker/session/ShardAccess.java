@@ -1,17 +1,14 @@
 package io.epona.broker.session;
 
 import io.epona.broker.destination.TemporaryDestinations;
+import io.epona.broker.destination.delivery.SentMessage;
 import io.epona.broker.destination.policy.DestinationPolicyResolver;
 import io.epona.broker.destination.policy.ShardMembership;
 import io.epona.broker.message.queue.MessageGroupKey;
-import io.epona.broker.message.selector.MessageGroupReader;
 import io.epona.broker.runtime.ProtocolViolationException;
 import io.epona.broker.runtime.RequestRejectedException;
-import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.TransactionStatusCheckProtocol;
-import io.epona.protocol.message.EncodedMessage;
-import io.epona.protocol.message.EncodedMessage.MessagePart;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.ShardRule;
 import io.epona.protocol.shard.ShardSets;
@@ -26,10 +23,6 @@ public final class ShardAccess {
     private final DestinationPolicyResolver policies;
     private boolean isRouting;
     private long appliedVersion;
-    /** Both null until the first message to a shard. */
-    private EncodedMessage encoded;
-
-    private MessageGroupReader groups;
 
     ShardAccess(DestinationPolicyResolver policies) {
         this.shards = policies.shards();
@@ -79,44 +72,35 @@ public final class ShardAccess {
         }
     }
 
-    /** Whether this shard accepts a message from the session with this producer id. A malformed one is rejected elsewhere. */
-    boolean accepts(StoredMessage message, long producerId) {
-        if (shards.map() == null || !read(message)) {
-            return true;
-        }
-        ShardRule rule = shards.map().ruleFor(encoded.text(MessagePart.DESTINATION), encoded.isForQueue());
-        if (!isRouting || Integer.bitCount(rule.shards()) == 1) {
-            return rule.shards() == ShardSets.of(shards.shard());
-        }
-        long group = groups.groupOf(encoded);
-        if (group != MessageGroupKey.NONE) {
-            return rule.owner(ShardRule.slotOfGroup(group)) == shards.shard();
-        }
-        return rule.isUnordered()
-                ? rule.hasSlotsOn(shards.shard())
-                : rule.owner(ShardRule.slotOfProducer(producerId)) == shards.shard();
+    /** The rule of a message's destination; null if the broker is no shard. A malformed message is rejected elsewhere. */
+    ShardRule ruleFor(SentMessage message) {
+        return shards.map() == null || !message.isWellFormed()
+                ? null
+                : shards.map().ruleFor(message.destinationName(), message.isForQueue());
     }
 
-    private boolean read(StoredMessage message) {
-        if (encoded == null) {
-            encoded = new EncodedMessage();
-            groups = new MessageGroupReader();
-        }
-        return encoded.wrap(message.buffer(), message.offset(), message.length()) && encoded.isWellFormed();
-    }
-
-    /** Rejects a message that this shard does not {@linkplain #accepts accept}. */
-    void checkSend(StoredMessage message, long producerId) throws RequestRejectedException {
-        if (!accepts(message, producerId)) {
-            String name = encoded.text(MessagePart.DESTINATION);
-            int owners = shards.map().ruleFor(name, encoded.isForQueue()).shards();
+    /** Rejects a message, from the session with this producer id, that its {@linkplain #ruleFor rule} puts on another shard. */
+    void checkSend(SentMessage message, ShardRule rule, long producerId) throws RequestRejectedException {
+        if (!accepts(rule, message.group(), producerId)) {
+            String name = message.destinationName();
             throw isRouting
                     ? new RequestRejectedException(
                             ErrorCode.WRONG_SHARD,
                             "key has moved to another shard while the message was in transit, send it again: destination="
                                     + name + " shard=" + shards.shard())
-                    : notWhole(name, owners);
+                    : notWhole(name, rule.shards());
         }
+    }
+
+    private boolean accepts(ShardRule rule, long group, long producerId) {
+        if (!isRouting || Integer.bitCount(rule.shards()) == 1) {
+            return rule.shards() == ShardSets.of(shards.shard());
+        } else if (group != MessageGroupKey.NONE) {
+            return rule.owner(ShardRule.slotOfGroup(group)) == shards.shard();
+        }
+        return rule.isUnordered()
+                ? rule.hasSlotsOn(shards.shard())
+                : rule.owner(ShardRule.slotOfProducer(producerId)) == shards.shard();
     }
 
     /** Rejects a destination for which this shard accepts no message. For a client that routes, that depends on the message. */

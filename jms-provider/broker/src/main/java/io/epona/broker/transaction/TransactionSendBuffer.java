@@ -19,7 +19,6 @@ import io.epona.buffer.NioBuffer;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
-import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -91,7 +90,7 @@ public final class TransactionSendBuffer {
 
     /** @param storing the destinations that store the message, by the source's routes */
     public void add(SendDestination source, List<SendDestination> storing, StoredMessage message) {
-        sendingAfter = Math.min(sendingAfter, router.lastNumber());
+        sendingAfter = Math.min(sendingAfter, router.numbers().last());
         sendCount++;
         if (source != lastSource) {
             sources.add(source);
@@ -159,7 +158,7 @@ public final class TransactionSendBuffer {
 
     /** Moves the in-memory sends to the journal. */
     public void spill() {
-        large = largeStore.begin(router.takeNumber());
+        large = largeStore.begin(router.numbers().take());
         for (int i = 0; i < slots.size(); i++) {
             storeLarge(targets.get(i), stored(i));
         }
@@ -275,8 +274,8 @@ public final class TransactionSendBuffer {
 
     /** Publishes the sends, within the caller's record group. */
     public void publish(SendingConnectionIdentity sender) {
-        firstNumber = router.lastNumber() + 1;
-        router.publishTransacted(targets, new StoredSends(), index -> sender);
+        firstNumber = router.numbers().last() + 1;
+        router.publishTransacted(targets, this::stored, index -> sender);
         if (large != null) {
             largeCommit.run();
             largeCommit = null;
@@ -286,25 +285,12 @@ public final class TransactionSendBuffer {
 
     /** Whether {@link #publish} has queued a message that a durable journal has no record of. */
     public boolean hasPublishedUnjournaled() {
-        return router.hasUnjournaledFrom(firstNumber);
+        return router.appender().hasUnjournaledFrom(firstNumber);
     }
 
     /** Called when the commit record has followed the records of {@link #publish}. */
     public void onCommitRecorded() {
-        router.withholdUnjournaled(firstNumber, targets);
-    }
-
-    /** The in-memory sends. An element is valid until the next is read. */
-    private final class StoredSends extends AbstractList<StoredMessage> {
-        @Override
-        public StoredMessage get(int index) {
-            return stored(index);
-        }
-
-        @Override
-        public int size() {
-            return slots.size();
-        }
+        router.appender().withholdUnjournaled(firstNumber, targets);
     }
 
     /** Transfers the sends to an XA branch. */

@@ -17,7 +17,6 @@ import io.epona.broker.transaction.large.LargeTransaction;
 import io.epona.broker.transaction.large.LargeTransactionStore;
 import io.epona.buffer.NioBuffer;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
-import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -206,18 +205,10 @@ public final class XaBranchWork {
      * @param targets that of each send
      */
     public void publish(SentMessageRouter router, List<SendDestination> targets) {
-        List<StoredMessage> messages = new AbstractList<>() {
-            @Override
-            public StoredMessage get(int index) {
-                return memory.message(slots.getLong(index), content);
-            }
-
-            @Override
-            public int size() {
-                return slots.size();
-            }
-        };
-        router.publishTransacted(targets, messages, index -> sends.get(index).sender());
+        router.publishTransacted(
+                targets,
+                index -> memory.message(slots.getLong(index), content),
+                index -> sends.get(index).sender());
     }
 
     /** The consumed messages by queue, excluding queues that have been deleted. */

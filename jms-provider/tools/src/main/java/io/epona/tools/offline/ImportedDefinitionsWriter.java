@@ -101,7 +101,7 @@ final class ImportedDefinitionsWriter {
 
     void writeSchedules(ExportedBrokerState source, long nowMs) {
         for (ScheduleDefinition schedule : plan(source).changed(ScheduleDefinition.class)) {
-            long number = state.router().takeNumber();
+            long number = state.numbers().take();
             try (RecordGroup group = effects.openGroup()) {
                 new CronScheduleRecordEncoder(effects)
                         .created(new CronScheduleRecordEncoder.ScheduleFields(

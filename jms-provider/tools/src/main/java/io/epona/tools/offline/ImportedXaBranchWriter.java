@@ -72,7 +72,7 @@ final class ImportedXaBranchWriter {
             return;
         }
         if (branch.transaction == 0) {
-            branch.transaction = state.router().takeNumber();
+            branch.transaction = state.numbers().take();
         }
         boolean isTemporary = message.destination().isTemporary();
         int destination = isTemporary ? 0 : definitions.destinationNumber(message.destination());
@@ -94,7 +94,7 @@ final class ImportedXaBranchWriter {
     }
 
     private void write(ExportedXaBranch branch) {
-        long number = state.router().takeNumber();
+        long number = state.numbers().take();
         Sends sent = sends.getOrDefault(branch.xid(), new Sends());
         try (RecordGroup group = state.effects().openGroup()) {
             sent.inMemory.forEach(message -> records.sent(number, message));

@@ -16,7 +16,6 @@ import io.epona.broker.storage.effect.RequeueRecordEncoder;
 import io.epona.broker.storage.effect.RequeuedMessages;
 import io.epona.broker.storage.effect.ShardMapRecordEncoder;
 import io.epona.journal.JournalConfig;
-import io.epona.journal.JournalFailedException;
 import io.epona.journal.JournalOpenException;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.Protocol;
@@ -85,8 +84,8 @@ public final class OfflineMessageImporter implements AutoCloseable {
             }
         });
         recovery.unknownQueues().forEach(queue -> state.destinations().resumeAfter(queue.number()));
-        state.router().resumeAfter(state.history().lastRecovered());
-        isNew = state.router().lastNumber() == 0
+        state.numbers().resumeAfter(state.history().lastRecovered());
+        isNew = state.numbers().last() == 0
                 && state.destinations().lastNumber() == 0
                 && state.destinations().shards().map() == null;
         effects.open(writer.journal());
@@ -135,7 +134,7 @@ public final class OfflineMessageImporter implements AutoCloseable {
         // The progress is a message number, which is meaningless among renumbered messages or another history.
         for (ExportedBrokerState.CatchUp catchUp : source.catchUps()) {
             if (catchUp.subscription().find(state.destinations()) != null
-                    || state.router().lastNumber() >= Math.min(firstNumber, catchUp.number()) && !isNew) {
+                    || state.numbers().last() >= Math.min(firstNumber, catchUp.number()) && !isNew) {
                 conflicts.add(
                         "subscription=" + catchUp.subscription().subscription().name()
                                 + " (it is reading history, which only a new journal can continue)");
@@ -245,7 +244,7 @@ public final class OfflineMessageImporter implements AutoCloseable {
             }
             state.numbers().resumeAfter(state.ages().rescale(sourceNumber) - 1);
         }
-        long number = state.router().takeNumber();
+        long number = state.numbers().take();
         renumberedCount += sourceNumber != 0 && number != sourceNumber ? 1 : 0;
         return number;
     }

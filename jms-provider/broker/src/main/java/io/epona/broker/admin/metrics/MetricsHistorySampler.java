@@ -107,7 +107,9 @@ public final class MetricsHistorySampler {
     private TrafficCounters totals(long messages) {
         long removed = deliveries.removal().removedCount();
         return new TrafficCounters(
-                state.router().publishedCount(), deliveries.statistics().all().acknowledged(removed), messages);
+                state.router().appender().publishedCount(),
+                deliveries.statistics().all().acknowledged(removed),
+                messages);
     }
 
     /** Returns null if the destination does not exist. */

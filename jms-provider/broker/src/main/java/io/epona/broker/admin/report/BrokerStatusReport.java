@@ -85,7 +85,7 @@ final class BrokerStatusReport implements Report<StatusRow> {
                 connections.sessionCount(),
                 connections.consumerCount(),
                 flow.waitingCount(),
-                router.publishedCount(),
+                router.appender().publishedCount(),
                 exits.acknowledged(deliveries.removal().removedCount()),
                 exits.redelivered(),
                 exits.deadLettered(),

@@ -1,7 +1,7 @@
 package io.epona.broker.admin.report;
 
 import io.epona.broker.destination.SelectorTextParser;
-import io.epona.broker.destination.delivery.SentMessageRouter;
+import io.epona.broker.destination.delivery.DestinationLookup;
 import io.epona.broker.history.search.StoredMessageSearch;
 import io.epona.broker.message.MessageAges;
 import io.epona.broker.message.queue.MessageQueue;
@@ -34,7 +34,7 @@ final class MessageHistoryReport implements Report<HistoryMessageRow> {
     private static final Pattern ARGUMENT =
             Pattern.compile("(?:\"((?:[^\"]++|\"\")*+)\"|([^ ]+)) ([^ ]+) ([^ ]+)(?: (.*))?", Pattern.DOTALL);
 
-    private final SentMessageRouter router;
+    private final DestinationLookup lookup;
     private final IndexedJournal journal;
     private final MessageHistoryMetadata history;
     private final MessageAges ages;
@@ -44,14 +44,14 @@ final class MessageHistoryReport implements Report<HistoryMessageRow> {
 
     /** @param isDurable whether there is a log on disk */
     MessageHistoryReport(
-            SentMessageRouter router,
+            DestinationLookup lookup,
             IndexedJournal journal,
             MessageHistoryMetadata history,
             MessageAges ages,
             boolean isDurable) {
         this.ages = ages;
         this.history = history;
-        this.router = router;
+        this.lookup = lookup;
         this.journal = journal;
         this.isDurable = isDurable;
     }
@@ -160,7 +160,7 @@ final class MessageHistoryReport implements Report<HistoryMessageRow> {
     private String state(StoredMessageSearch storedMessageSearch, StoredMessage message) {
         String[] state = {"gone"};
         boolean[] comesAgain = {false};
-        for (MessageQueue queue : router.queuesOf(message)) {
+        for (MessageQueue queue : lookup.queuesOf(message)) {
             queue.visit(storedMessageSearch.found(), encoded.priority(), (chunk, index) -> {
                 comesAgain[0] |= storedMessageSearch.isRepeatedAt(chunk.position(index));
                 if (chunk.dueMs(index) != 0) {

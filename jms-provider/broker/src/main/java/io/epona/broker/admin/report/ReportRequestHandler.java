@@ -88,7 +88,7 @@ public final class ReportRequestHandler {
         with(ReportType.DELAYED_MESSAGES, new DelayedMessageReport(state.destinations(), deliveries));
         with(
                 ReportType.PAST_MESSAGES,
-                new MessageHistoryReport(state.router(), journal, state.history(), state.ages(), isDurable));
+                new MessageHistoryReport(state.router().lookup(), journal, state.history(), state.ages(), isDurable));
         with(ReportType.HISTORY_START, new HistoryStartReport(state.destinations(), state.history()));
         with(
                 ReportType.MESSAGE_TRACE,

@@ -33,7 +33,7 @@ public final class ShardReport implements Report<ShardRow> {
                 shards.shard(),
                 shards.durableMap() == null ? "" : shards.durableMap().toString(),
                 maps.whyUnfit(),
-                state.router().lastNumber(),
+                state.numbers().last(),
                 state.destinations()
                         .queuesAndSubscriptions()
                         .mapToLong(MessageQueue::messageCount)

@@ -39,7 +39,7 @@ public final class BacklogIndexUpdater implements BacklogIndex.BacklogMessageSou
     private final List<BacklogIndex> postponed = new ArrayList<>();
 
     private final DeliveryScheduler deliveries;
-    private final SentMessageRouter router;
+    private final MessageNumberSequence numbers;
     private final JournalEffectWriter effects;
     private final HeapBudget heap;
     private final EpochClock clock;
@@ -52,13 +52,13 @@ public final class BacklogIndexUpdater implements BacklogIndex.BacklogMessageSou
     public BacklogIndexUpdater(
             BacklogIndexRegistry backlogs,
             DeliveryScheduler deliveries,
-            SentMessageRouter router,
+            MessageNumberSequence numbers,
             JournalEffectWriter effects,
             HeapBudget heap,
             EpochClock clock) {
         this.pending = backlogs.toCatchUp();
         this.deliveries = deliveries;
-        this.router = router;
+        this.numbers = numbers;
         this.effects = effects;
         this.heap = heap;
         this.clock = clock;
@@ -150,8 +150,8 @@ public final class BacklogIndexUpdater implements BacklogIndex.BacklogMessageSou
     public long arrivalOnRelease(long dueMs) {
         long nowMs = clock.time();
         // If the clock was set back, message numbers are ahead of it and cannot be compared with due times.
-        boolean isClockBehind = MessageNumbers.timeMs(router.lastNumber()) > nowMs + MessageAges.BURST_MS;
-        return dueMs > nowMs || isClockBehind ? router.takeNumber() : arrivalAt(dueMs);
+        boolean isClockBehind = MessageNumbers.timeMs(numbers.last()) > nowMs + MessageAges.BURST_MS;
+        return dueMs > nowMs || isClockBehind ? numbers.take() : arrivalAt(dueMs);
     }
 
     @Override
@@ -163,6 +163,6 @@ public final class BacklogIndexUpdater implements BacklogIndex.BacklogMessageSou
 
     private long arrivalAt(long dueMs) {
         // Later messages must count as newer even if the clock is set back.
-        return router.advanceTo(dueMs);
+        return numbers.advanceTo(dueMs);
     }
 }

@@ -4,7 +4,6 @@ import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.SendDestination;
 import io.epona.broker.destination.policy.ShardMembership;
 import io.epona.broker.message.queue.MessageGroupKey;
-import io.epona.broker.message.selector.MessageGroupReader;
 import io.epona.broker.message.selector.MessagePropertyReader;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.settings.DuplicateDetection;
@@ -13,7 +12,6 @@ import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.broker.storage.producer.DuplicateIdStore;
 import io.epona.protocol.ErrorCode;
-import io.epona.protocol.message.EncodedMessage;
 import io.epona.protocol.message.ImportedMessageFlag;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -27,8 +25,8 @@ public final class DuplicateFilter {
     private final ShardMembership shards;
     private final JournalEffectWriter effects;
     private final DroppedRepeat repeat;
-    private final EncodedMessage encoded = new EncodedMessage();
-    private final MessageGroupReader groups = new MessageGroupReader();
+    private final SentMessage.Parser parser;
+    private final SentMessage parsed = new SentMessage();
     private final MessagePropertyReader routedFrom = new MessagePropertyReader(RouteResolver.ROUTED_FROM);
     /** The property that {@link #reader} reads. Nearly always, all destinations use the same. */
     private String idKey = DuplicateDetection.DEFAULT.idKey();
@@ -39,7 +37,12 @@ public final class DuplicateFilter {
 
     private long droppedCount;
 
-    DuplicateFilter(DestinationRegistry destinations, JournalEffectWriter effects, RouteResolver routes) {
+    DuplicateFilter(
+            DestinationRegistry destinations,
+            JournalEffectWriter effects,
+            RouteResolver routes,
+            SentMessage.Parser parser) {
+        this.parser = parser;
         this.repeat = new DroppedRepeat(routes);
         this.store = destinations.duplicateIds();
         this.shards = destinations.shards();
@@ -53,41 +56,41 @@ public final class DuplicateFilter {
 
     /** The id of a message, or null if it has none or its destination does not check it. */
     public String idOf(SendDestination destination, StoredMessage message) {
-        return encoded.wrap(message.buffer(), message.offset(), message.length()) ? idOf(destination, encoded) : null;
+        return readId(destination, parser.parse(message, parsed));
     }
 
-    String idOf(SendDestination destination, EncodedMessage message) {
+    /** Like {@link #idOf}. {@link SentMessage#duplicateId} remembers the result. */
+    String readId(SendDestination destination, SentMessage message) {
         DuplicateDetection detection = destination.duplicateDetection();
         if (destination.number() == 0
                 || !detection.isOn()
                 || !message.isWellFormed()
-                || message.length(EncodedMessage.MessagePart.PROPERTIES)
-                        <= detection.idKey().length()) {
+                || message.propertiesLength() <= detection.idKey().length()) {
             return null;
         }
         if (!idKey.equals(detection.idKey())) {
             idKey = detection.idKey();
             reader = new MessagePropertyReader(idKey);
         }
-        String id = reader.valueOf(message);
+        String id = message.property(reader);
         // All messages with an empty id would be duplicates of the first.
         if (id == null || id.isEmpty()) {
             return null;
         }
         // The producers of different sources choose their ids independently.
-        String source = routedFrom.valueOf(message);
+        String source = message.property(routedFrom);
         return source == null ? id : source + '\n' + id;
     }
 
     /** Rejects a message with an id if a duplicate of it might not be recognized. */
-    public void admit(SendDestination destination, StoredMessage message) throws RequestRejectedException {
+    public void admit(SendDestination destination, SentMessage message) throws RequestRejectedException {
         requireSupport();
         if (shards.map() != null
-                && !isImported(message)
+                && !isImported(message.stored())
                 && shards.map()
                         .ruleFor(destination.nameText(), destination.isQueue())
                         .isPartitioned()
-                && groups.groupOf(message.decode()) == MessageGroupKey.NONE) {
+                && message.group() == MessageGroupKey.NONE) {
             throw new RequestRejectedException(
                     ErrorCode.NOT_SUPPORTED,
                     "message with a duplicate id needs a JMSXGroupID on a partitioned destination, so that a duplicate"

@@ -28,7 +28,7 @@ public final class MessageRelocator {
     /** The size of a delivery count and a due time. */
     private static final int QUEUE_LENGTH = 10;
 
-    private final SentMessageRouter router;
+    private final DestinationLookup lookup;
     private final JournalEffectWriter effects;
     private final JournalReferenceCounts references;
     private final RelocationOrigins origins;
@@ -53,13 +53,13 @@ public final class MessageRelocator {
     private record Entry(QueueEntryChunk chunk, int index) {}
 
     public MessageRelocator(
-            SentMessageRouter router,
+            DestinationLookup lookup,
             JournalEffectWriter effects,
             JournalReferenceCounts references,
             RelocationOrigins origins,
             EpochClock clock) {
         this.clock = clock;
-        this.router = router;
+        this.lookup = lookup;
         this.effects = effects;
         this.references = references;
         this.origins = origins;
@@ -71,8 +71,8 @@ public final class MessageRelocator {
         targets.clear();
         deliveryCounts.clear();
         duesMs.clear();
-        int priority = router.priorityOf(message);
-        for (MessageQueue queue : router.queuesOf(message)) {
+        int priority = lookup.priorityOf(message);
+        for (MessageQueue queue : lookup.queuesOf(message)) {
             queue.visit(number, priority, (chunk, index) -> {
                 if (chunk.position(index) == position) {
                     addFound(queue, chunk, index);

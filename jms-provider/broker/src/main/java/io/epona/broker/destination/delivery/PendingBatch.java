@@ -2,111 +2,132 @@ package io.epona.broker.destination.delivery;
 
 import io.epona.broker.destination.SendDestination;
 import io.epona.broker.message.queue.MessageQueue;
-import io.epona.broker.message.selector.MessageGroupReader;
 import io.epona.broker.storage.archive.HistoryGaps;
 import io.epona.broker.storage.batch.BatchTargets;
 import io.epona.broker.storage.batch.MessageBatchRecordBuilder;
+import io.epona.broker.storage.effect.EffectType;
 import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournalEffectWriter.ProducerSequence;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.broker.storage.memory.JournalReferenceCounts;
-import io.epona.protocol.message.EncodedMessage;
 import io.epona.shaded.org.agrona.collections.IntArrayList;
-import java.util.ArrayList;
 import java.util.List;
 
-/** Collects persistent messages to one destination, journals them as one record, and enqueues them. Event loop only. */
+/**
+ * Collects consecutive persistent messages of a run, journals them as one record, and enqueues them together. Event loop
+ * only.
+ */
 final class PendingBatch {
+    private final MessageAppender appender;
     private final JournalEffectWriter effects;
     private final MessageNumberSequence numbers;
-    private final JournalReferenceCounts references;
     private final HistoryGaps gaps;
 
     private final MessageBatchRecordBuilder record = new MessageBatchRecordBuilder();
     private final BatchTargets targets = new BatchTargets();
     private final IntArrayList durable = new IntArrayList();
-    private final MessageGroupReader groups = new MessageGroupReader();
-    /** One for each message, followed by spare ones. */
-    private final List<NewQueueEntry> entries = new ArrayList<>();
+    private final PendingEntries entries;
 
-    // If the destination is selective: the queues of all messages in a row, and where those of each end
-    private final List<MessageQueue> selected = new ArrayList<>();
-    private final IntArrayList selectedEnds = new IntArrayList();
+    // The run. The destination is null unless its messages may share records.
+    private SendDestination destination;
+    private ProducerSequence origin;
+
+    /** The index in the run that follows the last message that was added or skipped. */
+    private int endIndex;
 
     /** How many messages precede the last skipped one; 0 if none was skipped. */
     private int countBeforeGap;
 
     PendingBatch(
+            MessageAppender appender,
             JournalEffectWriter effects,
             MessageNumberSequence numbers,
             JournalReferenceCounts references,
             HistoryGaps gaps) {
+        this.appender = appender;
         this.effects = effects;
         this.numbers = numbers;
-        this.references = references;
         this.gaps = gaps;
-    }
-
-    /** Whether a message is short enough to share a record. */
-    static boolean accepts(StoredMessage message) {
-        return message.length() <= MessageBatchRecordBuilder.MAX_MESSAGES_LENGTH / 2 && message.externalBody() == null;
-    }
-
-    /** Replaces the content of a list with the numbers of the durable queues. */
-    static void listDurable(List<MessageQueue> queues, IntArrayList queueNumbers) {
-        queueNumbers.clear();
-        for (int i = 0; i < queues.size(); i++) {
-            if (queues.get(i).isDurable()) {
-                queueNumbers.addInt(queues.get(i).number());
-            }
-        }
-    }
-
-    int count() {
-        return record.count();
+        this.entries = new PendingEntries(references);
     }
 
     /**
-     * Copies a message that the batch {@link #accepts}, for the queues that have selected it.
+     * Starts a run. The only message of a run gets the shorter record of a single message.
      *
-     * @return false if the earlier messages must be stored first
+     * @param first the sequence of the run's first message, or null
      */
-    boolean tryAdd(
-            SendDestination destination, List<MessageQueue> queues, StoredMessage message, EncodedMessage fields) {
-        int index = count();
-        boolean isSelective = destination.isSelective();
-        if (!record.hasRoomFor(message.length()) || (isSelective || index == 0) && !tryAddTargets(queues)) {
+    void begin(SendDestination runDestination, int count, ProducerSequence first) {
+        assert record.count() == 0 : "previous run was not stored";
+        boolean isShared =
+                count > 1 && appender.isJournalDurable() && effects.versions().allows(EffectType.MESSAGE_BATCH);
+        destination = isShared ? runDestination : null;
+        origin = first;
+    }
+
+    /**
+     * Copies a message for the queues that have selected it. Stores the earlier ones first if their record has no room.
+     *
+     * @param index its index in the run
+     * @return false if the message cannot share a record
+     */
+    boolean tryAdd(int index, SentMessage message, List<MessageQueue> queues) {
+        StoredMessage stored = message.stored();
+        if (destination == null
+                || !message.isPersistent()
+                || stored.externalBody() != null
+                || stored.length() > MessageBatchRecordBuilder.MAX_MESSAGES_LENGTH / 2
+                || !MessageAppender.isKept(destination, queues)) {
             return false;
         }
-        if (isSelective) {
-            for (int i = 0; i < queues.size(); i++) {
-                selected.add(queues.get(i));
-            }
-            selectedEnds.addInt(selected.size());
+        if (!record.hasRoomFor(stored.length()) || !tryAddEntry(message, queues)) {
+            store();
+            boolean isAdded = tryAddEntry(message, queues);
+            assert isAdded : "an empty batch has no room: queues=" + queues.size();
         }
-        if (index == entries.size()) {
-            entries.add(new NewQueueEntry());
-        }
-        entries.get(index).read(fields, message.length(), groups);
-        record.add(message.buffer(), message.offset(), message.length(), message.checksumToKeep());
+        record.add(stored.buffer(), stored.offset(), stored.length(), stored.checksumToKeep());
+        endIndex = index + 1;
         return true;
     }
 
-    private boolean tryAddTargets(List<MessageQueue> queues) {
-        listDurable(queues, durable);
-        return targets.tryAdd(durable, effects.versions().allows(EffectsSchemaVersions.SELECTIVE_BATCHES));
+    private boolean tryAddEntry(SentMessage message, List<MessageQueue> queues) {
+        if (record.count() > 0 && !destination.isSelective()) {
+            entries.addToLastSpan(message);
+            return true;
+        }
+        MessageAppender.listDurable(queues, durable);
+        boolean isAdded = targets.tryAdd(durable, effects.versions().allows(EffectsSchemaVersions.SELECTIVE_BATCHES));
+        if (isAdded) {
+            entries.add(message, queues);
+        }
+        return isAdded;
     }
 
-    /** Passes over a persistent message that no subscription takes, which leaves a gap in the topic's history. */
-    void skip() {
-        assert count() > 0;
-        countBeforeGap = count();
+    /**
+     * Passes over a persistent message that no subscription takes, which leaves a gap in the topic's history.
+     *
+     * @return false if it is no such message, or there is no record to cover its sequence
+     */
+    boolean trySkip(int index, SentMessage message, List<MessageQueue> queues) {
+        if (record.count() == 0
+                || !message.isPersistent()
+                || !queues.isEmpty()
+                || MessageAppender.isKept(destination, queues)) {
+            return false;
+        }
+        appender.onPublished(destination, 1);
+        countBeforeGap = record.count();
+        endIndex = index + 1;
+        return true;
     }
 
-    /** Stores the messages, and empties the batch. */
-    void store(SendDestination destination, ProducerSequence origin, AppendListener listener) {
-        int count = count();
+    /** Stores the messages so far, if there are any. The run may continue. */
+    void store() {
+        int count = record.count();
+        if (count == 0) {
+            return;
+        }
+        appender.onPublished(destination, count);
         long first = numbers.take();
         numbers.resumeAfter(first + count - 1);
         if (countBeforeGap > 0) {
@@ -114,21 +135,16 @@ final class PendingBatch {
             // the last record of a send.
             gaps.onNotJournaled(destination.name(), first + countBeforeGap - 1);
         }
-        long position = effects.messageBatch(
-                targets.header(first, origin.producerId(), origin.sequence(), false), record);
-        boolean isSelective = destination.isSelective();
-        List<MessageQueue> queues = isSelective ? selected : destination.queues();
+        // The record's last sequence covers the skipped messages, too.
+        ProducerSequence own = origin == null ? MessageAppender.NO_ORIGIN : origin.plus(endIndex - count);
+        long position = effects.messageBatch(targets.header(first, own.producerId(), own.sequence(), false), record);
         for (int i = 0; i < count; i++) {
-            NewQueueEntry entry = entries.get(i);
-            int from = isSelective && i > 0 ? selectedEnds.getInt(i - 1) : 0;
-            int to = isSelective ? selectedEnds.getInt(i) : queues.size();
-            listener.onAppended(destination.number(), first + i, entry.length());
-            entry.addTo(queues, from, to, first + i, position, false, references);
+            appender.onJournaled(destination, first + i, entries.length(i));
         }
+        entries.enqueue(first, position, false);
         record.clear();
         targets.clear();
-        selected.clear();
-        selectedEnds.clear();
+        entries.clear();
         countBeforeGap = 0;
     }
 }

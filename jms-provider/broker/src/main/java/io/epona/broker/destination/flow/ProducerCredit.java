@@ -68,14 +68,14 @@ public final class ProducerCredit implements ProducerThrottle.Waiter {
         return credit;
     }
 
-    /** Whether the client may send a message after this many more bytes. */
-    public boolean covers(int bytes) {
-        return credit > bytes;
+    /** Whether the client may not send another message. */
+    public boolean isUsedUp() {
+        return credit <= 0;
     }
 
     /** Charges an incoming message. */
     public void use(int bytes) {
-        if (credit <= 0) {
+        if (isUsedUp()) {
             throw new ProtocolViolationException(ErrorCode.CREDIT_EXCEEDED, "send without credit: credit=" + credit);
         }
         credit -= bytes;

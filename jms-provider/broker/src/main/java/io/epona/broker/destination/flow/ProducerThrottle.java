@@ -152,13 +152,11 @@ public final class ProducerThrottle {
         return journal.hasRoomFor(length);
     }
 
-    /** Whether there is room for this many messages of this total size, each in this many queues. */
-    boolean hasRoomFor(int count, int length, int queueCount) {
-        return hasRoomFor(recordLength(count, length, queueCount));
-    }
-
-    /** A message above the segment size also enlarges the reserve, so that compaction can copy it. */
-    private long recordLength(int count, int length, int queueCount) {
+    /**
+     * The disk space for this many messages of this total size, each in this many queues. A message above the segment size
+     * also enlarges the reserve, so that compaction can copy it.
+     */
+    long recordLength(int count, int length, int queueCount) {
         return length
                 + (count == 1 && length > journal.segmentLength() ? (long) length + journal.segmentLength() : 0)
                 + count * (RECORD_OVERHEAD + (long) QUEUE_OVERHEAD * queueCount);
@@ -173,9 +171,14 @@ public final class ProducerThrottle {
     public void checkRoomFor(int count, int messagesLength, int queueCount) throws RequestRejectedException {
         long length = recordLength(count, messagesLength, queueCount);
         if (!hasRoomFor(length)) {
-            throw new RequestRejectedException(
-                    ErrorCode.RESOURCES_EXHAUSTED, "no room for the message: length=" + length + " " + describeSpace());
+            throw noRoomFor(length);
         }
+    }
+
+    RequestRejectedException noRoomFor(long recordLength) {
+        return new RequestRejectedException(
+                ErrorCode.RESOURCES_EXHAUSTED,
+                "no room for the message: length=" + recordLength + " " + describeSpace());
     }
 
     public String describeSpace() {

@@ -16,6 +16,13 @@ public final class SendCapacityCheck {
     private final ProducerThrottle throttle;
     private final HeapBudget heap;
 
+    /** The reason why messages were not admitted. The caller may try fewer instead of rejecting them. */
+    @FunctionalInterface
+    public interface Shortage {
+        /** Creates the rejection, and counts it. */
+        RequestRejectedException rejection();
+    }
+
     /** @param isConsuming whether the session has unacknowledged deliveries */
     public SendCapacityCheck(ProducerThrottle throttle, BooleanSupplier isConsuming) {
         this.isConsuming = isConsuming;
@@ -23,32 +30,28 @@ public final class SendCapacityCheck {
         this.heap = throttle.heap();
     }
 
-    /** Whether messages of this total size fit without the heap's reserve. */
-    public boolean hasRoomFor(SendMode mode, SendDestination destination, int count, int length) {
-        return throttle.hasRoomFor(count, length, destination.queues().size())
-                && heap.hasRoomFor(Use.STORAGE, entryBytes(mode, destination, count));
-    }
-
-    /** Admits all of these messages, of this total size, or none. */
-    public void admit(SendMode mode, SendDestination destination, int count, int length)
-            throws RequestRejectedException {
+    /**
+     * Admits all of these messages or none.
+     *
+     * @param length their total size
+     * @param idCount how many have a duplicate id, which is journaled even if the message is not
+     * @return null if they are admitted
+     */
+    public Shortage admit(SendMode mode, SendDestination destination, int count, int length, int idCount) {
+        long idBytes = (long) ObjectSizeEstimates.DUPLICATE_ID * idCount;
+        if (idCount > 0 && throttle.isDiskFull()) {
+            return () -> new RequestRejectedException(ErrorCode.RESOURCES_EXHAUSTED, throttle.describeFullDisk());
+        } else if (idCount > 0 && !tryCharge(mode, idBytes)) {
+            return () -> heap.reject(ErrorCode.RESOURCES_EXHAUSTED, idBytes);
+        }
+        long recordLength =
+                throttle.recordLength(count, length, destination.queues().size());
         // On a full disk, an unconfirmed send gets here only if it stays in memory.
-        if (mode != SendMode.UNCONFIRMED || !throttle.isDiskFull()) {
-            throttle.checkRoomFor(count, length, destination.queues().size());
+        if ((mode != SendMode.UNCONFIRMED || !throttle.isDiskFull()) && !throttle.hasRoomFor(recordLength)) {
+            return () -> throttle.noRoomFor(recordLength);
         }
         long bytes = entryBytes(mode, destination, count);
-        if (bytes > 0 && !tryCharge(mode, bytes)) {
-            throw heap.reject(ErrorCode.RESOURCES_EXHAUSTED, bytes);
-        }
-    }
-
-    /** Admits the duplicate id of a message, which is journaled even if the message is not. */
-    public void admitDuplicateId(SendMode mode) throws RequestRejectedException {
-        if (throttle.isDiskFull()) {
-            throw new RequestRejectedException(ErrorCode.RESOURCES_EXHAUSTED, throttle.describeFullDisk());
-        } else if (!tryCharge(mode, ObjectSizeEstimates.DUPLICATE_ID)) {
-            throw heap.reject(ErrorCode.RESOURCES_EXHAUSTED, ObjectSizeEstimates.DUPLICATE_ID);
-        }
+        return bytes == 0 || tryCharge(mode, bytes) ? null : () -> heap.reject(ErrorCode.RESOURCES_EXHAUSTED, bytes);
     }
 
     /** Until the commit a transacted message is one entry, however many subscriptions it is for. */

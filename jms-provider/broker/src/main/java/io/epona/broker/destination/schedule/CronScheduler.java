@@ -250,7 +250,7 @@ public final class CronScheduler {
             long dueMs) {
         ProducerSequence origin = new ProducerSequence(schedule.number(), dueMs);
         boolean isRecorded = targets == destination.alone()
-                ? router.publish(destination, encoded, null, origin)
+                ? router.publish(destination, encoded, origin)
                 : router.publishRouted(destination, targets, encoded, null, origin, false);
         if (!isRecorded) {
             // A topic has no subscription, or there is no journal.

@@ -93,7 +93,7 @@ public final class DestinationRetention implements HistoryArchiver {
         this.loop = loop;
         policies = new RetentionPolicyTracker(registry, numbers, history);
         counter = new RetainedSizeCounter(history, numbers, indexedJournal, policies, loop);
-        router.setAppendListener(counter::onAppended);
+        router.appender().setListener(counter::onAppended);
         seenAppended = journal.appendPosition();
     }
 

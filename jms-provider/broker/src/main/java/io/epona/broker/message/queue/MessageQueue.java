@@ -2,6 +2,7 @@ package io.epona.broker.message.queue;
 
 import io.epona.broker.message.collections.DeadlineHeap;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 
@@ -204,14 +205,37 @@ public final class MessageQueue implements DeliveryBudget.Waiter {
      */
     public void add(
             long messageNumber, long position, int length, int priority, long expirationMs, long dueMs, int traits) {
+        requireLive();
+        append(messageNumber, position, length, priority, expirationMs, dueMs, traits);
+        onAdded(1, length, position);
+    }
+
+    /** Like {@link #add}, for the entries in {@code [from, to)}. They have consecutive numbers and share a record. */
+    public void addAll(List<NewQueueEntry> entries, int from, int to, long firstNumber, long position, int traits) {
+        requireLive();
+        long length = 0;
+        for (int i = from; i < to; i++) {
+            NewQueueEntry entry = entries.get(i);
+            long messageNumber = firstNumber + i - from;
+            append(messageNumber, position, entry.length, entry.priority, entry.expirationMs, entry.dueMs, traits);
+            if (entry.group != MessageGroupKey.NONE) {
+                setLastGroup(entry.priority, entry.group);
+            }
+            length += entry.length;
+        }
+        onAdded(to - from, length, position);
+    }
+
+    private void requireLive() {
         if (isDiscarded) {
             throw new IllegalStateException("stale reference to a deleted queue: name=" + name());
         }
+    }
+
+    private void append(
+            long messageNumber, long position, int length, int priority, long expirationMs, long dueMs, int traits) {
         QueuePriorityLane lane = lane(priority);
         QueueEntryChunk chunk = lane.append(messageNumber, position, length, expirationMs, dueMs, traits);
-        addedCount++;
-        messageCount++;
-        byteCount += length;
         if ((expirationMs | dueMs) != 0) {
             delayedCount += dueMs == 0 ? 0 : 1;
             lane.scheduleDeadline(chunk, chunk.size() - 1);
@@ -219,6 +243,12 @@ public final class MessageQueue implements DeliveryBudget.Waiter {
         if (observer != null) {
             observer.onAdded(length);
         }
+    }
+
+    private void onAdded(int count, long length, long position) {
+        addedCount += count;
+        messageCount += count;
+        byteCount += length;
         if (!dispatcher.isEmpty()) {
             triggerPosition = position;
             onWork.accept(this);

@@ -1,7 +1,7 @@
 package io.epona.broker.recovery.compaction;
 
 import io.epona.broker.destination.DestinationRegistry;
-import io.epona.broker.destination.delivery.SentMessageRouter;
+import io.epona.broker.destination.delivery.MessageNumberSequence;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.recovery.BrokerRecovery;
@@ -53,7 +53,7 @@ public final class Checkpointer {
     private static final long WORTHWHILE_LENGTH = 1024 * 1024;
 
     private final Journal journal;
-    private final SentMessageRouter router;
+    private final MessageNumberSequence numbers;
     private final DestinationRegistry destinations;
     private final List<JournaledState> recorded;
     private final JournalEffectWriter effects;
@@ -75,7 +75,7 @@ public final class Checkpointer {
 
     public Checkpointer(Journal journal, BrokerState state, List<JournaledState> recorded, BrokerRecovery recovery) {
         this.journal = journal;
-        this.router = state.router();
+        this.numbers = state.numbers();
         this.destinations = state.destinations();
         this.recorded = recorded;
         logStart = state.logStart();
@@ -142,7 +142,7 @@ public final class Checkpointer {
     }
 
     private void writeNumbers() {
-        effects.numbersGiven(router.lastNumber(), router.lastCoarseNumber(), destinations.lastNumber());
+        effects.numbersGiven(numbers.last(), numbers.lastCoarse(), destinations.lastNumber());
     }
 
     private void nextQueue() {

@@ -146,7 +146,7 @@ public final class JournalCompactor {
         logStart = state.logStart();
         reserve = effects.reserve();
         pass = new FullDiskPass(journal, reserve);
-        relocator = new MessageRelocator(router, state.effects(), state.references(), state.origins(), clock);
+        relocator = new MessageRelocator(router.lookup(), state.effects(), state.references(), state.origins(), clock);
         bodies = state.bodies();
         bodyCompactor = new ExternalBodyCompactor(journal, state, retention, clock);
         seenAppended = journal.appendPosition();
@@ -383,7 +383,7 @@ public final class JournalCompactor {
             if (open != null) {
                 boolean hasRoom = hasRoomFor(stored.length());
                 if (hasRoom) {
-                    largeTransactions.relocate(open, stored, router.priorityOf(message), cursor.start());
+                    largeTransactions.relocate(open, stored, router.lookup().priorityOf(message), cursor.start());
                 }
                 return hasRoom;
             }
@@ -420,7 +420,7 @@ public final class JournalCompactor {
 
     private void drop() {
         long length = segmentEnd - journal.oldestPosition();
-        effects.numbersGiven(router.lastNumber(), router.lastCoarseNumber(), destinations.lastNumber());
+        effects.numbersGiven(router.numbers().last(), router.numbers().lastCoarse(), destinations.lastNumber());
         logStart.writeAtLeast(new JournalEffectSink(journal), effects.versions().active(), segmentEnd);
         journal.dropBefore(segmentEnd);
         recorded.forEach(part -> part.forgetBefore(segmentEnd));

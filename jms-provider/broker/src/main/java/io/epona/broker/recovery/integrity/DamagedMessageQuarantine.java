@@ -80,7 +80,7 @@ public final class DamagedMessageQuarantine {
         this.clock = clock;
         this.reports = state.corruption();
         this.ranges = new DamagedJournalRanges(journal, reports, requestCheckpoint);
-        this.relocator = new MessageRelocator(router, effects, state.references(), state.origins(), clock);
+        this.relocator = new MessageRelocator(router.lookup(), effects, state.references(), state.origins(), clock);
         indexedJournal.onDamage(reports::report);
     }
 
@@ -237,8 +237,8 @@ public final class DamagedMessageQuarantine {
     }
 
     private void store(SendDestination sendDestination, QuarantinedMessageRecord record) {
-        long number = router.takeNumber();
-        router.publish(sendDestination, record.encode(number, clock.time()), null, null);
+        long number = router.numbers().take();
+        router.publish(sendDestination, record.encode(number, clock.time()), null);
         LOGGER.error(
                 "damaged message quarantined: from={} messageId={} position={} to={}",
                 record.origin() == null ? "transaction" : record.origin().text(),

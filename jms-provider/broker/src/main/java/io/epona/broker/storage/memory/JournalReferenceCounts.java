@@ -31,6 +31,13 @@ public final class JournalReferenceCounts {
         }
     }
 
+    /** Like {@link #retain(long, int)}, for this many entries with this total share. */
+    public void retain(long position, int count, long share) {
+        if (position >= 0) {
+            references.addReferences(position, count, share);
+        }
+    }
+
     /** Removes the reference of an entry, if its message is in the journal. */
     public void release(QueueEntryChunk chunk, int index) {
         if (chunk.position(index) >= 0) {

@@ -3,9 +3,9 @@ package io.epona.broker.transaction.large;
 import io.epona.broker.destination.SendDestination;
 import io.epona.broker.destination.SendingConnectionIdentity;
 import io.epona.broker.destination.delivery.DuplicateFilter;
+import io.epona.broker.destination.delivery.MessageAppender;
 import io.epona.broker.destination.delivery.QueuedMessageReader;
 import io.epona.broker.destination.delivery.SentMessageRouter;
-import io.epona.broker.destination.policy.DestinationAuthorizer;
 import io.epona.broker.message.queue.MessageGroupKey;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueEntryAttributes;
@@ -75,7 +75,7 @@ public final class LargeTransactionCommitter {
         for (DestinationSends sends : transaction.parts()) {
             SendDestination sendDestination = routes[sends.ordinal()].sendDestination();
             if (sendDestination != null) {
-                router.onPublished(sendDestination, sends.messages().messageCount());
+                router.appender().onPublished(sendDestination, sends.messages().messageCount());
                 destinations.addInt(sendDestination.number());
             }
             for (MessageQueue queue : routes[sends.ordinal()].queues()) {
@@ -85,8 +85,8 @@ public final class LargeTransactionCommitter {
                 }
             }
         }
-        long shift = router.takeNumber();
-        router.resumeAfter(shift + transaction.lastOrdinal());
+        long shift = router.numbers().take();
+        router.numbers().resumeAfter(shift + transaction.lastOrdinal());
         new LargeTransactionRecordEncoder(effects).committed(transaction.number(), shift, pairs);
         long position = effects.lastPosition();
         LongHashSet duplicates = dropDuplicates(transaction, routes, shift);
@@ -110,8 +110,11 @@ public final class LargeTransactionCommitter {
             }
             if (route.sendDestination() != null
                     && !QueueEntryAttributes.isSpilled(iterator.chunk().traits(iterator.index()))) {
-                router.onCommitted(
-                        route.sendDestination(), number, iterator.chunk().length(iterator.index()));
+                router.appender()
+                        .onJournaled(
+                                route.sendDestination(),
+                                number,
+                                iterator.chunk().length(iterator.index()));
             }
             move(iterator, number, queues);
         }
@@ -187,7 +190,7 @@ public final class LargeTransactionCommitter {
                 if (first == null) {
                     return new Route(null, List.of());
                 }
-                sendDestination = router.route(first, null, DestinationAuthorizer.BROKER);
+                sendDestination = router.lookup().resolve(first);
             }
             // Unfiltered: selectors are evaluated per message.
             return new Route(sendDestination, List.copyOf(sendDestination.queues()));
@@ -215,7 +218,7 @@ public final class LargeTransactionCommitter {
         int index = iterator.index();
         references.release(chunk, index);
         boolean isSpilled =
-                QueueEntryAttributes.isSpilled(chunk.traits(index)) || !SentMessageRouter.hasDurableQueue(queues);
+                QueueEntryAttributes.isSpilled(chunk.traits(index)) || !MessageAppender.hasDurableQueue(queues);
         int traits = QueueEntryAttributes.of(queues.size(), isSpilled, 0);
         long group = MessageGroupKey.asSent(chunk.group(index));
         for (int i = 0; i < queues.size(); i++) {

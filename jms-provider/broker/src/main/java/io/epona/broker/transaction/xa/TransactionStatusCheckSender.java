@@ -205,7 +205,7 @@ public final class TransactionStatusCheckSender {
                 return false;
             }
             ProducerSequence origin = new ProducerSequence(branch.number(), REQUESTED);
-            router.publish(destination, message.encode(checkRequest(branch), nowMs), null, origin);
+            router.publish(destination, message.encode(checkRequest(branch), nowMs), origin);
             duplicateDetector.advance(branch.number(), REQUESTED, effects.lastPosition());
             // The record of the request may expire: a duplicate request is harmless.
             duplicateDetector.abandon(branch.number());

@@ -7,7 +7,6 @@ import io.epona.broker.destination.delivery.RedeliveryHandler;
 import io.epona.broker.destination.delivery.SentMessageRouter;
 import io.epona.broker.destination.delivery.XaLockedMessages;
 import io.epona.broker.destination.flow.ProducerThrottle;
-import io.epona.broker.destination.policy.DestinationAuthorizer;
 import io.epona.broker.destination.policy.ShardMembership;
 import io.epona.broker.effects.BranchOutcome;
 import io.epona.broker.message.queue.MessageQueue;
@@ -206,7 +205,7 @@ public final class XaBranchCompleter {
         } else if (throttle.isDiskFull() && branch.work().sentCount() > 0 || !hasRoom(branch)) {
             return reject(branch, XAException.XA_RBOTHER, throttle.describeFullDisk());
         }
-        branch.prepare(router.takeNumber(), store.nowMs(), shards);
+        branch.prepare(router.numbers().take(), store.nowMs(), shards);
         try (RecordGroup group = effects.openGroup()) {
             branches.windows().spend(branch);
             store.recordPrepared(branch, effects);
@@ -299,7 +298,7 @@ public final class XaBranchCompleter {
         List<Runnable> larges = branch.work().spilledSends().stream()
                 .map(spilled -> largeCommitter.prepare(spilled.transaction(), spilled.sender()))
                 .toList();
-        long firstNumber = router.lastNumber() + 1;
+        long firstNumber = router.numbers().last() + 1;
         try (RecordGroup group = effects.openGroup()) {
             branch.work().publish(router, targets);
             larges.forEach(Runnable::run);
@@ -309,7 +308,7 @@ public final class XaBranchCompleter {
             complete(branch, outcome);
             group.end();
         }
-        router.withholdUnjournaled(firstNumber, targets);
+        router.appender().withholdUnjournaled(firstNumber, targets);
     }
 
     private void remove(MessageQueue queue, XaLockedMessages messages) {
@@ -323,7 +322,7 @@ public final class XaBranchCompleter {
         SendDestination destination = send.sendDestination();
         try {
             return destination == null || destination.isDeleted()
-                    ? router.route(message, null, DestinationAuthorizer.BROKER)
+                    ? router.lookup().resolve(message)
                     : destination;
         } catch (RequestRejectedException e) {
             router.logRejection("prepared transaction", e);

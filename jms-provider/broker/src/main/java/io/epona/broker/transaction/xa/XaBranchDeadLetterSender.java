@@ -104,6 +104,6 @@ public final class XaBranchDeadLetterSender {
                 "JMS_Epona_OriginalDestination",
                 (encoded.isForQueue() ? "queue://" : "topic://") + encoded.text(MessagePart.DESTINATION));
         StoredMessage copy = copier.toQueue(message, destination.nameText(), properties, encoded.dueMs());
-        router.publish(destination, copy, null, null);
+        router.publish(destination, copy, null);
     }
 }

@@ -1,6 +1,6 @@
 package io.epona.broker.transaction.xa;
 
-import io.epona.broker.destination.delivery.SentMessageRouter;
+import io.epona.broker.destination.delivery.DestinationLookup;
 import io.epona.broker.effects.BranchOutcome;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.runtime.CoreSettings;
@@ -132,12 +132,12 @@ public final class XaBranchStore implements JournaledState {
     }
 
     /** How many messages prepared branches will add to a queue when they commit. */
-    public long countPreparedFor(MessageQueue queue, SentMessageRouter router) {
+    public long countPreparedFor(MessageQueue queue, DestinationLookup lookup) {
         long[] count = {0};
         for (XaBranch branch : recorded) {
             branch.work()
                     .forEachSent((message, send) ->
-                            count[0] += router.queuesOf(message).contains(queue) ? 1 : 0);
+                            count[0] += lookup.queuesOf(message).contains(queue) ? 1 : 0);
             for (XaBranchWork.SpilledSends spilled : branch.work().spilledSends()) {
                 for (LargeTransaction.DestinationSends sends :
                         spilled.transaction().parts()) {

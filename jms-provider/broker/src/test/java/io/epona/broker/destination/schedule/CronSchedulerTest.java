@@ -146,7 +146,7 @@ class CronSchedulerTest {
 
     private void add(String name, String cron) {
         CronExpression line = CronExpression.parse(cron, ZoneId.of("Europe/Berlin"));
-        scheduler.add(new CronSchedule(state.router().takeNumber(), name, line, true, "jobs", Map.of("a", "b"), "go"));
+        scheduler.add(new CronSchedule(state.numbers().take(), name, line, true, "jobs", Map.of("a", "b"), "go"));
     }
 
     /** The due times of the messages in the queue, taken from their ids. */
@@ -251,7 +251,7 @@ class CronSchedulerTest {
     @Test
     void shouldPutItsMessagesIntoTheGroupThatItsPropertiesName() {
         CronExpression line = CronExpression.parse("0 * * * *", ZoneId.of("UTC"));
-        long number = state.router().takeNumber();
+        long number = state.numbers().take();
         scheduler.add(new CronSchedule(number, "hourly", line, true, "jobs", Map.of("JMSXGroupID", "g"), "go"));
 
         pass(Duration.ofHours(1));

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.destination.SendDestination;
+import io.epona.broker.destination.delivery.SentMessage;
 import io.epona.broker.destination.policy.DestinationAuthorizer;
 import io.epona.broker.destination.policy.DestinationPolicyResolver;
 import io.epona.broker.message.collections.DeadlineHeap;
@@ -31,6 +32,7 @@ import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Timer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -101,7 +103,7 @@ class RetainedSizeCounterTest {
         indexedJournal = new IndexedJournal(journal, List::of, loop);
         policies = new RetentionPolicyTracker(state.destinations(), state.numbers(), state.history());
         counter = new RetainedSizeCounter(state.history(), state.numbers(), indexedJournal, policies, loop);
-        state.router().setAppendListener(counter::onAppended);
+        state.router().appender().setListener(counter::onAppended);
         retain("orders");
         settle();
     }
@@ -171,7 +173,8 @@ class RetainedSizeCounterTest {
     private long send(String queue, int count) throws Exception {
         SendDestination destination = state.destinations().target(queue, true, DestinationAuthorizer.BROKER);
         StoredMessage message = encoder.encode(new MessageContent(true, queue, "ID:1", Map.of(), ""), NOW_MS);
-        state.router().publishAll(destination, Collections.nCopies(count, message), 0, count, null, null);
+        SentMessage parsed = state.router().parser().parse(message, new SentMessage());
+        state.router().publishSent(destination, Collections.nCopies(count, parsed), null, null, false);
         return (long) count * message.length();
     }
 
