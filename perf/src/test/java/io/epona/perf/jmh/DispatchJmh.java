@@ -64,8 +64,8 @@ public class DispatchJmh {
                 }
 
                 @Override
-                public void deliver(long deliveryId, QueueEntryChunk chunk, int index) {
-                    handedOut++;
+                public void deliver(long firstId, QueueEntryChunk chunk, int from, int count) {
+                    handedOut += count;
                 }
             });
             takers.add(taker);

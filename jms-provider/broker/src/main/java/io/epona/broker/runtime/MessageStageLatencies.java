@@ -84,17 +84,17 @@ public final class MessageStageLatencies {
     }
 
     /**
-     * Adds a first delivery to the batch that {@link #endDelivered} records.
+     * Adds a run of first deliveries to the batch that {@link #endDelivered} records.
      *
-     * @param number the message number, which encodes the arrival time
+     * @param number the first message number, which encodes the arrival time
      */
-    public void onDelivered(long nowMs, long number) {
+    public void onDelivered(long nowMs, long number, int count) {
         long newWaitedMs = nowMs - MessageNumbers.timeMs(number);
         if (newWaitedMs != waitedMs) {
             endDelivered();
             waitedMs = newWaitedMs;
         }
-        deliveredCount++;
+        deliveredCount += count;
     }
 
     /** Records the delivered batch. */

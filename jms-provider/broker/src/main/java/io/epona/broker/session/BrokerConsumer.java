@@ -475,23 +475,29 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
     }
 
     @Override
-    public void deliver(long deliveryId, QueueEntryChunk chunk, int index) {
+    public void deliver(long firstId, QueueEntryChunk chunk, int from, int count) {
         if (sampledId == 0) {
-            sampledId = deliveryId;
+            sampledId = firstId;
             sampledNs = connection.totals().nanoTime();
         }
         if (traceEvent == null) {
             traceEvent = new DeliveryTrace.DeliveryTraceDetail(
                     queue().fullName(), DeliveryTrace.DELIVERED, describeClient());
         }
-        traceSlot = deliveries.statistics().trace().onDelivered(chunk.number(index), traceEvent, traceSlot);
-        boolean isAgain = subscription != null && subscription.isHistorical(chunk.number(index));
-        QueuedMessageReader message =
-                isAgain ? deliveries.readHistoryForDelivery(chunk, index) : deliveries.readForDelivery(chunk, index);
-        if (!connection.supportsCompression()) {
-            consumer.chargeBytes(message.decompress());
+        traceSlot = deliveries.statistics().trace().onDelivered(chunk.number(from), count, traceEvent, traceSlot);
+        deliveries.onDelivered(chunk, from, count, isHistory(chunk, from));
+        ClientSocket socket = connection.clientSocket();
+        for (int i = 0; i < count; i++) {
+            QueuedMessageReader message = deliveries.readForDelivery(chunk, from + i, isHistory(chunk, from + i));
+            if (!connection.supportsCompression()) {
+                consumer.chargeBytes(message.decompress());
+            }
+            frames.delivery(socket, number, firstId + i, chunk, from + i, message, batchKey);
         }
-        frames.delivery(connection.clientSocket(), number, deliveryId, chunk, index, message, batchKey);
+    }
+
+    private boolean isHistory(QueueEntryChunk chunk, int index) {
+        return subscription != null && subscription.isHistorical(chunk.number(index));
     }
 
     /** Describes the client with the keys of {@link ConsumerReport}, omitting empty values. */

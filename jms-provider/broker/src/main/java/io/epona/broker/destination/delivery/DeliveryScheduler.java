@@ -93,7 +93,7 @@ public final class DeliveryScheduler {
         this.statistics = statistics;
         this.message = message;
         this.origins = origins;
-        this.turn = new QueueDispatchTurn(message::read, origins::originOf);
+        this.turn = new QueueDispatchTurn(message, origins::originOf);
         this.stages = new MessageStageLatencies(journal);
     }
 
@@ -266,26 +266,30 @@ public final class DeliveryScheduler {
         return message.stored(chunk, index);
     }
 
-    /** Counts a delivery and reads its message. The result is valid until the next message is read. */
-    public QueuedMessageReader readForDelivery(QueueEntryChunk chunk, int index) {
-        deliveredCount++;
-        if (chunk.deliveryCount(index) > 0) {
-            statistics.onRedelivered(MessageQueue.of(chunk));
-        } else {
-            stages.onDelivered(dispatchMs, chunk.number(index));
+    /**
+     * Counts a run of deliveries.
+     *
+     * @param isHistory whether the messages are from history, so that their age is no latency
+     */
+    public void onDelivered(QueueEntryChunk chunk, int from, int count, boolean isHistory) {
+        deliveredCount += count;
+        if (chunk.deliveryCount(from) > 0) {
+            statistics.onRedelivered(MessageQueue.of(chunk), count);
+        } else if (!isHistory) {
+            stages.onDelivered(dispatchMs, chunk.number(from), count);
         }
-        message.readAgain(chunk, index);
-        return message;
     }
 
-    /** Like {@link #readForDelivery}, for a message from history, which is marked as such. */
-    public QueuedMessageReader readHistoryForDelivery(QueueEntryChunk chunk, int index) {
-        deliveredCount++;
-        if (chunk.deliveryCount(index) > 0) {
-            statistics.onRedelivered(MessageQueue.of(chunk));
-        }
+    /**
+     * Reads a message of the run that is being delivered. The result is valid until the next message is read.
+     *
+     * @param isHistory whether the message is from history, and must be marked as such
+     */
+    public QueuedMessageReader readForDelivery(QueueEntryChunk chunk, int index, boolean isHistory) {
         message.readAgain(chunk, index);
-        message.pointAt(copier.replayToOriginal(message.current(), 0));
+        if (isHistory) {
+            message.pointAt(copier.replayToOriginal(message.current(), 0));
+        }
         return message;
     }
 

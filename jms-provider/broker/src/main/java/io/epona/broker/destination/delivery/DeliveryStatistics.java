@@ -50,9 +50,9 @@ public final class DeliveryStatistics {
         return byQueue.computeIfAbsent(queue, key -> new DequeueCounters());
     }
 
-    void onRedelivered(MessageQueue queue) {
-        at(queue).onRedelivered();
-        all.onRedelivered();
+    void onRedelivered(MessageQueue queue, int count) {
+        at(queue).onRedelivered(count);
+        all.onRedelivered(count);
     }
 
     void onDeadLettered(MessageQueue queue, DeadLetterMover.DeadLetterCause cause) {

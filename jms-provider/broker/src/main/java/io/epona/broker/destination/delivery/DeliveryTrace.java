@@ -126,15 +126,25 @@ public final class DeliveryTrace {
     }
 
     /**
-     * Records a delivery from the queue passed to {@link #begin}.
+     * Records the delivery of messages with consecutive numbers from the queue passed to {@link #begin}.
      *
      * @param slot the result of the last call for this event, initially {@link #NOWHERE}. It avoids a cache miss on
      *     the event object
      */
-    public int onDelivered(long number, DeliveryTraceDetail deliveryTraceDetail, int slot) {
-        if (!isTraced(number)) {
-            return slot;
+    public int onDelivered(long firstNumber, int messageCount, DeliveryTraceDetail deliveryTraceDetail, int slot) {
+        if (trace == Trace.ON) {
+            return addOrExtend(firstNumber, messageCount, deliveryTraceDetail, slot);
         }
+        int lastSlot = slot;
+        for (long number = firstNumber; number < firstNumber + messageCount; number++) {
+            if (isTraced(number)) {
+                lastSlot = addOrExtend(number, 1, deliveryTraceDetail, lastSlot);
+            }
+        }
+        return lastSlot;
+    }
+
+    private int addOrExtend(long number, int messageCount, DeliveryTraceDetail deliveryTraceDetail, int slot) {
         int last = oldest + count - 1 & events.length - 1;
         boolean isNext = count > 0
                 && events[last] == slot
@@ -143,10 +153,10 @@ public final class DeliveryTrace {
                 && positions[last] == position
                 && timesMs[last] == nowMs;
         if (isNext) {
-            counts[last]++;
+            counts[last] += messageCount;
             return slot;
         }
-        return add(number, deliveryTraceDetail, slot);
+        return add(number, messageCount, deliveryTraceDetail, slot);
     }
 
     private boolean isTraced(long number) {
@@ -168,12 +178,12 @@ public final class DeliveryTrace {
         begin(queue, clock.time());
         position = logEnd;
         if (isTraced(number)) {
-            add(number, new DeliveryTraceDetail(queue.fullName(), reason, ""), NOWHERE);
+            add(number, 1, new DeliveryTraceDetail(queue.fullName(), reason, ""), NOWHERE);
         }
     }
 
     /** @return the event's slot */
-    private int add(long number, DeliveryTraceDetail deliveryTraceDetail, int formerSlot) {
+    private int add(long number, int messageCount, DeliveryTraceDetail deliveryTraceDetail, int formerSlot) {
         boolean isKnown = formerSlot != NOWHERE && known[formerSlot] == deliveryTraceDetail;
         int slot = isKnown ? formerSlot : register(deliveryTraceDetail);
         uses[slot]++;
@@ -187,7 +197,7 @@ public final class DeliveryTrace {
         }
         int next = oldest + count & events.length - 1;
         numbers[next] = number;
-        counts[next] = 1;
+        counts[next] = messageCount;
         timesMs[next] = nowMs;
         positions[next] = position;
         events[next] = slot;

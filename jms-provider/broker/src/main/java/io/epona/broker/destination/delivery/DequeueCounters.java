@@ -9,8 +9,8 @@ public final class DequeueCounters {
     private long taken;
     private long acknowledged;
 
-    void onRedelivered() {
-        redelivered++;
+    void onRedelivered(int count) {
+        redelivered += count;
     }
 
     /** Counts a dead-lettered message, even if it was dropped for lack of a dead-letter queue. */

@@ -4,6 +4,7 @@ import io.epona.broker.message.ExternalBody;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.message.queue.QueueName;
+import io.epona.broker.message.queue.RunVerifier;
 import io.epona.broker.storage.body.ExternalBodyStore;
 import io.epona.broker.storage.body.StoredBody;
 import io.epona.broker.storage.effect.GeneratedMessageEncoder;
@@ -27,13 +28,13 @@ import org.agrona.DirectBuffer;
  * Reads and verifies queued messages from the journal or memory. The reader points at one message at a time, until the
  * journal is next used. Corruption is reported for quarantine and never thrown.
  */
-public final class QueuedMessageReader {
+public final class QueuedMessageReader implements RunVerifier {
     /** The most that a record adds to its message: 14 bytes for each of 65,534 queues, and the fixed fields. */
     public static final int MAX_RECORD_OVERHEAD = 1024 * 1024;
     /** A generous estimate of what precedes the message in a record for a few queues. */
     private static final int USUAL_RECORD_OVERHEAD = 256;
 
-    /** Matches no entry, so that {@link #readAgain} does not take a copy for the stored message. */
+    /** Matches no entry, so that {@link #readAgain} does not look into a record that could not be read. */
     private static final long NO_POSITION = Long.MIN_VALUE;
 
     private final Journal journal;
@@ -44,12 +45,13 @@ public final class QueuedMessageReader {
     private final JournalMessageRecord stored = new JournalMessageRecord();
     private final NioBuffer content = new NioBuffer();
     private long position;
-    private long number;
     private DirectBuffer buffer;
     private int offset;
     private int length;
     private int checksum;
     private boolean isPersistent;
+    /** Whether the first message of the current run admits no others. */
+    private boolean isRunClosed;
 
     public QueuedMessageReader(
             Journal journal,
@@ -72,6 +74,7 @@ public final class QueuedMessageReader {
             return true;
         }
         corruption.report(chunk, index);
+        position = NO_POSITION;
         pointAt(placeholder(MessageQueue.of(chunk).fullName()));
         return false;
     }
@@ -81,17 +84,51 @@ public final class QueuedMessageReader {
         return body == null || bodies.isDeliverable(body);
     }
 
-    /** Points at a message that was just verified. The journal must not have been used since. */
+    @Override
+    public boolean verifyFirst(QueueEntryChunk chunk, int index) {
+        boolean isIntact = read(chunk, index);
+        isRunClosed = needsOwnRun();
+        return isIntact;
+    }
+
+    @Override
+    public boolean verifyNext(QueueEntryChunk chunk, int index) {
+        return !isRunClosed
+                && seek(chunk, index)
+                && !needsOwnRun()
+                && MessageChecksum.matches(checksum, buffer, offset, length);
+    }
+
+    /**
+     * Reading an external body uses the journal, which invalidates the record. A compressed message may be decompressed for
+     * its client, and then takes more credit than its entry says.
+     */
+    private boolean needsOwnRun() {
+        return ExternalBody.isIn(buffer, offset, length) || MessageCompression.isCompressed(buffer, offset, length);
+    }
+
+    /** Points at a message of the run that was just verified. Only this reader may have used the journal since. */
     void readAgain(QueueEntryChunk chunk, int index) {
-        if (position != chunk.position(index) || number != chunk.number(index)) {
+        if (!seek(chunk, index)) {
             read(chunk, index);
         }
+    }
+
+    /** Points at a message without using the journal. Returns false unless it is in memory or in the current record. */
+    private boolean seek(QueueEntryChunk chunk, int index) {
+        if (chunk.position(index) < 0) {
+            return find(chunk, index);
+        } else if (chunk.position(index) != position || !stored.seek(chunk.number(index))) {
+            return false;
+        }
+        pointAt(stored.stored());
+        return true;
     }
 
     /** Returns false if the record is corrupt, unless it is a batch in which this message is unharmed. */
     private boolean find(QueueEntryChunk chunk, int index) {
         position = chunk.position(index);
-        number = chunk.number(index);
+        long number = chunk.number(index);
         if (position < 0) {
             isPersistent = false;
             pointAt(memory.message(~position, content));
@@ -101,7 +138,7 @@ public final class QueuedMessageReader {
             journal.read(position, record);
         } catch (JournalFailedException e) {
             if (e.isDamage()) {
-                return findInDamagedBatch();
+                return findInDamagedBatch(number);
             }
             throw e;
         }
@@ -114,7 +151,7 @@ public final class QueuedMessageReader {
         return true;
     }
 
-    private boolean findInDamagedBatch() {
+    private boolean findInDamagedBatch(long number) {
         if (!stored.readDamaged(journal, position) || !stored.seek(number)) {
             return false;
         }
@@ -169,7 +206,7 @@ public final class QueuedMessageReader {
         }
         int messageLength = chunk.length(index);
         if (stored.readDamaged(journal, position)) {
-            boolean isLocated = stored.seekUnverified(number) && stored.length() == messageLength;
+            boolean isLocated = stored.seekUnverified(chunk.number(index)) && stored.length() == messageLength;
             return isLocated ? stored.stored().bytes() : null;
         }
         // The message is the last part of the record body, after its length field.
@@ -193,7 +230,7 @@ public final class QueuedMessageReader {
         if (find(chunk, index) && current().isIntact()) {
             body = externalBody() == null ? null : bodies.find(externalBody().id());
         } else {
-            body = bodies.findByMessage(number);
+            body = bodies.findByMessage(chunk.number(index));
         }
         return body == null ? null : new ExternalBody(body.id(), body.length(), MessageChecksum.NONE, true);
     }
@@ -234,7 +271,6 @@ public final class QueuedMessageReader {
         NioBuffer copy = new NioBuffer();
         copy.wrap(MessageCompression.decompress(buffer, offset, length));
         pointAt(new StoredMessage(copy, 0, copy.capacity()));
-        position = NO_POSITION;
         return length - storedLength;
     }
 

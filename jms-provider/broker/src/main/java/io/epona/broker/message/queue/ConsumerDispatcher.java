@@ -1,5 +1,6 @@
 package io.epona.broker.message.queue;
 
+import io.epona.protocol.MessageBatch;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -8,10 +9,16 @@ import java.util.List;
 /**
  * The consumers of one queue that can accept a message, in round-robin order, and the dispatch of messages to them.
  * Applies consumer priorities, exclusive consumers, selectors and message groups.
+ *
+ * <p>Messages are delivered in {@linkplain ConsumerDeliverySender#deliver runs}. The choice of the consumer, its credit and the
+ * state of its socket are considered once per run.
  */
 final class ConsumerDispatcher {
     /** Delay for a corrupt message. It is quarantined long before this elapses, unless the disk is full. */
     private static final long DAMAGED_DELAY_MS = 1_000;
+
+    /** A run of several messages has at most this many bytes, so it has no large one and hardly overfills a socket. */
+    private static final int MAX_RUN_BYTES = MessageBatch.MAX_LENGTH;
 
     private final QueuePriorityLane[] lanes;
     private final Runnable onWork;
@@ -19,6 +26,8 @@ final class ConsumerDispatcher {
     private QueueConsumer onlyConsumer;
     /** Null until two consumers wait: there may be very many queues, and most have one consumer. */
     private ArrayDeque<QueueConsumer> waiting;
+    /** Null while {@link #waiting} is. */
+    private RoundRobinQuantum quantum;
 
     private final List<QueueConsumer> selectiveConsumers = new ArrayList<>(0);
 
@@ -71,6 +80,7 @@ final class ConsumerDispatcher {
             return;
         } else if (waiting == null) {
             waiting = new ArrayDeque<>();
+            quantum = new RoundRobinQuantum();
             waiting.add(onlyConsumer);
             onlyConsumer = null;
         }
@@ -104,6 +114,9 @@ final class ConsumerDispatcher {
         attached.remove(consumer);
         exclusiveConsumer = exclusiveConsumer == consumer ? null : exclusiveConsumer;
         selectiveConsumers.remove(consumer);
+        if (quantum != null) {
+            quantum.end(consumer);
+        }
         if (consumer.isInLine()) {
             consumer.setInLine(false);
             if (waiting == null) {
@@ -200,6 +213,9 @@ final class ConsumerDispatcher {
     /** Called when a message is no longer in flight. */
     void onReleased() {
         lockedCount--;
+        if (quantum != null) {
+            quantum.onSettled();
+        }
         if (isExclusive) {
             chooseExclusiveConsumer();
         }
@@ -309,7 +325,7 @@ final class ConsumerDispatcher {
         }
     }
 
-    /** Delivers the consumer's next eligible message, and returns whether there was one. */
+    /** Delivers a run that begins with the consumer's next eligible message, and returns whether there was one. */
     private boolean dispatch(QueueDispatchTurn turn, QueueConsumer consumer) {
         if (consumer.isSelective() && turn.budget().isSpent()) {
             turn.noteUnfinished();
@@ -374,21 +390,62 @@ final class ConsumerDispatcher {
             return true;
         } else if (!consumer.admits(chunk, index)) {
             return true;
-        }
-        turn.use();
-        if (turn.isDamaged(chunk, index)) {
+        } else if (!turn.verifier().verifyFirst(chunk, index)) {
+            turn.use(1);
             MessageQueue.of(chunk).delay(chunk, index, turn.nowMs() + DAMAGED_DELAY_MS);
             return true;
         }
-        if (groups != null) {
-            groups.assign(consumer, chunk, index);
-        }
-        consumer.queue().lock(chunk, index);
-        if (hasSeveralWaiting() && (groups == null || consumer == first())) {
+        // The owner of a group may receive its messages out of turn.
+        boolean isInTurn = hasSeveralWaiting() && consumer == first();
+        int share = isInTurn
+                ? quantum.left(consumer, attached.size(), readyCount(consumer.queue()), turn.nowMs())
+                : Integer.MAX_VALUE;
+        int count = lockRun(turn, consumer, chunk, index, Math.min(share, Math.min(turn.left(), consumer.room())));
+        turn.use(count);
+        if (count == share) {
+            quantum.end(consumer);
             enqueue(pollFirst());
+        } else if (isInTurn) {
+            quantum.use(consumer, count);
         }
-        consumer.deliver(chunk, index, turn.nowMs());
+        consumer.deliver(chunk, index, count, turn.nowMs());
         return true;
+    }
+
+    private long readyCount(MessageQueue queue) {
+        return queue.messageCount() - lockedCount - queue.delayedCount();
+    }
+
+    /** Locks a verified entry, and those after it that the consumer would receive next anyway. Returns their number. */
+    private int lockRun(QueueDispatchTurn turn, QueueConsumer consumer, QueueEntryChunk chunk, int from, int limit) {
+        int next = from;
+        long bytes = 0;
+        do {
+            if (groups != null) {
+                groups.assign(consumer, chunk, next);
+            }
+            consumer.queue().lock(chunk, next);
+            bytes += chunk.length(next++);
+        } while (next - from < limit
+                && bytes < consumer.creditBytes()
+                && chunk.continuesRun(next)
+                && bytes + chunk.length(next) <= MAX_RUN_BYTES
+                && isNextFor(turn, consumer, chunk, next)
+                && turn.verifier().verifyNext(chunk, next));
+        return next - from;
+    }
+
+    /** Whether an entry is the next message of a consumer that has just received one of the same lane. */
+    private boolean isNextFor(QueueDispatchTurn turn, QueueConsumer consumer, QueueEntryChunk chunk, int index) {
+        // A selector's cursor finds one message at a time. Once the lanes are exhausted, only skipped messages are left.
+        if (consumer.isSelective()
+                || turn.isExhausted()
+                || chunk.isExpired(index, turn.nowMs())
+                || !chunk.lane().isNext(chunk, index, turn.visibility())) {
+            return false;
+        }
+        // A message that was skipped, and is now offered to the consumer, comes first.
+        return groups == null || consumer.firstOffer() == 0 && groups.pickConsumer(chunk, index, first()) == consumer;
     }
 
     /**

@@ -64,7 +64,14 @@ public final class DeliveryBudget {
         return heldCount < GUARANTEED_COUNT || admits(heldCount * IN_FLIGHT_BYTES, limit - usedBytes(), queue);
     }
 
-    /** Likewise for a cursor that has skipped this many messages. */
+    /** How many messages in a row {@link #admitsDelivery} would admit. */
+    long deliveryRoom(long heldCount) {
+        // Each one adds to what the consumer holds, and takes from the room.
+        long slack = Math.max(0, limit - usedBytes()) * ROOM_FACTOR - heldCount * IN_FLIGHT_BYTES;
+        return Math.max(GUARANTEED_COUNT - heldCount, -Math.floorDiv(-slack, IN_FLIGHT_BYTES * (ROOM_FACTOR + 1L)));
+    }
+
+    /** Like {@link #admitsDelivery}, for a cursor that has skipped this many messages. */
     boolean admitsSkip(long skippedCount, long skippedBytes, Waiter queue) {
         long room = Math.min(limit / SKIPPING_PARTS - groupBytes, limit - usedBytes());
         return skippedCount < GUARANTEED_COUNT || admits(skippedBytes, room, queue);

@@ -136,7 +136,8 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
             return next;
         }
         QueueConsumer owner = owners.get(owner(row));
-        boolean isReady = owner != null && !owner.isSelective() && owner.canAccept() && !dispatcher.isStandby(owner);
+        boolean isReady = owner == next
+                || owner != null && !owner.isSelective() && owner.canAccept() && !dispatcher.isStandby(owner);
         if (table.get(row, COUNTS) == 0) {
             boolean isStill = isReady && Math.abs(assignedEpoch(row)) == epoch && owner.priority() >= next.priority();
             return isStill ? owner : next;

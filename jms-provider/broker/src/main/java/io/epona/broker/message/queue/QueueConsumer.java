@@ -188,6 +188,17 @@ public final class QueueConsumer {
                 && queue.memory.deliveryBudget().admitsDelivery(inFlight.count(), queue);
     }
 
+    /** How many messages in a row the consumer {@linkplain #canAccept can accept}, if they are short enough. */
+    int room() {
+        long room = Math.min(creditMessages, inFlightLimit - inFlight.count());
+        return (int) Math.min(room, queue.memory.deliveryBudget().deliveryRoom(inFlight.count()));
+    }
+
+    /** The last message that the consumer accepts may overdraw this. */
+    long creditBytes() {
+        return creditBytes;
+    }
+
     boolean isTooLong(QueueEntryChunk chunk, int index) {
         int length = chunk.length(index);
         return length > Protocol.MAX_MESSAGE_LENGTH && length > sender.maxLength();
@@ -220,15 +231,19 @@ public final class QueueConsumer {
         this.isInLine = isInLine;
     }
 
-    void deliver(QueueEntryChunk chunk, int index, long nowMs) {
+    /** Delivers a run of locked entries: see {@link ConsumerDeliverySender#deliver}. */
+    void deliver(QueueEntryChunk chunk, int from, int count, long nowMs) {
         if (inFlight.count() == 0) {
             busySinceMs = nowMs;
         }
-        long deliveryId = nextDeliveryId++;
-        creditMessages--;
-        creditBytes -= chunk.length(index);
-        inFlight.add(deliveryId, chunk, index);
-        sender.deliver(deliveryId, chunk, index);
+        long firstId = nextDeliveryId;
+        nextDeliveryId += count;
+        creditMessages -= count;
+        for (int i = 0; i < count; i++) {
+            creditBytes -= chunk.length(from + i);
+            inFlight.add(firstId + i, chunk, from + i);
+        }
+        sender.deliver(firstId, chunk, from, count);
     }
 
     /**

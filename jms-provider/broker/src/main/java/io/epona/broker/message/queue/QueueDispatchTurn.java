@@ -7,8 +7,20 @@ import java.util.function.LongUnaryOperator;
  * all queues.
  */
 public final class QueueDispatchTurn {
+    private static final RunVerifier TRUSTING = new RunVerifier() {
+        @Override
+        public boolean verifyFirst(QueueEntryChunk chunk, int index) {
+            return true;
+        }
+
+        @Override
+        public boolean verifyNext(QueueEntryChunk chunk, int index) {
+            return true;
+        }
+    };
+
     private final QueueScanBudget budget = new QueueScanBudget();
-    private final QueueEntryFilter isIntact;
+    private final RunVerifier verifier;
     private final DurabilityVisibilityGate visibility;
     private long nowMs;
     private int limit;
@@ -19,16 +31,13 @@ public final class QueueDispatchTurn {
 
     /** Creates a turn that does not verify messages. */
     public QueueDispatchTurn() {
-        this((chunk, index) -> true, LongUnaryOperator.identity());
+        this(TRUSTING, LongUnaryOperator.identity());
     }
 
-    /**
-     * @param isIntact verifies each message just before delivery, and reports corrupt ones for quarantine
-     * @param originOf maps the position of a relocated record to that of its original
-     */
-    public QueueDispatchTurn(QueueEntryFilter isIntact, LongUnaryOperator originOf) {
+    /** @param originOf maps the position of a relocated record to that of its original */
+    public QueueDispatchTurn(RunVerifier verifier, LongUnaryOperator originOf) {
         this.visibility = new DurabilityVisibilityGate(originOf);
-        this.isIntact = isIntact;
+        this.verifier = verifier;
     }
 
     /**
@@ -87,9 +96,14 @@ public final class QueueDispatchTurn {
         return limit <= 0;
     }
 
-    /** Counts one message against the limit. */
-    void use() {
-        limit--;
+    /** How many more messages the turn may deliver. */
+    int left() {
+        return limit;
+    }
+
+    /** Counts messages against the limit. */
+    void use(int count) {
+        limit -= count;
     }
 
     /** Expires the message if its time has passed, and returns whether it did. */
@@ -98,13 +112,12 @@ public final class QueueDispatchTurn {
             return false;
         }
         onExpired.onEntry(chunk, index);
-        use();
+        use(1);
         return true;
     }
 
-    /** Verifies a message just before delivery, and reports a corrupt one for quarantine. */
-    boolean isDamaged(QueueEntryChunk chunk, int index) {
-        return !isIntact.matches(chunk, index);
+    RunVerifier verifier() {
+        return verifier;
     }
 
     /** Records that a message is not durable yet. */

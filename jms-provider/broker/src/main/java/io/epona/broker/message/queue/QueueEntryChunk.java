@@ -489,6 +489,14 @@ public final class QueueEntryChunk extends DeadlineHeap.Node {
         return load().position(index);
     }
 
+    /** Whether an entry exists, and may be in one {@linkplain ConsumerDeliverySender#deliver run} with the previous one. */
+    boolean continuesRun(int index) {
+        return index < size
+                && number(index) == number(index - 1) + 1
+                && (position(index) < 0 ? position(index - 1) < 0 : position(index) == position(index - 1))
+                && deliveryCount(index) == deliveryCount(index - 1);
+    }
+
     /** Length of the encoded message. */
     public int length(int index) {
         return load().length(index);

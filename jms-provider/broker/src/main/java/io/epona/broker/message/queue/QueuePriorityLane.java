@@ -212,6 +212,14 @@ final class QueuePriorityLane {
         return isAtReady && !isHidden;
     }
 
+    /** Whether this entry is the next to deliver. */
+    boolean isNext(QueueEntryChunk chunk, int index, DurabilityVisibilityGate visibility) {
+        return chunk.state(index) == QueueEntryState.READY
+                && findReady(visibility)
+                && foundChunk == chunk
+                && foundIndex == index;
+    }
+
     /**
      * Finds the first ready message among these numbers, and removes the numbers before it. {@link #foundChunk()} and
      * {@link #foundIndex()} then identify it.

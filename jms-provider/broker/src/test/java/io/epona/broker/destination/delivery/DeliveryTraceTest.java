@@ -61,7 +61,7 @@ class DeliveryTraceTest implements DurabilityListener {
         DeliveryTrace history = history(Trace.ON);
         history.begin(orders, 1);
         for (int number = 1; number <= MANY; number++) {
-            history.onDelivered(number, consumer("c" + number), DeliveryTrace.NOWHERE);
+            history.onDelivered(number, 1, consumer("c" + number), DeliveryTrace.NOWHERE);
         }
         history.onLeft(orders, MANY, "expired");
 
@@ -76,9 +76,9 @@ class DeliveryTraceTest implements DurabilityListener {
         int slot = DeliveryTrace.NOWHERE;
         for (int number = 1; number <= MANY; number++) {
             history.begin(orders, 1 + number / 1_000);
-            slot = history.onDelivered(number, first, slot);
+            slot = history.onDelivered(number, 1, first, slot);
         }
-        history.onDelivered(MANY / 2, consumer("second"), DeliveryTrace.NOWHERE);
+        history.onDelivered(MANY / 2, 1, consumer("second"), DeliveryTrace.NOWHERE);
 
         assertEquals(List.of("delivered first"), details(history, 1));
         assertEquals(List.of("delivered first", "delivered second"), details(history, MANY / 2));
@@ -95,12 +95,28 @@ class DeliveryTraceTest implements DurabilityListener {
         Arrays.fill(slots, DeliveryTrace.NOWHERE);
         for (int number = 1; number <= MANY; number++) {
             int consumer = number * 7 % 1_000;
-            slots[consumer] = history.onDelivered(number, consumers.get(consumer), slots[consumer]);
+            slots[consumer] = history.onDelivered(number, 1, consumers.get(consumer), slots[consumer]);
         }
 
         assertEquals(List.of("delivered c" + MANY * 7 % 1_000), details(history, MANY));
         assertEquals(List.of("delivered c" + (MANY - 1) * 7 % 1_000), details(history, MANY - 1));
         assertEquals(List.of(), details(history, 1));
+    }
+
+    @Test
+    void shouldTraceEachMessageOfARunOrItsSamples() {
+        for (Trace trace : List.of(Trace.ON, Trace.SAMPLED)) {
+            DeliveryTrace history = history(trace);
+            history.begin(orders, 1);
+            history.onDelivered(50, 151, consumer(""), DeliveryTrace.NOWHERE);
+
+            int count = 0;
+            for (int number = 1; number <= 300; number++) {
+                count += history.of(number).size();
+            }
+            assertEquals(trace == Trace.ON ? 151 : 2, count, trace.label());
+            assertEquals(1, history.of(200).size());
+        }
     }
 
     @Test
@@ -110,7 +126,7 @@ class DeliveryTraceTest implements DurabilityListener {
             history.begin(orders, 1);
             int count = 0;
             for (int number = 1; number <= 1_000; number++) {
-                history.onDelivered(number, consumer(""), DeliveryTrace.NOWHERE);
+                history.onDelivered(number, 1, consumer(""), DeliveryTrace.NOWHERE);
                 count += history.of(number).size();
             }
             assertEquals(trace == Trace.OFF ? 0 : 10, count, trace.label());

@@ -11,7 +11,7 @@ class ConsumerPriorityTest {
     private final MessageQueue queue = new MessageQueue(1, "orders", true, work -> {});
     private long lastNumber;
 
-    private final class Reader implements ConsumerDeliverySender {
+    private final class Reader implements EntryByEntrySender {
         private final List<Long> delivered = new ArrayList<>();
         private final QueueConsumer consumer;
 

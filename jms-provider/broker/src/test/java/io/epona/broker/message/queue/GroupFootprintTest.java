@@ -15,7 +15,7 @@ class GroupFootprintTest {
     private final Random random = new Random(1);
     private long lastNumber;
 
-    private final QueueConsumer consumer = new QueueConsumer(queue, new ConsumerDeliverySender() {
+    private final QueueConsumer consumer = new QueueConsumer(queue, new EntryByEntrySender() {
         @Override
         public boolean isWritable() {
             return true;

@@ -58,7 +58,7 @@ class GroupModelTest {
             queue = new MessageQueue(1, QueueName.ofQueue("orders"), true, work -> {}, deadlines, memory);
         }
 
-        private final class Reader implements ConsumerDeliverySender {
+        private final class Reader implements EntryByEntrySender {
             private final boolean isSelective = random.nextInt(4) == 0;
             private final int remainder = random.nextInt(3);
             private final Map<Long, Long> held = new TreeMap<>();
@@ -144,7 +144,7 @@ class GroupModelTest {
             int group = random.nextInt(groupCount + 1);
             lastNumber += 1 + random.nextInt(2);
             entries.put(lastNumber, new ModelEntry(group, priority, QueueEntryState.READY, null));
-            queue.add(lastNumber, lastNumber * 8, 100, priority, 0, 0, QueueEntryAttributes.of(1, false, 0));
+            queue.add(lastNumber, lastNumber / 16 * 8, 100, priority, 0, 0, QueueEntryAttributes.of(1, false, 0));
             if (group != 0) {
                 queue.setLastGroup(priority, MessageGroupKey.of((long) group << 40, random.nextInt(10) == 0));
             }

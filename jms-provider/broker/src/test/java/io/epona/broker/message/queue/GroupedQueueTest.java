@@ -22,7 +22,7 @@ class GroupedQueueTest {
     private long lastNumber;
 
     /** A consumer and its in-flight messages, by delivery id. */
-    private final class Reader implements ConsumerDeliverySender {
+    private final class Reader implements EntryByEntrySender {
         private final TreeMap<Long, Long> held = new TreeMap<>();
         private final List<Long> firsts = new ArrayList<>();
         private final Object session;

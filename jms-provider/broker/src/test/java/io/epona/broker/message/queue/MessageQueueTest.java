@@ -16,7 +16,7 @@ class MessageQueueTest {
     private final MessageQueue queue = new MessageQueue(1, "orders", true, work -> {});
     private final List<Long> delivered = new ArrayList<>();
 
-    private final class Recorder implements ConsumerDeliverySender {
+    private final class Recorder implements EntryByEntrySender {
         private boolean isWritable = true;
 
         @Override
@@ -181,7 +181,7 @@ class MessageQueueTest {
     void shouldDeliverRoundRobin() {
         List<Long> other = new ArrayList<>();
         QueueConsumer first = consumer(10);
-        QueueConsumer second = new QueueConsumer(queue, new ConsumerDeliverySender() {
+        QueueConsumer second = new QueueConsumer(queue, new EntryByEntrySender() {
             @Override
             public boolean isWritable() {
                 return true;

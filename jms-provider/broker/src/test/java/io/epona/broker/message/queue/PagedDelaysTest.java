@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What messages that become due in random order cost in page reads. The backlog is far larger than the cache. */
-class PagedDelaysTest implements ConsumerDeliverySender {
+class PagedDelaysTest implements EntryByEntrySender {
     private static final int CHUNK_CAPACITY = 8;
     private static final int COUNT = 30_000 * CHUNK_CAPACITY;
     private static final int CACHE = 4 * 1024;

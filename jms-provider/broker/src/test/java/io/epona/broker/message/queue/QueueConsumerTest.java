@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 /** The state that a consumer reports. */
 class QueueConsumerTest {
     private final MessageQueue queue = new MessageQueue(1, "orders", true, work -> {});
-    private final QueueConsumer consumer = new QueueConsumer(queue, new ConsumerDeliverySender() {
+    private final QueueConsumer consumer = new QueueConsumer(queue, new EntryByEntrySender() {
         @Override
         public boolean isWritable() {
             return true;

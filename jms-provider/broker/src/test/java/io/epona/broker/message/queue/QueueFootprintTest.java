@@ -166,7 +166,7 @@ class QueueFootprintTest {
     private QueueConsumer open(QueueEntryFilter filter) {
         QueueConsumer consumer = new QueueConsumer(
                 queue,
-                new ConsumerDeliverySender() {
+                new EntryByEntrySender() {
                     @Override
                     public boolean isWritable() {
                         return true;

@@ -29,7 +29,7 @@ class RestoredQueueTest {
 
     private List<Long> deliver() {
         List<Long> delivered = new ArrayList<>();
-        QueueConsumer consumer = new QueueConsumer(queue, new ConsumerDeliverySender() {
+        QueueConsumer consumer = new QueueConsumer(queue, new EntryByEntrySender() {
             @Override
             public boolean isWritable() {
                 return true;

@@ -20,7 +20,7 @@ class SelectiveQueueTest {
     private final MessageQueue queue = new MessageQueue(1, "orders", true, work -> {});
 
     /** A consumer, its deliveries, and the number of messages it had to evaluate. */
-    private final class Reader implements ConsumerDeliverySender {
+    private final class Reader implements EntryByEntrySender {
         private final List<Long> delivered = new ArrayList<>();
         private final QueueConsumer consumer;
         private int evaluations;

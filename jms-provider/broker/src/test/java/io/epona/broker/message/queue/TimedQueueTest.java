@@ -24,7 +24,7 @@ class TimedQueueTest {
             1, QueueName.ofQueue("orders"), true, work -> {}, deadlines, new QueueMemory(QueueMemorySettings.UNPAGED));
     private final List<Long> delivered = new ArrayList<>();
     private final List<Long> expired = new ArrayList<>();
-    private final QueueConsumer consumer = new QueueConsumer(queue, new ConsumerDeliverySender() {
+    private final QueueConsumer consumer = new QueueConsumer(queue, new EntryByEntrySender() {
         @Override
         public boolean isWritable() {
             return true;
@@ -117,7 +117,7 @@ class TimedQueueTest {
         List<Long> selected = new ArrayList<>();
         QueueConsumer even = new QueueConsumer(
                 queue,
-                new ConsumerDeliverySender() {
+                new EntryByEntrySender() {
                     @Override
                     public boolean isWritable() {
                         return true;
