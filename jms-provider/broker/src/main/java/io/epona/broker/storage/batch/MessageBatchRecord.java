@@ -37,6 +37,7 @@ public final class MessageBatchRecord {
     private int entries;
     private int messages;
 
+    private long firstNumber;
     private int count;
     private int entryLength;
 
@@ -47,6 +48,7 @@ public final class MessageBatchRecord {
             buffer = newBuffer;
         }
         block = offset + MessageHeaderDecoder.ENCODED_LENGTH;
+        firstNumber = buffer.getLong(block + MessageBatchDecoder.numberEncodingOffset(), ORDER);
         entries = entriesOffset(buffer, block);
         count = countBefore(buffer, entries);
         entryLength = entryLength(buffer, entries);
@@ -156,7 +158,7 @@ public final class MessageBatchRecord {
     }
 
     public long firstNumber() {
-        return buffer.getLong(block + MessageBatchDecoder.numberEncodingOffset(), ORDER);
+        return firstNumber;
     }
 
     public boolean isRelocated() {
@@ -178,8 +180,13 @@ public final class MessageBatchRecord {
         return messages + (index == 0 ? 0 : end(index - 1));
     }
 
+    /** The buffer offset just past a message. */
+    public int limit(int index) {
+        return messages + end(index);
+    }
+
     public int length(int index) {
-        return messages + end(index) - offset(index);
+        return limit(index) - offset(index);
     }
 
     public int checksum(int index) {
@@ -199,7 +206,7 @@ public final class MessageBatchRecord {
      * @param limit the buffer offset at which the record's body ends
      */
     public boolean isInBounds(int index, int limit) {
-        return length(index) >= Protocol.HEADER_LENGTH && messages + end(index) <= limit;
+        return length(index) >= Protocol.HEADER_LENGTH && limit(index) <= limit;
     }
 
     /** Whether a message of a damaged record is unharmed. A checksum of 0 is compared too, since damage may have zeroed it. */

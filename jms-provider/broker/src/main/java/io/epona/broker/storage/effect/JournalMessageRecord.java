@@ -186,7 +186,7 @@ public final class JournalMessageRecord {
         remaining = batch.count() - 1 - index;
         checksum = batch.checksum(index);
         offset = batch.offset(index);
-        length = batch.length(index);
+        length = batch.limit(index) - offset;
     }
 
     private void wrapAdded(int start) {
