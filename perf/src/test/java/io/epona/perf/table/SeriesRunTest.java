@@ -105,7 +105,12 @@ class SeriesRunTest {
         String table = run(List.of("kafka-nosync"), 5, false, "21", "16-100b");
 
         assertEquals(
-                List.of("epona-cluster:1", "epona-cluster:1:" + old, "epona-os:4", "kafka-nosync:4", "epona-os:4:" + old),
+                List.of(
+                        "epona-cluster:1",
+                        "epona-cluster:1:" + old,
+                        "epona-os:4",
+                        "kafka-nosync:4",
+                        "epona-os:4:" + old),
                 commands);
         assertTrue(table.contains("| 1,000 | epona-os@old | 1,000 | 1.00 x | - | baseline |"), table);
     }

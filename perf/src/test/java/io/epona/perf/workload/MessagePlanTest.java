@@ -35,7 +35,13 @@ class MessagePlanTest {
     void shouldSendTheHotShareToOneGroupAndTheRestToAll() {
         MessagePlan plan = new MessagePlan(Workloads.of(1)
                 .with(new MessageSettings(
-                        MessageSizeDistribution.parse("100"), List.of(4), 4, 60, 0, 0, MessageSettings.BodyContent.RANDOM))
+                        MessageSizeDistribution.parse("100"),
+                        List.of(4),
+                        4,
+                        60,
+                        0,
+                        0,
+                        MessageSettings.BodyContent.RANDOM))
                 .build());
 
         int[] counts = new int[4];

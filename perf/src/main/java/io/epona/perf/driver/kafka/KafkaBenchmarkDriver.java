@@ -47,11 +47,16 @@ public final class KafkaBenchmarkDriver implements BenchmarkDriver {
     private static final int REQUEST_SIZE = 4 * BATCH_SIZE;
     private static final int POLL_RECORDS = 10_000;
     private static final Map<String, Object> PRODUCER = Map.of(
-            "acks", "all",
-            "linger.ms", 0,
-            "batch.size", BATCH_SIZE,
-            "max.request.size", REQUEST_SIZE,
-            "buffer.memory", 128L * BATCH_SIZE);
+            "acks",
+            "all",
+            "linger.ms",
+            0,
+            "batch.size",
+            BATCH_SIZE,
+            "max.request.size",
+            REQUEST_SIZE,
+            "buffer.memory",
+            128L * BATCH_SIZE);
 
     private final String servers;
     private final int nodes;

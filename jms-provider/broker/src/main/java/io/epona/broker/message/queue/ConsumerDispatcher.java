@@ -437,7 +437,8 @@ final class ConsumerDispatcher {
 
     /** Whether an entry is the next message of a consumer that has just received one of the same lane. */
     private boolean isNextFor(QueueDispatchTurn turn, QueueConsumer consumer, QueueEntryChunk chunk, int index) {
-        // A selector's cursor finds one message at a time. Once the lanes are exhausted, only skipped messages are left.
+        // A selector's cursor finds one message at a time. Once the lanes are exhausted, only skipped messages are
+        // left.
         if (consumer.isSelective()
                 || turn.isExhausted()
                 || chunk.isExpired(index, turn.nowMs())

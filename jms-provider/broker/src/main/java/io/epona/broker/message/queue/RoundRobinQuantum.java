@@ -17,8 +17,8 @@ final class RoundRobinQuantum {
     private long settledCount;
     private long settledPerMs;
 
-    /** The consumer whose turn has begun, or null. A turn may take several runs, as a run ends with its record. */
-    private QueueConsumer holder;
+    /** Identifies the consumer whose turn has begun, or is null. A turn takes several runs if it spans records. */
+    private Object holder;
 
     private int usedCount;
 
@@ -27,7 +27,7 @@ final class RoundRobinQuantum {
     }
 
     /** How many more messages the consumer may receive in its turn; at least one. */
-    int left(QueueConsumer consumer, int consumerCount, long readyCount, long nowMs) {
+    int left(Object consumer, int consumerCount, long readyCount, long nowMs) {
         // The clock may step back.
         long elapsedMs = Math.abs(nowMs - windowStartMs);
         if (elapsedMs >= WINDOW_MS) {
@@ -40,13 +40,13 @@ final class RoundRobinQuantum {
     }
 
     /** Counts messages that have not used up the consumer's turn. */
-    void use(QueueConsumer consumer, int count) {
+    void use(Object consumer, int count) {
         usedCount = consumer == holder ? usedCount + count : count;
         holder = consumer;
     }
 
     /** Ends the turn of a consumer, if it has begun. */
-    void end(QueueConsumer consumer) {
+    void end(Object consumer) {
         if (consumer == holder) {
             holder = null;
         }
