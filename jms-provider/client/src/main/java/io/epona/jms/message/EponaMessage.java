@@ -3,7 +3,6 @@ package io.epona.jms.message;
 import io.epona.jms.destination.ConfiguredDestination;
 import io.epona.jms.destination.EponaDestination;
 import io.epona.jms.errors.JmsExceptionFactory;
-import io.epona.jms.message.MessageIdGenerator.GeneratedId;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.message.EncodedMessage.MessagePart;
 import io.epona.protocol.message.MessageWriter;
@@ -32,7 +31,7 @@ public sealed class EponaMessage implements Message
 
     private boolean arePropertiesReadOnly;
 
-    /** A String, a GeneratedId, or the received encoding as a ByteArraySlice. */
+    /** A String, or its encoding as a byte[] or a ByteArraySlice. */
     private Object messageId;
 
     private long timestampMs;
@@ -86,25 +85,26 @@ public sealed class EponaMessage implements Message
     public final String getJMSMessageID() {
         // Read once and never written back: a completion listener's thread may read it, too.
         Object id = messageId;
-        if (id instanceof GeneratedId generated) {
-            return generated.text();
+        if (id instanceof byte[] encoded) {
+            return Utf8.decode(encoded);
         }
         return id instanceof ByteArraySlice received ? received.text() : (String) id;
     }
 
-    final void setGeneratedId(GeneratedId id) {
-        messageId = id;
+    /** @param encoded owned by the message from now on */
+    final void setEncodedMessageId(byte[] encoded) {
+        messageId = encoded;
     }
 
-    final void setReceivedId(ByteArraySlice id) {
-        messageId = id;
+    final void setEncodedMessageId(ByteArraySlice encoded) {
+        messageId = encoded;
     }
 
     /** Writes the message id and the correlation id. */
     final void encodeIds(MessageWriter out) {
         Object id = messageId;
-        if (id instanceof GeneratedId generated) {
-            out.putNumbered(MessagePart.MESSAGE_ID, generated.prefix(), generated.count());
+        if (id instanceof byte[] encoded) {
+            out.put(MessagePart.MESSAGE_ID, encoded);
         } else if (id instanceof ByteArraySlice received) {
             received.writeTo(out, MessagePart.MESSAGE_ID);
         } else {

@@ -97,11 +97,10 @@ public final class JmsMessageDecoder {
         if (in.has(MessagePart.REPLY_TO)) {
             message.setJMSReplyTo(replyTos.decode(in, in.replyToKind(), MessagePart.REPLY_TO));
         }
-        if (in.has(MessagePart.MESSAGE_ID)) {
-            message.setReceivedId(
-                    own.length > SMALL_LENGTH
-                            ? ByteArraySlice.of(in.bytes(MessagePart.MESSAGE_ID))
-                            : slice(own, MessagePart.MESSAGE_ID));
+        if (in.has(MessagePart.MESSAGE_ID) && own.length > SMALL_LENGTH) {
+            message.setEncodedMessageId(in.bytes(MessagePart.MESSAGE_ID));
+        } else if (in.has(MessagePart.MESSAGE_ID)) {
+            message.setEncodedMessageId(slice(own, MessagePart.MESSAGE_ID));
         }
         if (in.has(MessagePart.CORRELATION_ID) && in.isCorrelationIdBytes()) {
             message.setJMSCorrelationIDAsBytes(in.bytes(MessagePart.CORRELATION_ID));

@@ -1,25 +1,37 @@
 package io.epona.jms.message;
 
 import io.epona.protocol.text.Utf8;
+import java.util.Arrays;
 
-/** Generates the message ids of a session: a prefix, then a decimal count from 1. Not thread-safe. */
+/**
+ * Generates the message ids of a session: a prefix, then a decimal count from 1. It counts in the encoded form, since few
+ * applications read an id. Not thread-safe.
+ */
 public final class MessageIdGenerator {
-    private final byte[] prefix;
-    private long count;
-
-    /** An id that becomes a string only if it is read, which few applications do. */
-    record GeneratedId(byte[] prefix, long count) {
-        String text() {
-            return Utf8.decode(prefix) + count;
-        }
-    }
+    private final int prefixLength;
+    private byte[] last;
 
     public MessageIdGenerator(long producerId) {
-        prefix = Utf8.encode("ID:" + Long.toHexString(producerId) + "-");
+        last = Utf8.encode("ID:" + Long.toHexString(producerId) + "-0");
+        prefixLength = last.length - 1;
     }
 
     /** Sets the next id as the message's {@code JMSMessageID}. */
     public void assignTo(EponaMessage message) {
-        message.setGeneratedId(new GeneratedId(prefix, ++count));
+        increment();
+        message.setEncodedMessageId(last.clone());
+    }
+
+    private void increment() {
+        for (int i = last.length - 1; i >= prefixLength; i--) {
+            if (last[i] != '9') {
+                last[i]++;
+                return;
+            }
+            last[i] = '0';
+        }
+        last = Arrays.copyOf(last, last.length + 1);
+        last[last.length - 1] = '0';
+        last[prefixLength] = '1';
     }
 }

@@ -96,9 +96,8 @@ final class MessageProperties {
         return hasActiveMqProperty;
     }
 
-    /** The durability level that the message requests, null for none. */
-    private Durability durability() throws JMSException {
-        Object label = values.get(Durability.PROPERTY);
+    /** The durability level that a property's value requests, null for none. */
+    private static Durability durabilityOf(Object label) throws JMSException {
         if (label == null) {
             return null;
         }
@@ -118,17 +117,21 @@ final class MessageProperties {
 
     /** The caller has checked {@link #requireSupported}. */
     void set(String name, Object value) throws JMSException {
-        if (PropertyNameValidator.DELIVERY_COUNT.equals(name)
-                || PropertyNameValidator.FIRST_IN_GROUP.equals(name)
-                || isAboutOrigin(name)) {
-            // Code that copies a message copies these too. They belong to one delivery, so they are not stored.
-            return;
+        switch (name) {
+            case PropertyNameValidator.DELIVERY_COUNT,
+                    PropertyNameValidator.FIRST_IN_GROUP,
+                    PropertyNameValidator.REPLAYED,
+                    PropertyNameValidator.ROUTED_FROM -> {
+                // Code that copies a message copies these too. They belong to one delivery, so they are not stored.
+            }
+            default -> {
+                if (values == null) {
+                    values = new PropertyTable();
+                }
+                values.put(name, PropertyNameValidator.typed(name, value));
+                hasActiveMqProperty |= name.startsWith("AMQ_") || name.startsWith("_AMQ_");
+            }
         }
-        if (values == null) {
-            values = new PropertyTable();
-        }
-        values.put(name, PropertyNameValidator.typed(name, value));
-        hasActiveMqProperty |= name.startsWith("AMQ_") || name.startsWith("_AMQ_");
     }
 
     /** Whether the broker has added a property to say where it took the message from. */
@@ -142,13 +145,18 @@ final class MessageProperties {
         if (table == null) {
             return;
         }
-        int count = 0;
+        int count = table.size();
         for (int i = 0; i < table.size(); i++) {
-            count += isAboutOrigin(table.name(i)) ? 0 : 1;
+            switch (table.name(i)) {
+                case PropertyNameValidator.REPLAYED, PropertyNameValidator.ROUTED_FROM -> count--;
+                case PropertyNameValidator.GROUP_ID -> out.grouped(table.value(i) != null);
+                case Durability.PROPERTY -> out.durability(durabilityOf(table.value(i)));
+                default -> {
+                    // The broker needs no flag for any other property.
+                }
+            }
         }
-        out.durability(durability())
-                .grouped(table.get(PropertyNameValidator.GROUP_ID) != null)
-                .beginValues(MessagePart.PROPERTIES, count);
+        out.beginValues(MessagePart.PROPERTIES, count);
         for (int i = 0; i < table.size(); i++) {
             if (count == table.size() || !isAboutOrigin(table.name(i))) {
                 out.putValue(names.encode(i, table.name(i)), table.value(i));

@@ -19,8 +19,16 @@ final class PropertyNameValidator {
     static final String GROUP_ID = "JMSXGroupID";
     static final String GROUP_SEQUENCE = "JMSXGroupSeq";
 
-    private static final String[] SELECTOR_WORDS = {
-        "NULL", "TRUE", "FALSE", "NOT", "AND", "OR", "BETWEEN", "LIKE", "IN", "IS", "ESCAPE"
+    /** The keywords of selectors, indexed by their length. */
+    private static final String[][] SELECTOR_WORDS = {
+        {},
+        {},
+        {"OR", "IN", "IS"},
+        {"NOT", "AND"},
+        {"NULL", "TRUE", "LIKE"},
+        {"FALSE"},
+        {"ESCAPE"},
+        {"BETWEEN"}
     };
 
     private PropertyNameValidator() {}
@@ -63,7 +71,8 @@ final class PropertyNameValidator {
             return false;
         }
         for (int i = 1; i < name.length(); i++) {
-            if (!Character.isJavaIdentifierPart(name.charAt(i))) {
+            char c = name.charAt(i);
+            if ((c < 'a' || c > 'z') && !Character.isJavaIdentifierPart(c)) {
                 return false;
             }
         }
@@ -71,9 +80,12 @@ final class PropertyNameValidator {
     }
 
     private static boolean isSelectorWord(String name) {
-        for (String word : SELECTOR_WORDS) {
+        if (name.length() >= SELECTOR_WORDS.length) {
+            return false;
+        }
+        for (String word : SELECTOR_WORDS[name.length()]) {
             // Upper case decides, as in a selector. It allocates, so the other comparisons come first.
-            if (word.length() == name.length()
+            if (word.charAt(0) == Character.toUpperCase(name.charAt(0))
                     && word.equalsIgnoreCase(name)
                     && word.equals(name.toUpperCase(Locale.ROOT))) {
                 return true;

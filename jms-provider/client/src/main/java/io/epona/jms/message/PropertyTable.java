@@ -3,6 +3,7 @@ package io.epona.jms.message;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * Names and values in the order in which the names were added. The few properties of a usual message take one array,
@@ -74,8 +75,10 @@ final class PropertyTable {
         if (indexes != null) {
             return indexes.getOrDefault(name, -1);
         }
+        // A string keeps its hash, and names are mostly constants or shared, so this is faster than equals alone.
+        int hash = Objects.hashCode(name);
         for (int i = 0; i < size; i++) {
-            if (name(i).equals(name)) {
+            if (name(i).hashCode() == hash && name(i).equals(name)) {
                 return i;
             }
         }

@@ -7,7 +7,6 @@ import io.epona.protocol.wire.DestinationKind;
 import io.epona.protocol.wire.MessageDecoder;
 import io.epona.protocol.wire.MessageFlagsDecoder;
 import io.epona.protocol.wire.MessageFlagsEncoder;
-import io.epona.protocol.wire.MessageHeaderDecoder;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import org.agrona.DirectBuffer;
@@ -27,6 +26,8 @@ public final class EncodedMessage {
     private DirectBuffer buffer;
     private int start;
     private int end;
+    private long header;
+    private short flags;
     private boolean arePartsParsed;
     private boolean arePartsValid;
 
@@ -45,6 +46,13 @@ public final class EncodedMessage {
         BODY("body", MessageDecoder.bodyHeaderLength(), MessageFlagsEncoder.hasBody((short) 0, true));
 
         private static final MessagePart[] ALL = values();
+        private static final int[] PREFIXES_BEFORE = new int[ALL.length + 1];
+
+        static {
+            for (int i = 0; i < ALL.length; i++) {
+                PREFIXES_BEFORE[i + 1] = PREFIXES_BEFORE[i] + ALL[i].prefixLength;
+            }
+        }
 
         private final String label;
 
@@ -65,11 +73,7 @@ public final class EncodedMessage {
 
         /** The size of the length prefixes of the parts from one ordinal up to another, exclusive. */
         static int prefixesLength(int from, int to) {
-            int length = 0;
-            for (int i = from; i < to; i++) {
-                length += ALL[i].prefixLength;
-            }
-            return length;
+            return PREFIXES_BEFORE[to] - PREFIXES_BEFORE[from];
         }
 
         /** The name in errors. */
@@ -113,14 +117,12 @@ public final class EncodedMessage {
         start = offset;
         end = offset + length;
         arePartsParsed = false;
-        if (!FieldReader.hasHeader(buffer, offset, MessageDecoder.TEMPLATE_ID, MessageDecoder.BLOCK_LENGTH)) {
+        header = length < Protocol.HEADER_LENGTH ? 0 : buffer.getLong(offset, ByteOrder.LITTLE_ENDIAN);
+        if (!SbeHeader.isOf(header, MessageDecoder.TEMPLATE_ID, MessageDecoder.BLOCK_LENGTH)) {
             return false;
         }
-        decoder.wrap(
-                buffer,
-                offset + Protocol.HEADER_LENGTH,
-                FieldReader.blockLength(buffer, offset),
-                FieldReader.unsignedShort(buffer, offset + MessageHeaderDecoder.versionEncodingOffset()));
+        flags = FixedFields.flags(buffer, offset, length);
+        decoder.wrap(buffer, offset + Protocol.HEADER_LENGTH, SbeHeader.blockLength(header), SbeHeader.version(header));
         return true;
     }
 
@@ -134,7 +136,7 @@ public final class EncodedMessage {
     public void wrapValid(DirectBuffer newBuffer, int offset, int length) {
         FieldReader.requireRemaining(Protocol.HEADER_LENGTH, length);
         if (!wrap(newBuffer, offset, length)) {
-            throw FieldReader.unexpectedHeader(buffer, offset);
+            throw SbeHeader.unexpected(header);
         }
         requireWellFormed();
         requireAtMost("priority", decoder.priority(), FixedFields.MAX_PRIORITY);
@@ -152,12 +154,11 @@ public final class EncodedMessage {
 
     /** Describes the header that {@link #wrap} found, for errors. */
     public String describe() {
-        return "template=" + FieldReader.templateId(buffer, start) + " blockLength="
-                + FieldReader.blockLength(buffer, start);
+        return "template=" + SbeHeader.templateId(header) + " blockLength=" + SbeHeader.blockLength(header);
     }
 
     short flags() {
-        return FixedFields.flags(buffer, start);
+        return flags;
     }
 
     /** The raw {@link DestinationKind}, which may be invalid. */
@@ -187,7 +188,7 @@ public final class EncodedMessage {
 
     /** Whether the message has a send timestamp. */
     public boolean hasTimestamp() {
-        return MessageFlagsDecoder.hasTimestamp(flags());
+        return MessageFlagsDecoder.hasTimestamp(flags);
     }
 
     /** The send time, or 0 if there is none. */
@@ -207,7 +208,7 @@ public final class EncodedMessage {
 
     /** Whether the message has a delivery delay. */
     public boolean isDelayed() {
-        return MessageFlagsDecoder.delayed(flags());
+        return MessageFlagsDecoder.delayed(flags);
     }
 
     /** The earliest delivery time, or 0 if there is no delivery delay. */
@@ -217,33 +218,33 @@ public final class EncodedMessage {
 
     /** Whether the properties may contain a group id. Older clients do not set the flag. */
     public boolean mayHaveGroup() {
-        return MessageFlagsDecoder.grouped(flags())
+        return MessageFlagsDecoder.grouped(flags)
                 || decoder.actingVersion() < Protocol.GROUP_VERSION && length(MessagePart.PROPERTIES) > 0;
     }
 
     /** Whether the correlation id is a provider-specific byte array, not a string. */
     public boolean isCorrelationIdBytes() {
-        return MessageFlagsDecoder.correlationIdIsBytes(flags());
+        return MessageFlagsDecoder.correlationIdIsBytes(flags);
     }
 
     /** Whether {@link MessagePart#BODY} is a {@code CompressedBody}. */
     public boolean isCompressed() {
-        return MessageFlagsDecoder.compressed(flags());
+        return MessageFlagsDecoder.compressed(flags);
     }
 
     /** Whether the delivery mode is persistent. */
     public boolean isPersistent() {
-        return MessageFlagsDecoder.persistent(flags());
+        return MessageFlagsDecoder.persistent(flags);
     }
 
     /** The durability level that the message's confirmation must wait for. */
     public Durability level(Durability usualLevel) {
-        if (MessageFlagsDecoder.asksForFsync(flags())) {
+        if (MessageFlagsDecoder.asksForFsync(flags)) {
             return Durability.FSYNC;
-        } else if (MessageFlagsDecoder.asksForOs(flags())) {
+        } else if (MessageFlagsDecoder.asksForOs(flags)) {
             return Durability.OS;
         }
-        return MessageFlagsDecoder.asksForMemory(flags()) ? Durability.MEMORY : usualLevel;
+        return MessageFlagsDecoder.asksForMemory(flags) ? Durability.MEMORY : usualLevel;
     }
 
     /**
@@ -259,7 +260,7 @@ public final class EncodedMessage {
     }
 
     private boolean findParts() {
-        int at = start + Protocol.HEADER_LENGTH + FieldReader.blockLength(buffer, start);
+        int at = start + Protocol.HEADER_LENGTH + SbeHeader.blockLength(header);
         for (int i = 0; i < PARTS.length; i++) {
             int prefixLength = PARTS[i].prefixLength;
             if (prefixLength > end - at) {
@@ -287,12 +288,12 @@ public final class EncodedMessage {
 
     /** Whether the message has a part, which may be empty. */
     public boolean has(MessagePart part) {
-        return switch (part) {
-            case DESTINATION -> true;
-            case REPLY_TO -> decoder.replyToKindRaw() != DestinationKind.NONE.value();
-            case PROPERTIES -> length(part) > 0;
-            default -> (flags() & part.presenceFlag) != 0;
-        };
+        if (part.presenceFlag != 0) {
+            return (flags & part.presenceFlag) != 0;
+        } else if (part == MessagePart.REPLY_TO) {
+            return replyToKind() != DestinationKind.NONE.value();
+        }
+        return part == MessagePart.DESTINATION || length(part) > 0;
     }
 
     /** The offset of the message. */

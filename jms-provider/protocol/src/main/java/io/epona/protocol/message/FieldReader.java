@@ -1,6 +1,5 @@
 package io.epona.protocol.message;
 
-import io.epona.protocol.wire.MessageHeaderDecoder;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 import org.agrona.DirectBuffer;
@@ -11,33 +10,6 @@ final class FieldReader {
 
     static int unsignedShort(DirectBuffer buffer, int offset) {
         return Short.toUnsignedInt(buffer.getShort(offset, ByteOrder.LITTLE_ENDIAN));
-    }
-
-    /** The block length in an SBE header. */
-    static int blockLength(DirectBuffer buffer, int offset) {
-        return unsignedShort(buffer, offset + MessageHeaderDecoder.blockLengthEncodingOffset());
-    }
-
-    /** The template in an SBE header. */
-    static int templateId(DirectBuffer buffer, int offset) {
-        return unsignedShort(buffer, offset + MessageHeaderDecoder.templateIdEncodingOffset());
-    }
-
-    /** Whether an SBE header is that of a template. Every version is accepted, since a block may only grow. */
-    static boolean hasHeader(DirectBuffer buffer, int offset, int templateId, int minBlockLength) {
-        return templateId(buffer, offset) == templateId
-                && schemaId(buffer, offset) == MessageHeaderDecoder.SCHEMA_ID
-                && blockLength(buffer, offset) >= minBlockLength;
-    }
-
-    private static int schemaId(DirectBuffer buffer, int offset) {
-        return unsignedShort(buffer, offset + MessageHeaderDecoder.schemaIdEncodingOffset());
-    }
-
-    static MalformedMessageException unexpectedHeader(DirectBuffer buffer, int offset) {
-        return new MalformedMessageException("message has an unexpected SBE header: schemaId="
-                + schemaId(buffer, offset) + " templateId=" + templateId(buffer, offset) + " blockLength="
-                + blockLength(buffer, offset));
     }
 
     /** Throws unless a field fits into the remaining bytes. */

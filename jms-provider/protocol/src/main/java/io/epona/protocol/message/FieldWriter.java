@@ -3,7 +3,6 @@ package io.epona.protocol.message;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.text.Utf8;
-import io.epona.protocol.wire.MessageHeaderEncoder;
 import io.epona.protocol.wire.ValuesEncoder;
 import io.epona.protocol.wire.ValuesEncoder.EntriesEncoder;
 import java.nio.ByteOrder;
@@ -23,7 +22,6 @@ final class FieldWriter {
     /** The length of an entry without its name and content. */
     static final int ENTRY_OVERHEAD = EntriesEncoder.sbeBlockLength() + Short.BYTES + Integer.BYTES;
 
-    private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private MutableDirectBuffer buffer;
     private int start;
     private int position;
@@ -57,10 +55,10 @@ final class FieldWriter {
     }
 
     /** Returns the offset of the next bytes, which the caller writes. */
-    int claim(int length) {
+    int claim(long length) {
         requireRoom(length);
         int at = position;
-        position = at + length;
+        position = at + (int) length;
         return at;
     }
 
@@ -90,11 +88,23 @@ final class FieldWriter {
     }
 
     void putHeader(int blockLength, int templateId) {
-        header.wrap(buffer, claim(Protocol.HEADER_LENGTH))
-                .blockLength(blockLength)
-                .templateId(templateId)
-                .schemaId(MessageHeaderEncoder.SCHEMA_ID)
-                .version(MessageHeaderEncoder.SCHEMA_VERSION);
+        buffer.putLong(claim(Protocol.HEADER_LENGTH), SbeHeader.of(blockLength, templateId), ByteOrder.LITTLE_ENDIAN);
+    }
+
+    /** For a few bytes, this is much faster than {@code setMemory}. */
+    void putZeros(int length) {
+        assert length % Short.BYTES == 0;
+        int at = claim(length);
+        if (length >= Long.BYTES) {
+            for (; at < position - Long.BYTES; at += Long.BYTES) {
+                buffer.putLong(at, 0);
+            }
+            buffer.putLong(position - Long.BYTES, 0);
+        } else {
+            for (; at < position; at += Short.BYTES) {
+                buffer.putShort(at, (short) 0);
+            }
+        }
     }
 
     /** Writes the length of a {@code shortText}, and returns the offset of its content. */
@@ -107,8 +117,7 @@ final class FieldWriter {
 
     /** Writes the length of a {@code data}, and returns the offset of its content. */
     int claimData(int length) {
-        requireRoom(Integer.BYTES + (long) length);
-        int at = claim(Integer.BYTES + length);
+        int at = claim(Integer.BYTES + (long) length);
         buffer.putInt(at, length, ByteOrder.LITTLE_ENDIAN);
         return at + Integer.BYTES;
     }
@@ -131,26 +140,30 @@ final class FieldWriter {
     }
 
     void putValue(short kind, long bits, byte[] name, byte[] content) {
-        putValueBlock(kind, bits);
-        buffer.putBytes(claimShortData("name", name.length), name);
-        int at = claimData(content.length);
+        int nameAt = claimValue(kind, bits, name.length, content.length);
+        buffer.putBytes(nameAt, name);
         if (content.length > 0) {
-            buffer.putBytes(at, content);
+            buffer.putBytes(position - content.length, content);
         }
     }
 
     /** Copies a reader's current value. */
     void putValue(ValueReader value) {
-        putValueBlock(value.rawKind(), value.bits());
-        int nameLength = value.nameLength();
-        buffer.putBytes(claimShortData("name", nameLength), value.buffer(), value.nameOffset(), nameLength);
         int contentLength = value.contentLength();
-        buffer.putBytes(claimData(contentLength), value.buffer(), value.contentOffset(), contentLength);
+        int nameAt = claimValue(value.rawKind(), value.bits(), value.nameLength(), contentLength);
+        buffer.putBytes(nameAt, value.buffer(), value.nameOffset(), value.nameLength());
+        buffer.putBytes(position - contentLength, value.buffer(), value.contentOffset(), contentLength);
     }
 
-    private void putValueBlock(short kind, long bits) {
-        int block = claim(EntriesEncoder.sbeBlockLength());
+    /** Writes an entry apart from its name and its content, with which it ends. Returns the offset of the name. */
+    private int claimValue(short kind, long bits, int nameLength, int contentLength) {
+        requireShort("name", nameLength);
+        int block = claim((long) ENTRY_OVERHEAD + nameLength + contentLength);
+        int nameAt = block + EntriesEncoder.sbeBlockLength() + Short.BYTES;
         buffer.putByte(block + EntriesEncoder.kindEncodingOffset(), (byte) kind);
         buffer.putLong(block + EntriesEncoder.bitsEncodingOffset(), bits, ByteOrder.LITTLE_ENDIAN);
+        buffer.putShort(nameAt - Short.BYTES, (short) nameLength, ByteOrder.LITTLE_ENDIAN);
+        buffer.putInt(nameAt + nameLength, contentLength, ByteOrder.LITTLE_ENDIAN);
+        return nameAt;
     }
 }

@@ -45,7 +45,7 @@ public final class MessageWriter {
     public MessageWriter begin(MutableDirectBuffer buffer, int offset, int limit) {
         reset(buffer, offset, limit);
         out.putHeader(MessageEncoder.BLOCK_LENGTH, MessageEncoder.TEMPLATE_ID);
-        buffer.setMemory(out.claim(MessageEncoder.BLOCK_LENGTH), MessageEncoder.BLOCK_LENGTH, (byte) 0);
+        out.putZeros(MessageEncoder.BLOCK_LENGTH);
         return this;
     }
 
@@ -163,21 +163,6 @@ public final class MessageWriter {
         return this;
     }
 
-    /** Writes a part that consists of a prefix and the decimal digits of a positive number. */
-    public MessageWriter putNumbered(MessagePart part, byte[] prefix, long number) {
-        int length = prefix.length;
-        for (long rest = number; rest > 0; rest /= 10) {
-            length++;
-        }
-        int at = claim(part, length);
-        MutableDirectBuffer buffer = out.buffer();
-        buffer.putBytes(at, prefix);
-        for (long rest = number; rest > 0; rest /= 10) {
-            buffer.putByte(at + --length, (byte) ('0' + rest % 10));
-        }
-        return this;
-    }
-
     /** Marks a part as present, and returns the offset of its content. */
     private int claim(MessagePart part, int length) {
         skipTo(part.ordinal());
@@ -193,8 +178,7 @@ public final class MessageWriter {
         if (part < nextPart) {
             throw new IllegalStateException("part is out of order: part=" + part + " next=" + nextPart);
         } else if (part > nextPart) {
-            int length = MessagePart.prefixesLength(nextPart, part);
-            out.buffer().setMemory(out.claim(length), length, (byte) 0);
+            out.putZeros(MessagePart.prefixesLength(nextPart, part));
             nextPart = part;
         }
     }

@@ -36,11 +36,11 @@ public final class ValueReader {
     }
 
     private void readHeader() {
-        int header = skip(Protocol.HEADER_LENGTH);
-        if (!FieldReader.hasHeader(buffer, header, ValuesDecoder.TEMPLATE_ID, ValuesDecoder.BLOCK_LENGTH)) {
-            throw FieldReader.unexpectedHeader(buffer, header);
+        long header = buffer.getLong(skip(Protocol.HEADER_LENGTH), ByteOrder.LITTLE_ENDIAN);
+        if (!SbeHeader.isOf(header, ValuesDecoder.TEMPLATE_ID, ValuesDecoder.BLOCK_LENGTH)) {
+            throw SbeHeader.unexpected(header);
         }
-        skip(FieldReader.blockLength(buffer, header));
+        skip(SbeHeader.blockLength(header));
         int group = skip(EntriesDecoder.HEADER_SIZE);
         blockLength = FieldReader.unsignedShort(buffer, group);
         if (blockLength < EntriesDecoder.sbeBlockLength()) {
