@@ -1,11 +1,13 @@
 package io.epona.broker;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.SimulatedBranch.Phase;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.BranchStart;
 import io.epona.protocol.wire.DeliveryDecoder;
+import io.epona.protocol.wire.SendConfirmedDecoder;
 import java.io.IOException;
 import java.util.List;
 import java.util.Random;
@@ -29,6 +31,7 @@ class DurableOutcomeTest {
     private final SimulatedBroker broker = new SimulatedBroker(new Never());
     private final SimulatedSocket socket = new SimulatedSocket(broker);
     private final WireClient wire = socket.client();
+    private long confirmedSequence;
 
     @BeforeEach
     void openConsumer() throws Exception {
@@ -45,7 +48,13 @@ class DurableOutcomeTest {
         broker.cycle();
         int count = 0;
         while (socket.nextSentMs() >= 0) {
-            count += wire.read().template() == DeliveryDecoder.TEMPLATE_ID ? 1 : 0;
+            WireClient.Frame frame = wire.read();
+            count += frame.template() == DeliveryDecoder.TEMPLATE_ID ? 1 : 0;
+            if (frame.template() == SendConfirmedDecoder.TEMPLATE_ID) {
+                confirmedSequence = new SendConfirmedDecoder()
+                        .wrap(frame.buffer(), frame.body(), frame.blockLength(), frame.version())
+                        .sequence();
+            }
         }
         return count;
     }
@@ -65,10 +74,96 @@ class DurableOutcomeTest {
         wire.commit(1, 1, 2);
 
         assertEquals(0, deliveries(), "the commit is not durable");
+        assertEquals(hasPersistent ? 0 : 1, confirmedSequence);
+        assertEquals(1, syncedDeliveries());
+        assertEquals(1, confirmedSequence);
+    }
+
+    private int syncedDeliveries() throws IOException {
+        int count = deliveries();
         // The flush waits a moment for other commits.
         broker.pass(1);
         broker.sync();
-        assertEquals(1, deliveries());
+        return count + deliveries();
+    }
+
+    private void commitNonPersistent(long sequence) throws IOException {
+        wire.send(1, 1, true, WireClient.nonPersistentMessage("orders", "x")).commit(1, sequence, 1);
+    }
+
+    @Test
+    void shouldLetNonPersistentTransactionsShareOneFsync() throws Exception {
+        wire.credit(1, 100);
+        syncedDeliveries();
+
+        for (int sequence = 1; sequence <= 20; sequence++) {
+            commitNonPersistent(sequence);
+            assertEquals(0, deliveries());
+            assertEquals(sequence, confirmedSequence);
+        }
+
+        assertEquals(20, syncedDeliveries());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldWaitForTheDiskToCommitAReceivedMessageOnlyIfItIsPersistent(boolean isPersistent) throws Exception {
+        wire.credit(1, 1);
+        wire.send(1, 1, false, isPersistent ? WireClient.message("orders", "x") : WireClient.nonPersistentMessage("orders", "x"));
+        assertEquals(1, syncedDeliveries());
+        // Leaves a record that is not durable.
+        commitNonPersistent(2);
+
+        wire.commit(1, 3, 0, 1, List.of(1L));
+
+        deliveries();
+        assertEquals(isPersistent ? 2 : 3, confirmedSequence);
+        syncedDeliveries();
+        assertEquals(3, confirmedSequence);
+    }
+
+    /** The record that has removed such a message may not be durable. */
+    @Test
+    void shouldWaitForTheDiskToCommitADeliveryThatIsGone() throws Exception {
+        syncedDeliveries();
+        commitNonPersistent(1);
+
+        wire.commit(1, 2, 0, 1, List.of(1L));
+
+        deliveries();
+        assertEquals(1, confirmedSequence);
+    }
+
+    @Test
+    void shouldNotConfirmANonPersistentTransactionBeforeAnEarlierPersistentOne() throws Exception {
+        syncedDeliveries();
+        wire.send(1, 1, true, "other", "x").commit(1, 1, 1);
+
+        commitNonPersistent(2);
+
+        deliveries();
+        assertEquals(0, confirmedSequence);
+        syncedDeliveries();
+        assertEquals(2, confirmedSequence);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldDeliverAReplayedNonPersistentTransactionAtMostOnce(boolean wasDurable) throws Exception {
+        wire.credit(1, 10);
+        syncedDeliveries();
+        commitNonPersistent(1);
+        int count = wasDurable ? syncedDeliveries() : deliveries();
+
+        broker.crash();
+        openConsumer();
+        wire.credit(1, 10);
+        count += syncedDeliveries();
+        commitNonPersistent(1);
+
+        count += syncedDeliveries();
+        // A record that survives the crash without an fsync suppresses the replay, and the message is lost with the broker's memory.
+        assertTrue(count == 1 || count == 0 && !wasDurable, "count=" + count);
     }
 
     @Test

@@ -24,8 +24,12 @@ public final class LocalTransactionCommitter {
         /** Whether any of the ranges belongs to a consumer of the queue. */
         boolean isConsuming(MessageQueue queue, Collection<DeliveryIdRange> ranges);
 
-        /** Removes the messages as part of the open group of effects, which the commit record ends. */
-        void removeInTransaction(DeliveryIdRange range);
+        /**
+         * Removes the messages as part of the open group of effects.
+         *
+         * @return whether each delivery of the range was that of a non-persistent message in memory
+         */
+        boolean removeInTransaction(DeliveryIdRange range);
     }
 
     private final SendingConnectionIdentity sender;
@@ -103,15 +107,23 @@ public final class LocalTransactionCommitter {
         return gate;
     }
 
-    private void apply(long sequence, Iterable<DeliveryIdRange> ranges) {
+    /**
+     * A transaction of only non-persistent messages is confirmed before its commit record is durable, since a crash loses them anyway. It
+     * cannot be duplicated: its sends are withheld from consumers until that record is durable, so a replay either finds the record or
+     * repeats sends that nobody has received.
+     */
+    private void apply(long sequence, Collection<DeliveryIdRange> ranges) {
         confirmer.recordDeferredRejections();
         long before = effects.lastPosition();
+        // An empty commit may stand for a message, or follow work whose durability the client waits for.
+        boolean isVolatile = (transaction.sendCount() > 0 || !ranges.isEmpty()) && transaction.areAllNonPersistent();
         transaction.resolveTargets(sender);
         try (RecordGroup group = effects.openGroup()) {
             transaction.publish(sender);
             for (DeliveryIdRange range : ranges) {
-                deliveries.removeInTransaction(range);
+                isVolatile &= deliveries.removeInTransaction(range);
             }
+            isVolatile &= effects.lastPosition() == before;
             // Without a record, a restarted broker would take the replay of a commit for a new one, and deliver it
             // again.
             if (!group.isEmpty() || transaction.hasPublishedUnjournaled()) {
@@ -121,7 +133,11 @@ public final class LocalTransactionCommitter {
             group.end();
         }
         confirmer.advance(sequence, before);
-        confirmer.confirm(effects.confirmablePosition(), sequence, 0);
+        if (isVolatile) {
+            confirmer.confirmBeforeDurable(sequence);
+        } else {
+            confirmer.confirm(effects.confirmablePosition(), sequence, 0);
+        }
     }
 
     /** Rolls back a transaction whose commit has waited too long for a full or paused destination. */

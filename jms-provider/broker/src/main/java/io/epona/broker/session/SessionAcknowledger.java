@@ -20,6 +20,8 @@ public final class SessionAcknowledger implements LocalTransactionCommitter.Unac
     private final JournalEffectWriter effects;
     private final MessageRemover removal;
     private final LongArrayList removed = new LongArrayList();
+    /** Counts for the range that a transaction is removing. */
+    private long nonPersistentCount;
 
     SessionAcknowledger(
             ConsumerRegistry connectionConsumers,
@@ -66,8 +68,10 @@ public final class SessionAcknowledger implements LocalTransactionCommitter.Unac
     }
 
     @Override
-    public void removeInTransaction(DeliveryIdRange range) {
+    public boolean removeInTransaction(DeliveryIdRange range) {
+        nonPersistentCount = 0;
         remove(range, false);
+        return nonPersistentCount == range.to() - range.from() + 1;
     }
 
     /** @param isAlone whether the range is acknowledged by itself, and not by the commit of a transaction */
@@ -79,8 +83,10 @@ public final class SessionAcknowledger implements LocalTransactionCommitter.Unac
         MessageQueue queue = consumer.queue();
         removed.clear();
         try (RecordGroup group = effects.openGroup()) {
-            consumer.takeInFlight(
-                    range.from(), range.to(), (chunk, index) -> removal.removeInGroup(queue, chunk, index, removed));
+            consumer.takeInFlight(range.from(), range.to(), (chunk, index) -> {
+                nonPersistentCount += !isAlone && removal.isNonPersistent(chunk, index) ? 1 : 0;
+                removal.removeInGroup(queue, chunk, index, removed);
+            });
             effects.messagesRemoved(queue.number(), removed);
             group.end();
         }

@@ -145,6 +145,12 @@ final class SessionConfirmationSender implements ResponsesAwaitingDurability.Lis
         awaitingDurability.addSends(position, this, sequence, creditBytes, count, socket.lastReadNs());
     }
 
+    /** Confirms a commit without waiting for the journal, though behind the session's earlier responses. */
+    void confirmBeforeDurable(long sequence) {
+        confirm(0, sequence, 0);
+        awaitingDurability.onEarlyResponse();
+    }
+
     @Override
     public boolean isNextToConfirm() {
         return pendingCount == 1;

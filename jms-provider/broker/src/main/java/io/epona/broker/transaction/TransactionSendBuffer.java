@@ -58,6 +58,7 @@ public final class TransactionSendBuffer {
     private long fanOutBytes;
 
     private int sendCount;
+    private int nonPersistentCount;
 
     private long sendingAfter = Long.MAX_VALUE;
 
@@ -92,6 +93,7 @@ public final class TransactionSendBuffer {
     public void add(SendDestination source, List<SendDestination> storing, StoredMessage message) {
         sendingAfter = Math.min(sendingAfter, router.numbers().last());
         sendCount++;
+        nonPersistentCount += message.isPersistent() ? 0 : 1;
         if (source != lastSource) {
             sources.add(source);
             lastSource = source;
@@ -198,6 +200,11 @@ public final class TransactionSendBuffer {
 
     public int sendCount() {
         return sendCount;
+    }
+
+    /** Whether each send, if there is any, is known to be non-persistent. */
+    public boolean areAllNonPersistent() {
+        return nonPersistentCount == sendCount;
     }
 
     /** Whether the transaction has sends in memory. */
@@ -316,6 +323,7 @@ public final class TransactionSendBuffer {
         lastSource = null;
         fanOutBytes = 0;
         sendCount = 0;
+        nonPersistentCount = 0;
         sendingAfter = Long.MAX_VALUE;
         failure = null;
         failureText = "";

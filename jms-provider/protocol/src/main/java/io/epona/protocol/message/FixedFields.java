@@ -62,6 +62,10 @@ public final class FixedFields {
         message[FLAGS_AT + 1] = (byte) (flags >>> Byte.SIZE);
     }
 
+    public static boolean isPersistent(DirectBuffer buffer, int offset) {
+        return MessageFlagsDecoder.persistent(flags(buffer, offset));
+    }
+
     public static boolean isPersistent(byte[] array, int offset) {
         return MessageFlagsDecoder.persistent(flags(array, offset));
     }

@@ -7,6 +7,7 @@ import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.broker.storage.memory.InMemoryMessageStore;
 import io.epona.broker.storage.memory.JournalReferenceCounts;
+import io.epona.buffer.NioBuffer;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 
 /** Removes messages from queues, releases their storage, and journals the removals. */
@@ -17,6 +18,7 @@ public final class MessageRemover {
     private final JournalEffectWriter effects;
     private final JournalReferenceCounts references;
     private final InMemoryMessageStore memory;
+    private final NioBuffer view = new NioBuffer();
     private long removedCount;
 
     public MessageRemover(JournalEffectWriter effects, JournalReferenceCounts references, InMemoryMessageStore memory) {
@@ -28,6 +30,13 @@ public final class MessageRemover {
     /** Whether the journal has the message in this queue, so that its removal must be journaled. */
     static boolean isRecorded(MessageQueue queue, QueueEntryChunk chunk, int index) {
         return chunk.position(index) >= 0 && queue.isDurable();
+    }
+
+    /** Whether a message was sent as non-persistent and is only in memory, so that no restart can restore it. */
+    public boolean isNonPersistent(QueueEntryChunk chunk, int index) {
+        long position = chunk.position(index);
+        // A persistent one may have been moved to memory by a record that is not durable yet.
+        return position < 0 && !memory.message(~position, view).isPersistent();
     }
 
     /** Removes a message permanently, and adds its number to {@code numbers} if the removal must be journaled. */

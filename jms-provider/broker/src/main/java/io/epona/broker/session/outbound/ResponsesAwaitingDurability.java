@@ -105,10 +105,15 @@ public final class ResponsesAwaitingDurability {
      */
     public void addAfterResponse(long position, Runnable task) {
         addTask(position, task);
+        onEarlyResponse();
+    }
+
+    /** Notes a response that does not wait for the pending effects, and so must not wait for their fsync on the event loop either. */
+    public void onEarlyResponse() {
         hasEarlyResponse = true;
     }
 
-    /** Whether {@link #addAfterResponse} was called since the last call of this method. */
+    /** Whether {@link #onEarlyResponse} was called since the last call of this method. */
     public boolean takeEarlyResponse() {
         boolean taken = hasEarlyResponse;
         hasEarlyResponse = false;

@@ -16,6 +16,7 @@ import io.epona.protocol.Durability;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.MessageChecksum;
 import io.epona.protocol.message.EncodedMessage;
+import io.epona.protocol.message.FixedFields;
 import io.epona.shaded.org.agrona.collections.IntArrayList;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.util.Map;
@@ -419,6 +420,11 @@ public final class JournalEffectWriter {
         /** Returns a new view of the message's fields, as {@link EncodedMessage#of} does. */
         public EncodedMessage decode() {
             return EncodedMessage.of(buffer, offset, length);
+        }
+
+        /** Whether the delivery mode is persistent. Reads nothing but the flags. */
+        public boolean isPersistent() {
+            return FixedFields.isPersistent(buffer, offset);
         }
 
         /** The reference to the message's body if that is stored apart, otherwise null. */
