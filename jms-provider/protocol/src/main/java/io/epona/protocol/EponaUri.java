@@ -70,13 +70,11 @@ public record EponaUri(
             throw noCredentials("option password");
         }
         Map<UriOption, Integer> options = new EnumMap<>(UriOption.class);
-        for (UriOption option : UriOption.values()) {
-            options.put(option, option.defaultValue());
-        }
         Map<UriText, String> texts = new EnumMap<>(UriText.class);
         if (query >= 0) {
             parseOptions(uri.substring(query + 1), texts, options);
         }
+        addDefaults(options);
         if (address.startsWith(TLS_SCHEME)) {
             return new EponaUri(parseHosts(address, TLS_SCHEME), null, texts, options, tls(texts));
         }
@@ -232,6 +230,21 @@ public record EponaUri(
                 UriOption option = UriOption.named(key).orElseThrow(() -> unknown(key));
                 options.put(option, option.parse(value));
             }
+        }
+    }
+
+    private static void addDefaults(Map<UriOption, Integer> options) {
+        if (options.containsKey(UriOption.PREFETCH_MESSAGES)) {
+            options.putIfAbsent(UriOption.MAX_PREFETCH_MESSAGES, options.get(UriOption.PREFETCH_MESSAGES));
+        }
+        for (UriOption option : UriOption.values()) {
+            options.putIfAbsent(option, option.defaultValue());
+        }
+        int initial = options.get(UriOption.PREFETCH_MESSAGES);
+        int max = options.get(UriOption.MAX_PREFETCH_MESSAGES);
+        if (max < initial) {
+            throw new IllegalArgumentException("maximum prefetch is below the initial one: maxPrefetchMessages=" + max
+                    + " prefetchMessages=" + initial);
         }
     }
 

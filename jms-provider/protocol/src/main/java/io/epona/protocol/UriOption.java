@@ -47,10 +47,17 @@ public enum UriOption {
                     + " instead"),
     /** Heartbeat interval. */
     HEARTBEAT_MS("heartbeatMs", 10_000, 100, 600_000, "idle time after which a heartbeat is sent"),
+    /** The limit of a growing prefetch window. */
+    MAX_PREFETCH_MESSAGES(
+            "maxPrefetchMessages",
+            10_000,
+            0,
+            60_000,
+            "limit to which the prefetch grows for a fast consumer; if only `prefetchMessages` is set, it does not grow"),
     /** Prefetch limit in bytes. */
     PREFETCH_BYTES("prefetchBytes", 1_048_576, 1, 1_073_741_824, "maximum bytes prefetched per consumer"),
-    /** Prefetch limit in messages. */
-    PREFETCH_MESSAGES("prefetchMessages", 1_000, 0, 60_000, "maximum messages prefetched per consumer"),
+    /** The initial prefetch window, in messages. */
+    PREFETCH_MESSAGES("prefetchMessages", 1_000, 0, 60_000, "messages prefetched per consumer"),
     /** Whether opening a durable subscription with another definition replaces it, as JMS prescribes. */
     REPLACE_SUBSCRIPTIONS(
             "replaceSubscriptions",

@@ -47,6 +47,23 @@ class EponaUriTest {
     }
 
     @Test
+    void shouldLetThePrefetchGrowUnlessOnlyItsSizeIsSet() {
+        assertEquals(10_000, maxPrefetch(""));
+        assertEquals(1_000, maxPrefetch("?prefetchMessages=1000"));
+        assertEquals(20_000, maxPrefetch("?prefetchMessages=20000"));
+        assertEquals(1_000, maxPrefetch("?maxPrefetchMessages=1000"));
+        assertEquals(51, maxPrefetch("?maxPrefetchMessages=51&prefetchMessages=50"));
+        assertEquals(
+                "maximum prefetch is below the initial one: maxPrefetchMessages=999 prefetchMessages=1000",
+                assertThrows(IllegalArgumentException.class, () -> maxPrefetch("?maxPrefetchMessages=999"))
+                        .getMessage());
+    }
+
+    private static int maxPrefetch(String query) {
+        return EponaUri.parse("epona://broker" + query).option(UriOption.MAX_PREFETCH_MESSAGES);
+    }
+
+    @Test
     void shouldReadTlsOptions() {
         EponaUri uri =
                 EponaUri.parse("epona+tls://a:1,b?tlsTrust=/my%20ca.pem&tlsCertificate=me.p12&tlsPasswordFile=p");

@@ -13,11 +13,15 @@ final class PrefetchCredit {
     /** A wait is reported with this many grants: a fast application that was descheduled finds a full buffer. */
     private static final int WAITED_GRANTS = 4;
 
-    private final int messages;
+    private final PrefetchWindow window;
     private final int bytes;
     private int usedMessages;
     private long usedBytes;
     private boolean isGranted;
+    /** Whether a timer will end the window's period. */
+    private boolean isMeasured;
+    /** Whether the broker has yet to drop the credit of a larger window. It would also drop any that is granted meanwhile. */
+    private boolean isShrinking;
 
     /** How many more grants report that the application has waited. */
     private int waitedGrants;
@@ -27,7 +31,8 @@ final class PrefetchCredit {
     private long starvedAt;
 
     PrefetchCredit(EponaUri uri) {
-        messages = uri.option(UriOption.PREFETCH_MESSAGES);
+        window = new PrefetchWindow(
+                uri.option(UriOption.PREFETCH_MESSAGES), uri.option(UriOption.MAX_PREFETCH_MESSAGES));
         bytes = uri.option(UriOption.PREFETCH_BYTES);
     }
 
@@ -37,9 +42,9 @@ final class PrefetchCredit {
         usedMessages = 0;
         usedBytes = 0;
         isGranted = true;
-        int limit = messages;
+        int limit = window.size();
         if (isOnDemand()) {
-            limit = isIdle ? messages : 0;
+            limit = isIdle ? limit : 0;
             usedMessages = 1 - limit;
         }
         int grantedMessages = Math.max(0, limit - consumer.deliveries().prefetchedCount());
@@ -51,7 +56,7 @@ final class PrefetchCredit {
 
     /** See {@link ConsumerDeliveryTracker#touch}. */
     int touch() {
-        return usedMessages;
+        return usedMessages + window.size();
     }
 
     /** Whether a message has been requested on demand, and not been taken. */
@@ -60,18 +65,49 @@ final class PrefetchCredit {
     }
 
     boolean isOnDemand() {
-        return messages <= 1;
+        return window.size() <= 1;
     }
 
     /** Whether prefetch is off, so that messages are fetched only on demand. */
     boolean isNone() {
-        return messages == 0;
+        return window.size() == 0;
     }
 
     /** The credit is zero until the next {@link #grantAll}. */
     void revoke() {
         isGranted = false;
         starvedAt = 0;
+    }
+
+    PrefetchWindow window() {
+        return window;
+    }
+
+    boolean isMeasured() {
+        return isMeasured;
+    }
+
+    void setMeasured(boolean measured) {
+        isMeasured = measured;
+    }
+
+    /** Adds the growth of the window to the next grant. */
+    void onGrown(int messages) {
+        usedMessages += messages;
+    }
+
+    /** Revokes the credit. None may be granted until {@link #endShrink}. */
+    void beginShrink() {
+        revoke();
+        isShrinking = true;
+    }
+
+    void endShrink() {
+        isShrinking = false;
+    }
+
+    boolean isShrinking() {
+        return isShrinking;
     }
 
     boolean hasGroups() {
@@ -103,6 +139,7 @@ final class PrefetchCredit {
     /** Notes that the application wants a message and none is prefetched. */
     void onEmpty() {
         waitedGrants = WAITED_GRANTS;
+        window.onEmpty();
     }
 
     void use(InboundDelivery delivery) {
@@ -112,7 +149,7 @@ final class PrefetchCredit {
 
     /** How many more messages can be used before a grant is due; not positive for none. */
     int messagesBeforeGrant() {
-        return isOnDemand() ? 0 : (messages - 1) / 2 - usedMessages;
+        return isOnDemand() ? 0 : (window.size() - 1) / 2 - usedMessages;
     }
 
     /** Like {@link #messagesBeforeGrant}, in bytes. */
@@ -127,11 +164,15 @@ final class PrefetchCredit {
         }
     }
 
-    /** Grants the used credit again once half of it is used. */
-    void replenish(int consumer, FrameWriter writer) {
-        if (!isOnDemand() && isGranted && (messagesBeforeGrant() < 0 || bytesBeforeGrant() < 0)) {
-            grant(consumer, usedMessages, writer);
+    /** Grants the used credit again once half of it is used, and returns whether it has. */
+    boolean replenish(int consumer, FrameWriter writer) {
+        if (isOnDemand() || !isGranted || messagesBeforeGrant() >= 0 && bytesBeforeGrant() >= 0) {
+            return false;
+        } else if (bytesBeforeGrant() >= 0) {
+            window.onLimiting();
         }
+        grant(consumer, usedMessages, writer);
+        return true;
     }
 
     private void grant(int consumer, int count, FrameWriter writer) {

@@ -112,12 +112,17 @@ public final class SessionConsumerSet {
 
     /** Returns a consumer's prefetched deliveries to the broker, which may give them to other consumers. */
     void returnPrefetched(ClientConsumer consumer) {
-        ConsumerDeliveryTracker deliveries = consumer.deliveries();
-        DeliveryIdRanges ranges = deliveries.prefetchedRanges();
-        if (!ranges.isEmpty()) {
+        returnPrefetched(consumer, 0);
+    }
+
+    /** Like {@link #returnPrefetched(ClientConsumer)}, but keeps this many of the next ones. */
+    void returnPrefetched(ClientConsumer consumer, int keptCount) {
+        List<InboundDelivery> returned = consumer.deliveries().removePrefetchedBehind(keptCount);
+        if (!returned.isEmpty()) {
+            DeliveryIdRanges ranges = new DeliveryIdRanges();
+            returned.stream().mapToLong(InboundDelivery::id).sorted().forEach(id -> ranges.add(id, false));
             writer.write(SessionRequestEncoder.release(consumer.number(), ranges));
-            deliveries.firstPrefetched(deliveries.prefetchedCount()).forEach(consumer.prefetch()::use);
-            deliveries.dropPrefetched();
+            returned.forEach(consumer.prefetch()::use);
         }
     }
 
