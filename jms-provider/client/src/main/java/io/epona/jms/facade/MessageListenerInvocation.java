@@ -1,6 +1,5 @@
 package io.epona.jms.facade;
 
-import io.epona.logging.AsyncLogger;
 import io.epona.jms.listener.ConsumerWithListener;
 import io.epona.jms.listener.ListenerInvocation;
 import io.epona.jms.message.EponaMessage;
@@ -9,6 +8,7 @@ import io.epona.jms.receive.DeliveryRun;
 import io.epona.jms.receive.InboundDelivery;
 import io.epona.jms.shard.ShardConsumer;
 import io.epona.jms.shard.ShardedConsumer;
+import io.epona.logging.AsyncLogger;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageListener;
 

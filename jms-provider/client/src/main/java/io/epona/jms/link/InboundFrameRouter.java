@@ -1,8 +1,8 @@
 package io.epona.jms.link;
 
 import io.epona.jms.receive.ClientConsumer;
-import io.epona.jms.receive.InboundDelivery;
 import io.epona.jms.receive.DeliveryCollector;
+import io.epona.jms.receive.InboundDelivery;
 import io.epona.jms.session.ErrorCodeAndText;
 import io.epona.jms.xa.XaBranchListDecoder;
 import io.epona.protocol.ErrorCode;
