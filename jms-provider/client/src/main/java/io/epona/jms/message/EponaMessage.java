@@ -399,7 +399,9 @@ public sealed class EponaMessage implements Message
         if (TYPE.equals(name)) {
             return type;
         }
-        return CORRELATION_ID.equals(name) ? getJMSCorrelationID() : properties().get(name);
+        return CORRELATION_ID.equals(name)
+                ? getJMSCorrelationID()
+                : properties().get(name);
     }
 
     /** Applications read the two JMSX counters without checking that they exist, which ActiveMQ and Artemis allow. */
@@ -510,8 +512,6 @@ public sealed class EponaMessage implements Message
 
     /** The id of its group; null if it has none. */
     public final String groupId() throws JMSException {
-        return properties != null && properties.get(PropertyNameValidator.GROUP_ID) instanceof String id
-                ? id
-                : null;
+        return properties != null && properties.get(PropertyNameValidator.GROUP_ID) instanceof String id ? id : null;
     }
 }

@@ -21,14 +21,7 @@ final class PropertyNameValidator {
 
     /** The keywords of selectors, indexed by their length. */
     private static final String[][] SELECTOR_WORDS = {
-        {},
-        {},
-        {"OR", "IN", "IS"},
-        {"NOT", "AND"},
-        {"NULL", "TRUE", "LIKE"},
-        {"FALSE"},
-        {"ESCAPE"},
-        {"BETWEEN"}
+        {}, {}, {"OR", "IN", "IS"}, {"NOT", "AND"}, {"NULL", "TRUE", "LIKE"}, {"FALSE"}, {"ESCAPE"}, {"BETWEEN"}
     };
 
     private PropertyNameValidator() {}

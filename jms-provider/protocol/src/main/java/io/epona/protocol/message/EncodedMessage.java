@@ -364,7 +364,8 @@ public final class EncodedMessage {
     public byte[] propertyValues() {
         int offset = offset(MessagePart.PROPERTIES);
         try {
-            return FieldReader.copy(buffer, offset, properties(new ValueReader()).skipAll() - offset);
+            return FieldReader.copy(
+                    buffer, offset, properties(new ValueReader()).skipAll() - offset);
         } catch (MalformedMessageException e) {
             return bytes(MessagePart.PROPERTIES);
         }

@@ -172,9 +172,9 @@ class MessageCodecTest {
         assertEquals(length, begin(length).put(MessagePart.BODY, BODY).finish());
         assertEquals(length, begin(length).finishInArray(ByteBuffer.wrap(BODY)).length);
         assertThrows(UnencodableMessageException.class, () -> begin(length - 1).put(MessagePart.BODY, BODY));
-        assertThrows(UnencodableMessageException.class, () -> begin(length - 1)
-                .put(MessagePart.TYPE, BODY)
-                .finish());
+        assertThrows(
+                UnencodableMessageException.class,
+                () -> begin(length - 1).put(MessagePart.TYPE, BODY).finish());
         UnencodableMessageException refused = assertThrows(
                 UnencodableMessageException.class, () -> begin(length - 1).finishInArray(ByteBuffer.wrap(BODY)));
         assertEquals(ErrorCode.MESSAGE_TOO_LONG, refused.code());

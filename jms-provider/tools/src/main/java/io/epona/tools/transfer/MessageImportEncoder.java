@@ -160,8 +160,8 @@ public final class MessageImportEncoder {
     static byte[] shortText(String field, String text) throws InvalidImportException {
         byte[] bytes = text == null ? null : Utf8.encode(text);
         if (bytes != null && bytes.length > Protocol.MAX_TEXT_LENGTH) {
-            throw new InvalidImportException(
-                    "field is too long: field=" + field + " length=" + bytes.length + " limit=" + Protocol.MAX_TEXT_LENGTH);
+            throw new InvalidImportException("field is too long: field=" + field + " length=" + bytes.length + " limit="
+                    + Protocol.MAX_TEXT_LENGTH);
         }
         return bytes;
     }
