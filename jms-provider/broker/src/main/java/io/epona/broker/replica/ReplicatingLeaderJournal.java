@@ -30,11 +30,6 @@ final class ReplicatingLeaderJournal implements Journal {
     /** A leader that paused for less than this cannot have been replaced. */
     private static final long MAX_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
-    /**
-     * One part in this many of a segment always counts as free, for the records that drop a segment without messages.
-     */
-    private static final int DROP_ROOM_DIVISOR = 4;
-
     private final SegmentJournal journal;
     private final ReplicationProgress progress;
     private final Agreement consensus;
@@ -43,6 +38,7 @@ final class ReplicatingLeaderJournal implements Journal {
     private final Consumer<ReplicatingLeaderJournal> onClose;
     private final long term;
     private final IncrementalJournalSync backgroundSync;
+    private final ClusterJournalSpace space;
     private final ReplicationBatchFinder finder;
     private final ReplicationBatchEncoder batch = new ReplicationBatchEncoder();
     private final Queue<ProposedBatch> proposed = new ConcurrentLinkedQueue<>();
@@ -56,8 +52,6 @@ final class ReplicatingLeaderJournal implements Journal {
     private long leadershipCheckSequence;
 
     private volatile long committedSequence;
-    private long spareCapacity;
-    private boolean hasSeenRoom;
     private long sealedPosition;
     private BatchId dropped = BatchId.START;
     private int claimedType;
@@ -99,6 +93,7 @@ final class ReplicatingLeaderJournal implements Journal {
         this.onClose = onClose;
         this.term = term;
         backgroundSync = new IncrementalJournalSync(journal);
+        space = new ClusterJournalSpace(journal, consensus);
         finder = new ReplicationBatchFinder(journal, progress);
         sealedPosition = journal.appendPosition();
         durablePosition = sealedPosition;
@@ -213,7 +208,7 @@ final class ReplicatingLeaderJournal implements Journal {
     public boolean mayDeliver() {
         failOverIfDamaged();
         failOverIfSpared();
-        noteShortage();
+        space.update();
         long nowNs = clock.nanoTime();
         if (nowNs - lastCheckNs > MAX_PAUSE_NS) {
             if (batch.isGroupOpen()) {
@@ -437,56 +432,27 @@ final class ReplicatingLeaderJournal implements Journal {
 
     @Override
     public boolean isFull() {
-        // The nodes' reserves allow for a journal reserve of two segments.
-        long addedReserve = journal.reserveLength() - 2L * journal.segmentLength();
-        return journal.isFull() || !consensus.shortage().isEmpty() || consensus.journalRoom() < addedReserve;
+        return space.isFull();
     }
 
     @Override
     public boolean hasRoomFor(long length) {
-        return journal.hasRoomFor(length) && (length <= journal.segmentLength() || length <= consensus.journalRoom());
+        return space.hasRoomFor(length);
     }
 
     @Override
     public boolean shouldDeferCopies() {
-        return isFull() && !consensus.hasLogRoomForCopies();
+        return space.shouldDeferCopies();
     }
 
     @Override
     public long freeLength() {
-        // A new leader may have segments that the last one had dropped, and must be able to drop them too.
-        long common = Math.max(commonCapacity() - journal.logLength(), journal.segmentLength() / DROP_ROOM_DIVISOR);
-        return Math.min(journal.freeLength(), common);
+        return space.freeLength();
     }
 
-    /**
-     * Returns the capacity of this journal, limited by that of the smallest full disk in the cluster. If another
-     * program has taken a node's reserve, the node still has the two spare segments that it had when it became full.
-     */
     @Override
     public long capacity() {
-        return Math.min(journal.capacity(), commonCapacity());
-    }
-
-    private long commonCapacity() {
-        return Math.max(consensus.journalCapacity(), spareCapacity);
-    }
-
-    /**
-     * A leader that is elected on a full cluster grants the spares only for a deficit that no earlier leader can have caused.
-     * Otherwise each failover would grant them again.
-     */
-    private void noteShortage() {
-        long common = consensus.journalCapacity();
-        long withSpares = journal.logLength() + journal.reserveLength();
-        if (common == Long.MAX_VALUE) {
-            spareCapacity = 0;
-            hasSeenRoom = true;
-        } else if (spareCapacity > 0) {
-            spareCapacity = Math.min(spareCapacity, withSpares);
-        } else if (hasSeenRoom || common < journal.logLength() - 2 * journal.reserveLength()) {
-            spareCapacity = withSpares;
-        }
+        return space.capacity();
     }
 
     @Override
@@ -511,8 +477,7 @@ final class ReplicatingLeaderJournal implements Journal {
 
     @Override
     public String describeSpace() {
-        String shortage = consensus.shortage();
-        return shortage.isEmpty() ? journal.describeSpace() : shortage;
+        return space.describeSpace();
     }
 
     @Override
