@@ -22,6 +22,7 @@ public final class TestJournal implements AutoCloseable, DurabilityListener {
     volatile long heardPosition;
     volatile Throwable heardFailure;
     volatile boolean waitsForSpace;
+    boolean replaysUnsynced;
     private SegmentJournal journal;
 
     static JournalConfig.Builder config() {
@@ -130,6 +131,11 @@ public final class TestJournal implements AutoCloseable, DurabilityListener {
     @Override
     public boolean waitsForSpace() {
         return waitsForSpace;
+    }
+
+    @Override
+    public boolean replaysUnsynced() {
+        return replaysUnsynced;
     }
 
     @Override

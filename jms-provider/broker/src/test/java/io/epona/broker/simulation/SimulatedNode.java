@@ -348,6 +348,11 @@ final class SimulatedNode implements DurabilityListener {
         areCommitsHeld = isToHold;
     }
 
+    /** How many bytes each node has fsynced. */
+    List<Long> forcedTotals() {
+        return nodes.stream().map(SimulatedStore::forcedTotal).toList();
+    }
+
     int replicatedBatchCount() {
         return cluster.batchCount();
     }
