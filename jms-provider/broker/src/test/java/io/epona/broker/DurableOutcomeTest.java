@@ -109,7 +109,11 @@ class DurableOutcomeTest {
     @ValueSource(booleans = {true, false})
     void shouldWaitForTheDiskToCommitAReceivedMessageOnlyIfItIsPersistent(boolean isPersistent) throws Exception {
         wire.credit(1, 1);
-        wire.send(1, 1, false, isPersistent ? WireClient.message("orders", "x") : WireClient.nonPersistentMessage("orders", "x"));
+        wire.send(
+                1,
+                1,
+                false,
+                isPersistent ? WireClient.message("orders", "x") : WireClient.nonPersistentMessage("orders", "x"));
         assertEquals(1, syncedDeliveries());
         // Leaves a record that is not durable.
         commitNonPersistent(2);
@@ -162,7 +166,8 @@ class DurableOutcomeTest {
         commitNonPersistent(1);
 
         count += syncedDeliveries();
-        // A record that survives the crash without an fsync suppresses the replay, and the message is lost with the broker's memory.
+        // A record that survives the crash without an fsync suppresses the replay, and the message is lost with the
+        // broker's memory.
         assertTrue(count == 1 || count == 0 && !wasDurable, "count=" + count);
     }
 

@@ -77,7 +77,7 @@ class MessageCostTest implements CompletionListener {
         long bytes = send(connection.createSession(Session.SESSION_TRANSACTED));
 
         assertBatched();
-        assertTrue(bytes <= 700, "bytesPerMessage=" + bytes);
+        assertTrue(bytes <= 450, "bytesPerMessage=" + bytes);
     }
 
     @Test
@@ -91,7 +91,7 @@ class MessageCostTest implements CompletionListener {
         broker.awaitCount("Send ", 2 * COUNT);
 
         assertBatched();
-        assertTrue(bytes <= 1_000, "bytesPerMessage=" + bytes);
+        assertTrue(bytes <= 750, "bytesPerMessage=" + bytes);
     }
 
     @Test

@@ -114,7 +114,8 @@ public final class UnconfirmedSendLog {
     long unconfirmedBytes() {
         long bytes = 0;
         for (UnconfirmedSendOrCommit sent : snapshot()) {
-            if (sent instanceof UnconfirmedSendOrCommit.Sends sends && !sends.batch().isTransacted()) {
+            if (sent instanceof UnconfirmedSendOrCommit.Sends sends
+                    && !sends.batch().isTransacted()) {
                 bytes += sends.batch().first().length();
             }
         }
@@ -290,7 +291,8 @@ public final class UnconfirmedSendLog {
     private void splitFrames() {
         for (int left = unsettled.size(); left > 0; left--) {
             UnconfirmedSendOrCommit sent = unsettled.remove();
-            if (sent instanceof UnconfirmedSendOrCommit.Sends sends && sends.batch().count() > 1) {
+            if (sent instanceof UnconfirmedSendOrCommit.Sends sends
+                    && sends.batch().count() > 1) {
                 arena.divide(sends.chunk(), sends.batch().count());
                 for (SendBatch part : sends.batch().split()) {
                     unsettled.add(new UnconfirmedSendOrCommit.Sends(sends.commitSequence(), part, sends.chunk()));

@@ -10,13 +10,13 @@ import io.epona.jms.Await;
 import io.epona.jms.destination.EponaQueue;
 import io.epona.jms.message.EponaTextMessage;
 import io.epona.jms.message.JmsMessageEncoder;
+import io.epona.jms.session.ClientPlatform;
 import io.epona.jms.session.EncodedMessageSlice;
 import io.epona.jms.session.ErrorCodeAndText;
 import io.epona.jms.session.FrameWriter;
 import io.epona.jms.session.LinkState;
 import io.epona.jms.session.SessionLink;
 import io.epona.jms.session.SessionLock;
-import io.epona.jms.session.ClientPlatform;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.MessageBatch;
@@ -102,7 +102,8 @@ class SendFramesTest {
     /** Flushes, and returns the sequences in each frame. */
     private String flushSequences() {
         return flush().stream()
-                .map(frame -> frame.sends().stream().map(RecordingLink.Sent::sequence).toList())
+                .map(frame ->
+                        frame.sends().stream().map(RecordingLink.Sent::sequence).toList())
                 .toList()
                 .toString();
     }
