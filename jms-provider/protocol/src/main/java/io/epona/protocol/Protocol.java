@@ -51,7 +51,7 @@ public final class Protocol {
     /** The first version in which a client need not await the start of an XA branch. */
     public static final int EARLY_START_VERSION = 20;
 
-    /** The first version in which the broker heeds the {@link ImportedMessageFlag}. */
+    /** The first version in which the broker heeds the {@code ImportedMessageFlag}. */
     public static final int IMPORT_VERSION = 21;
 
     /** The maximum number of connections that share a socket. */
