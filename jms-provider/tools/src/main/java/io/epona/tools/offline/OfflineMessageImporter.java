@@ -16,6 +16,7 @@ import io.epona.broker.storage.effect.RequeueRecordEncoder;
 import io.epona.broker.storage.effect.RequeuedMessages;
 import io.epona.broker.storage.effect.ShardMapRecordEncoder;
 import io.epona.journal.JournalConfig;
+import io.epona.journal.JournalFailedException;
 import io.epona.journal.JournalOpenException;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.Protocol;
