@@ -229,7 +229,6 @@ record Scenario(
                         + "&requestTimeoutMs=" + oneOf(random, List.of(0, 600, 2_000, 30_000))
                         + "&sendTimeoutMs=" + oneOf(random, List.of(500, 3_000));
         return timeouts + "&prefetchMessages=" + oneOf(random, List.of(0, 1, 5, 1_000, 1_000))
-                // The simulated consumers are fast enough to make a window of 5 grow.
                 + "&maxPrefetchMessages=1000"
                 + "&prefetchBytes=" + oneOf(random, List.of(2_000, MIB))
                 + "&transactionReplayBytes=" + oneOf(random, List.of(1_000, 16 * MIB, 16 * MIB))
