@@ -18,13 +18,4 @@ public interface DurabilityListener {
     default boolean waitsForSpace() {
         return false;
     }
-
-    /**
-     * Whether the owner keeps another durable copy of all records behind {@link Journal#syncedPosition()}, and appends them
-     * again after a crash. The journal then defers the fsyncs that nobody asks for, and skips those of segments that are dropped
-     * meanwhile. Asked once, when the journal is opened.
-     */
-    default boolean replaysUnsynced() {
-        return false;
-    }
 }

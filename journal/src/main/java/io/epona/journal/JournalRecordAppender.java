@@ -119,13 +119,6 @@ final class JournalRecordAppender {
         }
     }
 
-    /** Makes the next record start a segment, unless the newest is empty. */
-    void finishSegment() {
-        if (appendPosition > segmentBase + SegmentHeader.LENGTH) {
-            segmentLimit = appendPosition;
-        }
-    }
-
     private JournalWriteBuffer addBuffer(int length, long durablePosition) {
         long createdMs = catalog.createdMs(catalog.count() - 1);
         return hotTail.add(segmentBase, currentLength, createdMs, appendPosition, length, durablePosition);

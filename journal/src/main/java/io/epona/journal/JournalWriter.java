@@ -321,7 +321,8 @@ final class JournalWriter implements Runnable {
 
     /** Syncs all that is written, which may end within a group. */
     private void syncWritten() throws IOException {
-        maintenance.force(file, segmentBase, endPosition);
+        maintenance.awaitBackgroundSyncs();
+        file.force();
         maintenance.onSynced(endPosition, durablePosition);
     }
 
@@ -406,19 +407,20 @@ final class JournalWriter implements Runnable {
         }
         writtenNs = threading.nanoTime();
         if (isSynced) {
+            maintenance.awaitBackgroundSyncs();
             // A failed force is never retried: the kernel may have dropped the dirty pages, and a second force could
             // report success for bytes that were lost.
-            maintenance.force(file, segmentBase, target);
+            file.force();
             maintenance.onSynced(target, target);
         } else if (isDelegated) {
-            delegatedSync = maintenance.syncInBackground(file, segmentBase, target);
+            delegatedSync = maintenance.syncInBackground(file, target);
             delegatedSync.whenComplete((result, cause) -> wake());
         }
         long nowNs = threading.nanoTime();
         durableNs = nowNs;
         durablePosition = target;
         measure(nowNs - startNs, isSynced);
-        maintenance.onBatch(target, target - start, nowNs);
+        maintenance.onBatch(target - start, nowNs);
         if (event != null && isSynced) {
             event.end(target - start);
         }
@@ -445,11 +447,7 @@ final class JournalWriter implements Runnable {
             zeroLastPage(writePosition - segmentBase, limit - segmentBase);
             file.write(writePosition - segmentBase, bytes.limit(end).position(offset));
         } catch (IOException e) {
-            IOException cause = maintenance.classify(e);
-            if (!(cause instanceof OutOfSpaceException) || !maintenance.freeSpare()) {
-                throw cause;
-            }
-            write(limit, isSynced);
+            throw maintenance.classify(e);
         }
         if (segmentEnd - segmentBase > segmentLength) {
             maintenance.onOversizedWritten(segmentEnd);
@@ -476,7 +474,6 @@ final class JournalWriter implements Runnable {
             syncWritten();
         }
         DiskFile finished = file;
-        long finishedBase = segmentBase;
         file = maintenance.begin(new SegmentHeader(
                 journalId,
                 head.segmentBase(),
@@ -494,7 +491,7 @@ final class JournalWriter implements Runnable {
         if (maintenance.syncedPosition() >= endPosition) {
             finished.close();
         } else {
-            maintenance.syncAndCloseInBackground(finished, finishedBase, endPosition, durablePosition);
+            maintenance.syncAndCloseInBackground(finished, endPosition, durablePosition);
         }
         if (event != null) {
             event.end(SegmentHeader.fileName(segmentBase));
@@ -509,7 +506,7 @@ final class JournalWriter implements Runnable {
         if (!endsWithCloseMarker) {
             maintenance.awaitBackgroundSyncs();
             if (maintenance.syncedPosition() < endPosition) {
-                maintenance.force(file, segmentBase, endPosition);
+                file.force();
             }
             ByteBuffer claim = checksummer.sealCloseMarker(endPosition, clock.millis());
             file.write(endPosition - segmentBase, claim);

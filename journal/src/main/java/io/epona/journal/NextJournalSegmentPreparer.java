@@ -4,7 +4,6 @@ import io.epona.journal.disk.DiskFile;
 import io.epona.journal.disk.OutOfSpaceException;
 import io.epona.journal.disk.StorageDirectory;
 import io.epona.journal.segment.DiskFullSegmentReserve;
-import io.epona.journal.segment.FsyncDeferral;
 import io.epona.journal.segment.JournalCapacity;
 import io.epona.journal.segment.SegmentHeader;
 import io.epona.journal.segment.SpareSegmentPool;
@@ -21,7 +20,7 @@ import java.util.concurrent.TimeUnit;
  * <p>The header marks the segment as not started. At most one file, the newest, is marked so: the next file is not
  * named until the newest segment's header, which is overwritten when that segment starts, is durable.
  *
- * <p>The writer calls {@link #begin} and {@link #freeSpare}, any thread may call {@link #awaitedHeader} and {@link #allow}, and the pipeline thread
+ * <p>The writer calls {@link #begin}, any thread may call {@link #awaitedHeader} and {@link #allow}, and the pipeline thread
  * calls the rest.
  */
 final class NextJournalSegmentPreparer {
@@ -48,11 +47,6 @@ final class NextJournalSegmentPreparer {
     private boolean isAllowed = true;
     private DiskFile file;
     private SpareSegmentPool.Spare spare;
-    /** Whether the prepared file is sparse by choice, not for lack of a spare. */
-    private boolean isSpareWithheld;
-    /** The same for the newest segment, until a spare was deleted for it. */
-    private boolean isSpareOwed;
-
     private boolean isUrgent;
     private boolean hasGivenUp;
     private boolean hasEnded;
@@ -122,7 +116,6 @@ final class NextJournalSegmentPreparer {
             pool.onBegun(header.nextBasePosition());
             header = following(begun);
             isAllowed = false;
-            isSpareOwed = isSpareWithheld && spare == null;
             release();
         }
         // The reserve has lost a spare.
@@ -136,27 +129,6 @@ final class NextJournalSegmentPreparer {
             throw e;
         }
         return taken;
-    }
-
-    /**
-     * Writer thread: gives the newest segment the disk space that it would have had as a spare, after another program has taken
-     * the rest.
-     *
-     * @return whether a spare was deleted
-     */
-    boolean freeSpare() throws IOException {
-        SpareSegmentPool.Spare freed;
-        synchronized (this) {
-            freed = isSpareOwed ? pool.take() : null;
-            isSpareOwed = false;
-        }
-        if (freed == null) {
-            return false;
-        }
-        directory.delete(freed.name());
-        directory.sync();
-        wakePipeline.run();
-        return true;
     }
 
     private void extend(int length) throws IOException {
@@ -221,47 +193,36 @@ final class NextJournalSegmentPreparer {
      * Prepares the file from a spare or as a sparse file, if possible.
      *
      * @param isDiskBusy whether there is no time to zero-fill a file, or to replace a sparse file with a spare
-     * @param isDeferring whether the segment is likely to be deleted before it is synced, which would waste a spare
      * @return the nanoseconds until the next attempt, or {@link DiskFullSegmentReserve#NOTHING_TO_DO}
      */
-    long step(boolean isDiskBusy, boolean isDeferring) {
-        boolean isSparseWanted =
-                isDeferring && !hasFailed() && capacity.unallocated(0) >= FsyncDeferral.PLENTY_OF_SPACE;
-        long againNs = isSparseWanted ? FsyncDeferral.STEP_NS : DiskFullSegmentReserve.NOTHING_TO_DO;
+    long step(boolean isDiskBusy) {
         SegmentHeader wanted;
         SpareSegmentPool.Spare taken;
         DiskFile hole = null;
         boolean isAwaited;
         synchronized (this) {
             isAwaited = isUrgent;
-            boolean isGoodEnough =
-                    file != null && (spare != null || isSparseWanted || isUrgent || isDiskBusy && !isSpareWithheld);
+            boolean isGoodEnough = file != null && (spare != null || isDiskBusy || isUrgent);
             if (isGoodEnough || !isAllowed) {
-                return againNs;
+                return DiskFullSegmentReserve.NOTHING_TO_DO;
             }
-            isSpareWithheld = isSparseWanted;
-            taken = isSparseWanted ? null : pool.take();
+            taken = pool.take();
             if (taken != null) {
                 // From here on the writer would have to wait, so a segment that has started is never touched.
                 hole = file;
                 release();
             }
-            if (file != null || taken == null && !isDiskBusy && !isUrgent && !isSparseWanted) {
+            if (file != null || taken == null && !isDiskBusy && !isUrgent) {
                 return DiskFullSegmentReserve.NOTHING_TO_DO;
             }
             wanted = header;
         }
         try {
             prepare(wanted, taken, hole);
-            return againNs;
+            return DiskFullSegmentReserve.NOTHING_TO_DO;
         } catch (IOException e) {
             return fail(wanted, e, isAwaited);
         }
-    }
-
-    /** The free space does not reflect quotas, so a failed attempt is repeated with a spare. */
-    private synchronized boolean hasFailed() {
-        return failure != null;
     }
 
     private void prepare(SegmentHeader wanted, SpareSegmentPool.Spare taken, DiskFile hole) throws IOException {

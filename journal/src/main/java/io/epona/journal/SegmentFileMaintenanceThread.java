@@ -5,7 +5,6 @@ import io.epona.journal.disk.OutOfSpaceException;
 import io.epona.journal.disk.StorageDirectory;
 import io.epona.journal.segment.BackgroundSegmentFsyncs;
 import io.epona.journal.segment.DiskFullSegmentReserve;
-import io.epona.journal.segment.FsyncDeferral;
 import io.epona.journal.segment.JournalCapacity;
 import io.epona.journal.segment.JournalSegmentRecycler;
 import io.epona.journal.segment.RecoveredJournal;
@@ -50,7 +49,6 @@ final class SegmentFileMaintenanceThread {
     private final JournalSegmentRecycler recycler;
     private final NextJournalSegmentPreparer next;
     private final BackgroundSegmentFsyncs fsyncs;
-    private final FsyncDeferral deferral;
 
     private volatile Runnable syncRequested = () -> {};
     private volatile long requestedPosition;
@@ -77,29 +75,24 @@ final class SegmentFileMaintenanceThread {
 
     private record WaitingTask(long position, Runnable task) {}
 
-    /**
-     * @param journal the recovered log, which is synced
-     * @param isReplayable see {@link DurabilityListener#replaysUnsynced}
-     */
+    /** @param journal the recovered log, which is synced */
     SegmentFileMaintenanceThread(
             StorageDirectory directory,
             JournalConfig config,
             RecoveredJournal journal,
             JournalCapacity capacity,
-            boolean isReplayable,
             JournalThreading threading) {
         this.directory = directory;
         this.capacity = capacity;
         this.threading = threading;
         syncedPosition = journal.endPosition();
         syncedGroupsPosition = syncedPosition;
+        fsyncs = new BackgroundSegmentFsyncs(directory, threading, this::poll);
         pool = new SpareSegmentPool(journal.spares(), journal.newest().nextBasePosition());
         int length = config.segmentLength();
         long start = journal.segments().get(0).basePosition();
         recycler = new JournalSegmentRecycler(
                 directory, length, config.spareSegments(), pool, start, this::requestSync, threading);
-        deferral = new FsyncDeferral(directory, length, journal, capacity, isReplayable, threading);
-        fsyncs = new BackgroundSegmentFsyncs(directory, deferral, recycler, threading, this::poll, this::scheduleSync);
         reserve = new DiskFullSegmentReserve(
                 directory, length, pool, capacity, recycler::logStart, journal.isWholeFileLeft(), threading);
         next = new NextJournalSegmentPreparer(
@@ -204,30 +197,11 @@ final class SegmentFileMaintenanceThread {
         syncedGroupsPosition = Math.max(syncedGroupsPosition, groupsPosition);
     }
 
-    /** Writer thread: a batch has been written, up to a position. */
-    void onBatch(long position, long length, long nowNs) {
+    /** Writer thread: a batch has been written. */
+    void onBatch(long length, long nowNs) {
         if (length >= BIG_BATCH_LENGTH) {
             busyAtNs = nowNs;
         }
-        if (deferral.onWritten(position, nowNs)) {
-            requestSync(position);
-        }
-    }
-
-    /** Writer thread: syncs the log up to a position in the newest segment. */
-    void force(DiskFile file, long base, long position) throws IOException {
-        fsyncs.awaitAll();
-        deferral.force(file, base, syncedPosition, position);
-    }
-
-    /** See {@link FsyncDeferral#isLogFast}. */
-    boolean isLogFast() {
-        return deferral.isLogFast();
-    }
-
-    /** See {@link NextJournalSegmentPreparer#freeSpare}. */
-    boolean freeSpare() throws IOException {
-        return next.freeSpare();
     }
 
     /** Writer thread: the newest segment, which is larger than a spare and ends here, has taken its disk space. */
@@ -253,15 +227,7 @@ final class SegmentFileMaintenanceThread {
     /** Owner thread: queues segments to be dropped, each once the log is synced up to its target. */
     void drop(List<JournalSegmentRecycler.DroppedSegment> segments) {
         hasWaiting = true;
-        JournalSegmentRecycler.DroppedSegment last = segments.get(segments.size() - 1);
-        deferral.onDropped(last.base() + last.length());
-        tasks.add(() -> {
-            segments.forEach(recycler::add);
-            if (deferral.isDeferring()) {
-                // The sooner the next segment is synced, the less of it reaches the disk.
-                requestSync(last.syncTarget());
-            }
-        });
+        tasks.add(() -> segments.forEach(recycler::add));
     }
 
     /** See {@link SegmentJournal#pinSegments}. */
@@ -351,7 +317,7 @@ final class SegmentFileMaintenanceThread {
 
     private long prepareNext() {
         recycler.refill(syncedGroupsPosition);
-        return next.step(isBusy(), deferral.isDeferring());
+        return next.step(isBusy());
     }
 
     private long runSynced() {
@@ -407,13 +373,16 @@ final class SegmentFileMaintenanceThread {
      * @param endPosition the end of its records
      * @param groupsPosition see {@link #onSynced}
      */
-    void syncAndCloseInBackground(DiskFile file, long base, long endPosition, long groupsPosition) throws IOException {
-        fsyncs.addFinished(file, base, endPosition, groupsPosition);
+    void syncAndCloseInBackground(DiskFile file, long endPosition, long groupsPosition) throws IOException {
+        fsyncs.addFinished(file, endPosition, groupsPosition);
+        scheduleSync();
     }
 
     /** Syncs the newest segment up to a group boundary in the background. */
-    CompletableFuture<Void> syncInBackground(DiskFile file, long base, long position) {
-        return fsyncs.addUnfinished(file, base, position);
+    CompletableFuture<Void> syncInBackground(DiskFile file, long position) {
+        CompletableFuture<Void> done = fsyncs.addUnfinished(file, position);
+        scheduleSync();
+        return done;
     }
 
     private void scheduleSync() {
@@ -430,7 +399,7 @@ final class SegmentFileMaintenanceThread {
      */
     private void syncOldest() {
         syncNewestHeader();
-        fsyncs.syncOldest(syncedGroupsPosition, this::advanceSynced);
+        fsyncs.syncOldest(this::advanceSynced);
     }
 
     /** Whether a background fsync is pending that an fsync of the newest segment must wait for. */
@@ -451,11 +420,6 @@ final class SegmentFileMaintenanceThread {
     /** Stops without further changes, because the log has failed, and waits for the thread. */
     void abort() {
         end(State.ABORTING);
-        try {
-            fsyncs.abandon();
-        } catch (IOException e) {
-            LOGGER.warn("finished segment cannot be closed: directory={}", directory, e);
-        }
     }
 
     private void end(State last) {

@@ -4,7 +4,6 @@ import io.epona.journal.JournalSegment.SegmentRecords;
 import io.epona.journal.disk.DirectoryLock;
 import io.epona.journal.disk.FileSystemDirectory;
 import io.epona.journal.disk.StorageDirectory;
-import io.epona.journal.segment.FsyncDeferral;
 import io.epona.journal.segment.JournalCapacity;
 import io.epona.journal.segment.JournalDamageMonitor;
 import io.epona.journal.segment.JournalRecordChecksum;
@@ -83,8 +82,7 @@ public final class SegmentJournal implements Journal {
         appender = new JournalRecordAppender(config, hotTail, catalog, capacity, recoveredJournal.endPosition());
         reader = new JournalRecordReader(catalog, config.readCacheLength(), journalId, damage);
         syncLatencyNs = new FsyncLatencyProbe(directory).run(config.level());
-        maintenance = new SegmentFileMaintenanceThread(
-                directory, config, recoveredJournal, capacity, listener.replaysUnsynced(), threading);
+        maintenance = new SegmentFileMaintenanceThread(directory, config, recoveredJournal, capacity, threading);
         writer = new JournalWriter(config, recoveredJournal, maintenance, hotTail.newest(), listener, threading);
         maintenance.start(writer::wake);
         writer.start();
@@ -195,20 +193,6 @@ public final class SegmentJournal implements Journal {
     public long seal() {
         appender.endBatch();
         return appender.completePosition();
-    }
-
-    /**
-     * Makes the next record start a segment, for an owner that can then drop its segments soon enough to
-     * {@linkplain DurabilityListener#replaysUnsynced skip their fsyncs}. The rest of the newest segment stays unused.
-     *
-     * @return false, and nothing is changed, if the log grows too slowly for that, or space is not plentiful
-     */
-    public boolean tryFinishSegment() {
-        boolean isWorthwhile = maintenance.isLogFast() && freeLength() >= FsyncDeferral.PLENTY_OF_SPACE;
-        if (isWorthwhile) {
-            appender.finishSegment();
-        }
-        return isWorthwhile;
     }
 
     /** Ends the validity of what was read, as {@link #flush} does, for an owner that uses {@link #seal} instead. */

@@ -18,9 +18,6 @@ final class ModelRun {
     private SimulatedDisk disk = new SimulatedDisk();
     private long confirmedPosition;
     private long version;
-    /** One flush in this many asks for an fsync. */
-    private int syncOdds;
-
     private boolean isCheckpointDamaged;
     private volatile SegmentJournal journal;
     private volatile long confirmedAtImage;
@@ -118,10 +115,8 @@ final class ModelRun {
                 .hotTailLength(random.nextInt(3) * 16 * 1024)
                 .spareSegments(random.nextInt(4))
                 .build();
-        TestJournal listener = new TestJournal();
-        listener.replaysUnsynced = random.nextInt(3) == 0;
-        syncOdds = listener.replaysUnsynced ? 40 : 2;
-        SegmentJournal opened = SegmentJournal.open(config, disk, () -> {}, store, listener, JournalThreading.THREADED);
+        SegmentJournal opened =
+                SegmentJournal.open(config, disk, () -> {}, store, new TestJournal(), JournalThreading.THREADED);
         history.verify(opened.appendPosition(), confirmedPosition, store.values);
         history.reset(opened.appendPosition(), store.values);
         // Recovered records are synced before they are replayed.
@@ -178,7 +173,7 @@ final class ModelRun {
     }
 
     private void flush() {
-        DurabilityLevel level = random.nextInt(syncOdds) == 0 ? DurabilityLevel.FSYNC : DurabilityLevel.OS;
+        DurabilityLevel level = random.nextBoolean() ? DurabilityLevel.FSYNC : DurabilityLevel.OS;
         history.flush(level);
         if (random.nextBoolean()) {
             journal.flushInline(level);

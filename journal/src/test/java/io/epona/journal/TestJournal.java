@@ -22,7 +22,6 @@ public final class TestJournal implements AutoCloseable, DurabilityListener {
     volatile long heardPosition;
     volatile Throwable heardFailure;
     volatile boolean waitsForSpace;
-    boolean replaysUnsynced;
     private SegmentJournal journal;
 
     static JournalConfig.Builder config() {
@@ -131,11 +130,6 @@ public final class TestJournal implements AutoCloseable, DurabilityListener {
     @Override
     public boolean waitsForSpace() {
         return waitsForSpace;
-    }
-
-    @Override
-    public boolean replaysUnsynced() {
-        return replaysUnsynced;
     }
 
     @Override

@@ -1,7 +1,6 @@
 package io.epona.journal.disk;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -71,21 +70,6 @@ public final class FileSystemDirectory implements StorageDirectory {
     @Override
     public void sync() throws IOException {
         operations.sync(directory);
-    }
-
-    /** Java cannot sync a range of a file, except by writing it again synchronously. */
-    @Override
-    public void writeBack(String name, long from, long to, int increment) throws IOException {
-        Path path = directory.resolve(name);
-        ByteBuffer bytes = ByteBuffer.allocate(increment);
-        try (DiskFile file = new FileChannelDiskFile(
-                path,
-                FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.DSYNC))) {
-            for (long offset = from; offset < to; offset += increment) {
-                file.read(offset, bytes.clear().limit((int) Math.min(increment, to - offset)));
-                file.write(offset, bytes.flip());
-            }
-        }
     }
 
     @Override

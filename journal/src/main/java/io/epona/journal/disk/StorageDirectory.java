@@ -27,14 +27,6 @@ public interface StorageDirectory {
     /** Makes all creations, renames and deletions so far durable. */
     void sync() throws IOException;
 
-    /**
-     * Writes a range of a file to the disk, one increment after the other, so that other files' fsyncs get their turns. It only
-     * shortens the next {@link DiskFile#force}, and guarantees nothing. Nobody may change the range meanwhile.
-     */
-    default void writeBack(String name, long from, long to, int increment) throws IOException {
-        // Without a page cache there is nothing to write.
-    }
-
     /** Bytes that may still be written, as far as the file system knows. */
     long usableSpace() throws IOException;
 

@@ -4,20 +4,14 @@ import io.epona.journal.disk.DiskFile;
 import io.epona.journal.disk.StorageDirectory;
 import io.epona.journal.timing.JournalThreading;
 import java.io.IOException;
-import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /**
  * The fsyncs that the writer has delegated to the {@code SegmentFileMaintenanceThread} thread: finished segments, the header of
  * the newest segment, and its records when no client waits for them.
- *
- * <p>The fsync of a finished segment may be {@linkplain FsyncDeferral deferred} until a later one is added or awaited. If the
- * segment has been dropped by then, it is deleted instead.
  *
  * <p>The writer adds and awaits them; the pipeline thread runs {@link #syncHeader} and {@link #syncOldest}.
  */
@@ -27,20 +21,11 @@ public final class BackgroundSegmentFsyncs {
 
     private final StorageDirectory directory;
     private final JournalThreading threading;
-    private final FsyncDeferral deferral;
-    private final JournalSegmentRecycler recycler;
     private final Runnable poll;
-    private final Runnable schedule;
     /** The fsyncs of records, in log order. */
     private final ConcurrentLinkedDeque<RecordSync> pending = new ConcurrentLinkedDeque<>();
 
     private volatile HeaderSync headerSync = HeaderSync.NONE;
-
-    /** Writer thread: the deferred fsync of the last finished segment, or null. It follows all that are pending. */
-    private RecordSync deferred;
-
-    /** Pipeline thread: a discard runs the next fsync before its turn. */
-    private RecordSync lastForced;
 
     /** The pending fsync of the newest segment's header. */
     private record HeaderSync(DiskFile file, CompletableFuture<Void> done) {
@@ -49,12 +34,7 @@ public final class BackgroundSegmentFsyncs {
 
     /** @param isLast whether the segment is finished, so that its file is closed afterwards */
     private record RecordSync(
-            DiskFile file,
-            long base,
-            long endPosition,
-            long groupsPosition,
-            boolean isLast,
-            CompletableFuture<Void> done) {}
+            DiskFile file, long endPosition, long groupsPosition, boolean isLast, CompletableFuture<Void> done) {}
 
     /** Receives the positions up to which a finished segment was synced. */
     @FunctionalInterface
@@ -62,20 +42,8 @@ public final class BackgroundSegmentFsyncs {
         void accept(long endPosition, long groupsPosition);
     }
 
-    /**
-     * @param poll runs one step of the pipeline if it has no thread
-     * @param schedule causes one call of {@link #syncOldest}
-     */
-    public BackgroundSegmentFsyncs(
-            StorageDirectory directory,
-            FsyncDeferral deferral,
-            JournalSegmentRecycler recycler,
-            JournalThreading threading,
-            Runnable poll,
-            Runnable schedule) {
-        this.deferral = deferral;
-        this.recycler = recycler;
-        this.schedule = schedule;
+    /** @param poll runs one step of the pipeline if it has no thread */
+    public BackgroundSegmentFsyncs(StorageDirectory directory, JournalThreading threading, Runnable poll) {
         this.directory = directory;
         this.threading = threading;
         this.poll = poll;
@@ -86,8 +54,7 @@ public final class BackgroundSegmentFsyncs {
     }
 
     /** Blocks while too many segments await their fsync. Closes the file if the wait fails. */
-    public void addFinished(DiskFile file, long base, long endPosition, long groupsPosition) throws IOException {
-        submit(null);
+    public void addFinished(DiskFile file, long endPosition, long groupsPosition) throws IOException {
         try {
             while (pending.size() >= FINISHED_LIMIT) {
                 awaitOldest();
@@ -96,28 +63,14 @@ public final class BackgroundSegmentFsyncs {
             file.close();
             throw e;
         }
-        RecordSync sync = new RecordSync(file, base, endPosition, groupsPosition, true, new CompletableFuture<>());
-        if (deferral.isDeferring()) {
-            deferred = sync;
-        } else {
-            submit(sync);
-        }
+        pending.add(new RecordSync(file, endPosition, groupsPosition, true, new CompletableFuture<>()));
     }
 
     /** Adds an fsync of the newest segment up to a group boundary. */
-    public CompletableFuture<Void> addUnfinished(DiskFile file, long base, long position) {
+    public CompletableFuture<Void> addUnfinished(DiskFile file, long position) {
         CompletableFuture<Void> done = new CompletableFuture<>();
-        submit(new RecordSync(file, base, position, position, false, done));
+        pending.add(new RecordSync(file, position, position, false, done));
         return done;
-    }
-
-    /** Queues the deferred fsync and then another, unless they are null. The pipeline must find both to skip the first. */
-    private void submit(RecordSync next) {
-        List<RecordSync> syncs =
-                Stream.of(deferred, next).filter(Objects::nonNull).toList();
-        deferred = null;
-        pending.addAll(syncs);
-        syncs.forEach(each -> schedule.run());
     }
 
     public void syncHeader(Runnable onSynced, Consumer<IOException> onFailure) {
@@ -136,8 +89,7 @@ public final class BackgroundSegmentFsyncs {
         }
     }
 
-    /** @param synced the position before which all groups are synced */
-    public void syncOldest(long synced, SyncListener onSynced) {
+    public void syncOldest(SyncListener onSynced) {
         RecordSync segment = pending.peek();
         if (segment == null || segment.done.isDone()) {
             // The fsync has failed, and so has the journal: it is never retried.
@@ -145,9 +97,11 @@ public final class BackgroundSegmentFsyncs {
             return;
         }
         try {
-            if (!tryDiscard(segment, synced)) {
-                force(segment, synced);
+            if (headerSync.file == segment.file && headerSync.done.isCompletedExceptionally()) {
+                // Another fsync of that file would be a retry.
+                await(headerSync.done);
             }
+            segment.file.force();
             if (segment.isLast) {
                 segment.file.close();
             }
@@ -157,42 +111,6 @@ public final class BackgroundSegmentFsyncs {
         } catch (IOException e) {
             // The segment stays at the head of the queue, so that no later one counts as synced.
             pending.forEach(each -> each.done.completeExceptionally(e));
-        }
-    }
-
-    private void force(RecordSync sync, long synced) throws IOException {
-        if (sync == lastForced) {
-            return;
-        } else if (headerSync.file == sync.file && headerSync.done.isCompletedExceptionally()) {
-            // Another fsync of that file would be a retry.
-            await(headerSync.done);
-        }
-        deferral.force(sync.file, sync.base, synced, sync.endPosition);
-        lastForced = sync;
-    }
-
-    /**
-     * Deletes a finished segment instead of syncing it, if it is the oldest file and the next fsync covers its drop:
-     *
-     * <ol>
-     * <li>The next segment is synced. The synced position stays, so a crash leaves an ordinary torn tail in this segment.
-     * <li>This segment is deleted, which is atomic. From then on the log starts with the next, which has all that is live.
-     * <li>Only then does the synced position pass this segment.
-     * </ol>
-     */
-    private boolean tryDiscard(RecordSync segment, long synced) throws IOException {
-        RecordSync next = pending.stream().skip(1).findFirst().orElse(null);
-        if (!segment.isLast || next == null || !recycler.prepareDiscard(segment.base, synced, next.groupsPosition)) {
-            return false;
-        }
-        force(next, synced);
-        return recycler.tryDiscard();
-    }
-
-    /** Closes the file of a deferred fsync, after the journal has failed. */
-    public void abandon() throws IOException {
-        if (deferred != null) {
-            deferred.file.close();
         }
     }
 
@@ -208,9 +126,6 @@ public final class BackgroundSegmentFsyncs {
     }
 
     public void awaitAll() throws IOException {
-        if (deferred != null) {
-            submit(null);
-        }
         while (!pending.isEmpty()) {
             awaitOldest();
         }

@@ -116,53 +116,6 @@ public final class JournalSegmentRecycler {
     }
 
     /**
-     * Returns whether a segment that is not synced can be {@linkplain #tryDiscard discarded}, and removes older ones for that. It
-     * cannot if it is needed as a spare, since recycling a file writes it to the disk.
-     *
-     * @param syncedPosition how far the log has been synced
-     * @param nextPosition how far the next segment is about to be synced
-     */
-    boolean prepareDiscard(long base, long syncedPosition, long nextPosition) {
-        if (waiting.stream().noneMatch(each -> each.base == base && each.syncTarget <= nextPosition)) {
-            return false;
-        }
-        while (waiting.peek().base < base) {
-            if (waiting.peek().syncTarget > syncedPosition || !tryDrop()) {
-                return false;
-            }
-        }
-        return !isKept(waiting.peek()) || !isShortOfRoom && pool.count() >= DiskFullSegmentReserve.COUNT;
-    }
-
-    /**
-     * Deletes the oldest segment, which is not synced.
-     *
-     * @return false if it is still there
-     * @throws IOException if a crash may bring it back, torn
-     */
-    synchronized boolean tryDiscard() throws IOException {
-        if (pinCount > 0) {
-            return false;
-        }
-        try {
-            directory.delete(SegmentHeader.fileName(waiting.peek().base));
-        } catch (IOException e) {
-            warn(waiting.peek(), e);
-            return false;
-        }
-        dropCount++;
-        // Until this has succeeded, the log does not count as synced, so the segment is not due for a drop.
-        directory.sync();
-        onRemoved();
-        return true;
-    }
-
-    private void onRemoved() {
-        DroppedSegment removed = waiting.remove();
-        logStart = removed.base + removed.length;
-    }
-
-    /**
      * Suspends removals unless they are urgent. Any thread; blocks while a segment is being removed.
      *
      * @return an action that releases the pin and returns whether nothing was removed
@@ -185,7 +138,8 @@ public final class JournalSegmentRecycler {
         dropCount++;
         try {
             drop(waiting.peek());
-            onRemoved();
+            DroppedSegment removed = waiting.remove();
+            logStart = removed.base + removed.length;
             return true;
         } catch (IOException e) {
             warn(waiting.peek(), e);

@@ -28,8 +28,8 @@ final class FollowerJournal {
     private final ReplicationBatchReader batch = new ReplicationBatchReader();
     private final JournalRecordView view = new JournalRecordView();
     private final UncommittedJournalTail tail;
+    private final IncrementalJournalSync backgroundSync;
     private final ReplicationBatchFinder finder;
-    private final FollowerSegmentAlignment alignment;
 
     /** @param clock receives the leader's timestamps */
     FollowerJournal(
@@ -43,8 +43,8 @@ final class FollowerJournal {
         this.handler = handler;
         this.progress = progress;
         this.clock = clock;
+        backgroundSync = new IncrementalJournalSync(journal);
         finder = new ReplicationBatchFinder(journal, progress);
-        alignment = new FollowerSegmentAlignment(journal);
         tail = new UncommittedJournalTail(journal, progress.tailStart());
     }
 
@@ -107,7 +107,6 @@ final class FollowerJournal {
         }
         LastCommittedJournalBatch lastCommitted = follow(batchId, buffer, offset, length, logPosition);
         clock.onLeaderTime(batch.timeMs());
-        alignment.beforeBatch();
         while (batch.next()) {
             // Check the version before storing the record, so that this release can still open the journal.
             UnsupportedJournalFormatException.check(batch.version());
@@ -128,9 +127,9 @@ final class FollowerJournal {
         }
         progress.complete(new JournalEffectSink(journal), lastCommitted);
         journal.flush(DurabilityLevel.OS);
+        backgroundSync.onBatch();
         if (unneeded >= 0) {
             journal.dropBefore(unneeded);
-            alignment.onDropped(unneeded);
         }
     }
 

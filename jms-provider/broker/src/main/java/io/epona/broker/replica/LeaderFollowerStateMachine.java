@@ -31,7 +31,7 @@ public final class LeaderFollowerStateMachine implements Agreement.Member, AutoC
     private static final long SETTLE_NS = TimeUnit.SECONDS.toNanos(5);
 
     private static final long SETTLE_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(1);
-    private static final int MARKS_PER_SEGMENT = 64;
+    private static final int MARKS_PER_SEGMENT = 16;
     private static final long NOT_ELECTED = -1;
 
     private final Agreement consensus;
@@ -165,11 +165,6 @@ public final class LeaderFollowerStateMachine implements Agreement.Member, AutoC
         /** The Raft log keeps all that the journal has not synced. */
         @Override
         public boolean waitsForSpace() {
-            return true;
-        }
-
-        @Override
-        public boolean replaysUnsynced() {
             return true;
         }
     }

@@ -37,6 +37,7 @@ final class ReplicatingLeaderJournal implements Journal {
     private final DurabilityListener listener;
     private final Consumer<ReplicatingLeaderJournal> onClose;
     private final long term;
+    private final IncrementalJournalSync backgroundSync;
     private final ClusterJournalSpace space;
     private final ReplicationBatchFinder finder;
     private final ReplicationBatchEncoder batch = new ReplicationBatchEncoder();
@@ -91,6 +92,7 @@ final class ReplicatingLeaderJournal implements Journal {
         this.listener = listener;
         this.onClose = onClose;
         this.term = term;
+        backgroundSync = new IncrementalJournalSync(journal);
         space = new ClusterJournalSpace(journal, consensus);
         finder = new ReplicationBatchFinder(journal, progress);
         sealedPosition = journal.appendPosition();
@@ -255,6 +257,7 @@ final class ReplicatingLeaderJournal implements Journal {
         journal.writeTo(agreed.end(), DurabilityLevel.OS);
         appliedPosition = agreed.end();
         confirm(batchId);
+        backgroundSync.onBatch();
     }
 
     /**

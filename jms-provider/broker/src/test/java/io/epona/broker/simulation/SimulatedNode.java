@@ -348,11 +348,6 @@ final class SimulatedNode implements DurabilityListener {
         areCommitsHeld = isToHold;
     }
 
-    /** How many bytes each node has fsynced. */
-    List<Long> forcedTotals() {
-        return nodes.stream().map(SimulatedStore::forcedTotal).toList();
-    }
-
     int replicatedBatchCount() {
         return cluster.batchCount();
     }
