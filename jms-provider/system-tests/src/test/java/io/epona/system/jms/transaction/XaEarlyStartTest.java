@@ -1,7 +1,9 @@
 package io.epona.system.jms.transaction;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.epona.demo.ConditionPoller;
 import io.epona.jms.EponaRuntime;
 import io.epona.jms.EponaXAConnectionFactory;
 import io.epona.protocol.Protocol;
@@ -357,6 +359,35 @@ class XaEarlyStartTest extends XaTest {
 
         direct.rollback(xid);
         assertEquals(List.of("taken"), receive(consumer, 1));
+    }
+
+    @Test
+    void shouldMarkAsRedeliveredWhatABranchConsumedBeforeItsEndWasLost() throws Exception {
+        XASession slow = open(new EponaXAConnectionFactory(
+                proxy.uri() + "?earlyBranchStarts=0&connectionsPerSocket=1&requestTimeoutMs=2000"));
+        XAResource resource = slow.getXAResource();
+        send(other, "in", "taken");
+        MessageConsumer consumer = slow.createConsumer(slow.createQueue("in"));
+        resource.start(xid, XAResource.TMNOFLAGS);
+        assertEquals(List.of("taken"), receive(consumer, 1));
+        proxy.rule((isToBroker, template, frame) -> template == EndBranchDecoder.TEMPLATE_ID ? 0 : frame.limit());
+        assertCode(XAException.XAER_RMFAIL, () -> resource.end(xid, XAResource.TMSUCCESS));
+
+        assertCode(XAException.XAER_RMFAIL, () -> resource.rollback(xid));
+        proxy.rule(FrameProxy.ALL);
+        // The backoff of the reconnect may outlast a request.
+        assertTrue(ConditionPoller.await(() -> isConnected(slow), 6 * TIMEOUT_MS));
+        resource.rollback(xid);
+
+        assertTrue(consumer.receive(TIMEOUT_MS).getJMSRedelivered());
+    }
+
+    private boolean isConnected(XASession session) {
+        try {
+            return browse(session, "out").isEmpty();
+        } catch (JMSException timeout) {
+            return false;
+        }
     }
 
     @Test
