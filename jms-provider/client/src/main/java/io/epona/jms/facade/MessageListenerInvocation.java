@@ -88,17 +88,28 @@ final class MessageListenerInvocation implements ListenerInvocation {
         isConsumed = false;
         EponaMessage message = null;
         try {
-            message = session.decode(decoder, source, delivery, delivery.takeMessage());
-            listener.onMessage(message);
-            isConsumed = true;
-        } catch (JMSException e) {
-            LOG.warn("message could not be delivered to a listener: destination={}", consumer.destination(), e);
+            message = decode(delivery);
+            if (message != null) {
+                listener.onMessage(message);
+                isConsumed = true;
+            }
         } catch (Throwable e) {
-            // A failing listener must not stop delivery to the others.
-            LOG.warn("listener failed: message={}", message, e);
+            // A failing listener must not stop delivery to the others. In Kotlin or Groovy, it can throw a checked
+            // exception.
             session.onListenerFailed();
+            LOG.warn("listener failed: message={}", message, e);
         }
         return isConsumed;
+    }
+
+    /** Returns null if the message is malformed. */
+    private EponaMessage decode(InboundDelivery delivery) {
+        try {
+            return session.decode(decoder, source, delivery, delivery.takeMessage());
+        } catch (JMSException e) {
+            LOG.warn("message could not be delivered to a listener: destination={}", consumer.destination(), e);
+            return null;
+        }
     }
 
     /** A claim proves that the listener has returned normally for the delivery before it. Lock held. */

@@ -184,7 +184,9 @@ class RedeliveryTest extends JmsTest {
                 } catch (JMSException e) {
                     throw new IllegalStateException(e);
                 }
-                if (counts.size() < 4) {
+                if (counts.size() == 2) {
+                    throwUndeclared(new JMSException("wanted by the test"));
+                } else if (counts.size() < 4) {
                     throw new IllegalStateException("wanted by the test");
                 }
                 isDone.countDown();
@@ -194,6 +196,12 @@ class RedeliveryTest extends JmsTest {
             assertTrue(isDone.await(TIMEOUT_MS, TimeUnit.MILLISECONDS));
             assertEquals(List.of(1, 2, 3, 4), List.copyOf(counts));
         }
+    }
+
+    /** As a listener in Kotlin or Groovy can. */
+    @SuppressWarnings("unchecked")
+    private static <T extends Exception> void throwUndeclared(Exception exception) throws T {
+        throw (T) exception;
     }
 
     @Test
