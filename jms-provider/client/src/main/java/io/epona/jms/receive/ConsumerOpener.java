@@ -175,7 +175,11 @@ public final class ConsumerOpener {
             requests.begin(
                     number -> SessionRequestEncoder.closeConsumer(number, consumer.number(), deliveredTo), () -> {});
         }
-        flow.grant(consumer);
+        if (consumer.prefetch().isShrinking()) {
+            requests.complete(consumer.prefetch().shrinkRequest().number(), null);
+        } else {
+            flow.grant(consumer);
+        }
         consumer.arrived();
         lock.signalArrival();
     }

@@ -1,6 +1,7 @@
 package io.epona.jms.receive;
 
 import io.epona.jms.session.FrameWriter;
+import io.epona.jms.session.RequestsAwaitingResponse;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.UriOption;
 
@@ -20,8 +21,8 @@ final class PrefetchCredit {
     private boolean isGranted;
     /** Whether a timer will end the window's period. */
     private boolean isMeasured;
-    /** Whether the broker has yet to drop the credit of a larger window. It would also drop any that is granted meanwhile. */
-    private boolean isShrinking;
+    /** Null unless the broker has yet to drop the credit of a larger window. It would also drop any that is granted meanwhile. */
+    private RequestsAwaitingResponse.Request shrinkRequest;
 
     /** How many more grants report that the application has waited. */
     private int waitedGrants;
@@ -97,17 +98,22 @@ final class PrefetchCredit {
     }
 
     /** Revokes the credit. None may be granted until {@link #endShrink}. */
-    void beginShrink() {
+    void beginShrink(RequestsAwaitingResponse.Request request) {
         revoke();
-        isShrinking = true;
+        shrinkRequest = request;
     }
 
     void endShrink() {
-        isShrinking = false;
+        shrinkRequest = null;
     }
 
     boolean isShrinking() {
-        return isShrinking;
+        return shrinkRequest != null;
+    }
+
+    /** Null unless {@link #isShrinking}. */
+    RequestsAwaitingResponse.Request shrinkRequest() {
+        return shrinkRequest;
     }
 
     boolean hasGroups() {

@@ -36,13 +36,14 @@ final class PrefetchResizer {
     /** Begins a period for a consumer that has used half its credit, unless one is under way or the window is fixed. */
     void measure(ClientConsumer consumer) {
         PrefetchCredit credit = consumer.prefetch();
-        // An older broker cannot take messages back.
-        if (!credit.isMeasured()
-                && !credit.window().isFixed()
-                && transport.protocolVersion() >= Protocol.HOLD_VERSION) {
+        if (!credit.isMeasured() && !credit.window().isFixed() && canReturnMessages()) {
             credit.window().beginPeriod(lock.nowNs());
             credit.setMeasured(startTimer(consumer));
         }
+    }
+
+    private boolean canReturnMessages() {
+        return transport.protocolVersion() >= Protocol.HOLD_VERSION;
     }
 
     /** Returns false if there is no link. */
@@ -74,7 +75,7 @@ final class PrefetchResizer {
         }
         if (window.size() > before) {
             credit.onGrown(window.size() - before);
-        } else if (window.size() < before && !credit.isShrinking()) {
+        } else if (window.size() < before && !credit.isShrinking() && canReturnMessages() && !requests.isSealed()) {
             shrink(consumer);
         }
     }
@@ -82,16 +83,24 @@ final class PrefetchResizer {
     /**
      * Returns the messages beyond the window to the broker, while the application goes on with the others. Credit is
      * revoked first, or the broker would resend the returned messages among later ones that are still in transit.
+     *
+     * <p>The request is not resent after a reconnect, since it would wait behind sends that may need this consumer to make room.
+     * The reopening of the consumer revokes its credit, and completes the request.
      */
     private void shrink(ClientConsumer consumer) {
         PrefetchCredit credit = consumer.prefetch();
-        credit.beginShrink();
-        requests.begin(number -> SessionRequestEncoder.look(number, consumer.number(), true), () -> {
-            consumers.returnPrefetched(consumer, credit.window().size());
+        RequestsAwaitingResponse.Request request = requests.addFrameless(() -> {
+            if (canReturnMessages()) {
+                consumers.returnPrefetched(consumer, credit.window().size());
+            }
             credit.endShrink();
             flow.grant(consumer);
             consumer.arrived();
             lock.signalArrival();
         });
+        credit.beginShrink(request);
+        if (consumer.isOpenOnLink()) {
+            writer.write(SessionRequestEncoder.look(request.number(), consumer.number(), true));
+        }
     }
 }
