@@ -15,7 +15,7 @@ import javax.net.ssl.SSLContext;
 
 /** URL, credentials and TLS material of the broker, from which all connection factories are created. Thread-safe. */
 final class SpringBrokerConnectionSettings {
-    private static final Pattern PREFETCH = Pattern.compile("[?&]prefetchMessages=");
+    private static final Pattern PREFETCH = Pattern.compile("[?&](prefetchMessages|maxPrefetchMessages)=");
 
     private final EponaRuntime runtime = new EponaRuntime();
     private final String url;
