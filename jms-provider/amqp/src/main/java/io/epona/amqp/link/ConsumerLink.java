@@ -108,15 +108,16 @@ final class ConsumerLink implements Link {
 
     @Override
     public void onFlow(Flow flow) {
-        if (isDraining && credit == 0) {
-            // A client that has drained and asks for more carries on, as Qpid JMS does after a rollback.
-            returned.passOn();
-        }
+        boolean wasDrained = isDraining && credit == 0;
         if (flow.hasLinkCredit()) {
             int known = flow.hasDeliveryCount() ? (int) flow.getDeliveryCount() : 0;
             credit = Math.max(0, flow.getLinkCredit() - Integer.toUnsignedLong(deliveryCount - known));
         }
         isDraining = flow.getDrain();
+        if (wasDrained && credit > 0) {
+            // A client that has drained and asks for more carries on, as Qpid JMS does after a rollback.
+            returned.passOn();
+        }
         passOnCredit();
         if (!isDraining && flow.getEcho()) {
             writeFlow();
