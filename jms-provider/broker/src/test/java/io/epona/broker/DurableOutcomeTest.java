@@ -7,6 +7,7 @@ import io.epona.broker.SimulatedBranch.Phase;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.BranchStart;
 import io.epona.protocol.wire.DeliveryDecoder;
+import io.epona.protocol.wire.ResponseDecoder;
 import io.epona.protocol.wire.SendConfirmedDecoder;
 import java.io.IOException;
 import java.util.List;
@@ -32,6 +33,7 @@ class DurableOutcomeTest {
     private final SimulatedSocket socket = new SimulatedSocket(broker);
     private final WireClient wire = socket.client();
     private long confirmedSequence;
+    private int responseCount;
 
     @BeforeEach
     void openConsumer() throws Exception {
@@ -50,6 +52,7 @@ class DurableOutcomeTest {
         while (socket.nextSentMs() >= 0) {
             WireClient.Frame frame = wire.read();
             count += frame.template() == DeliveryDecoder.TEMPLATE_ID ? 1 : 0;
+            responseCount += frame.template() == ResponseDecoder.TEMPLATE_ID ? 1 : 0;
             if (frame.template() == SendConfirmedDecoder.TEMPLATE_ID) {
                 confirmedSequence = new SendConfirmedDecoder()
                         .wrap(frame.buffer(), frame.body(), frame.blockLength(), frame.version())
@@ -89,6 +92,26 @@ class DurableOutcomeTest {
 
     private void commitNonPersistent(long sequence) throws IOException {
         wire.send(1, 1, true, WireClient.nonPersistentMessage("orders", "x")).commit(1, sequence, 1);
+    }
+
+    @Test
+    void shouldAnswerAPollWithoutWaitingForLaterTransactions() throws Exception {
+        wire.credit(1, 100);
+        syncedDeliveries();
+        int earlierResponses = responseCount;
+        commitNonPersistent(1);
+        wire.look(100, 1);
+        deliveries();
+        broker.pass(1);
+        assertEquals(List.of(0, earlierResponses), List.of(deliveries(), responseCount));
+
+        commitNonPersistent(2);
+        while (socket.carry()) {
+            // The broker appends it, and has yet to flush.
+        }
+        broker.sync();
+
+        assertEquals(List.of(1, earlierResponses + 1), List.of(deliveries(), responseCount));
     }
 
     @Test

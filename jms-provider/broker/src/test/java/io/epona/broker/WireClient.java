@@ -14,6 +14,7 @@ import io.epona.protocol.wire.DisconnectEncoder;
 import io.epona.protocol.wire.ExpiredEncoder;
 import io.epona.protocol.wire.HeldMoreEncoder;
 import io.epona.protocol.wire.HelloEncoder;
+import io.epona.protocol.wire.LookEncoder;
 import io.epona.protocol.wire.MessageDecoder;
 import io.epona.protocol.wire.MessageEncoder;
 import io.epona.protocol.wire.MessageHeaderDecoder;
@@ -268,6 +269,16 @@ public final class WireClient implements AutoCloseable {
                 .consumer(consumer)
                 .messages(messages)
                 .bytes(1 << 20);
+        return write(frame.encodedLength());
+    }
+
+    /** Polls without ending the credit. */
+    WireClient look(int request, int consumer) throws IOException {
+        LookEncoder frame = new LookEncoder();
+        frame.wrapAndApplyHeader(buffer, 0, header)
+                .request(request)
+                .consumer(consumer)
+                .endsCredit((short) 0);
         return write(frame.encodedLength());
     }
 

@@ -120,7 +120,7 @@ public final class TransactionParticipant {
     /**
      * Blocks until the broker has responded to a commit. Lock held.
      *
-     * @return null if it is durable; otherwise the exception for the application, and a rollback must follow
+     * @return null if it has succeeded; otherwise the exception for the application, and a rollback must follow
      */
     public JMSException awaitCommit(LocalTransactionState.Commit commit) throws JMSException {
         ErrorCodeAndText rejection = commit.await();

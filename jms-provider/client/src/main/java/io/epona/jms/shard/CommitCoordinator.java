@@ -63,7 +63,7 @@ public final class CommitCoordinator {
 
     /**
      * Commits or, in a session that is not transacted, acknowledges everything delivered: atomically, and with an outcome that is known even
-     * after a reconnect. Blocks until it is durable. After an interrupt or a timeout, the next call on the session first waits for the outcome.
+     * after a reconnect. Blocks until the broker confirms it. After an interrupt or a timeout, the next call on the session first waits for the outcome.
      *
      * @throws JMSException with {@link ErrorCode#TRANSACTION_ROLLED_BACK} or {@link ErrorCode#TAKEN_BY_OTHERS} if it has had no effect;
      *     the messages are then redelivered

@@ -20,11 +20,10 @@ import io.epona.protocol.transport.ChunkedQueue;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 import io.epona.shaded.org.agrona.collections.LongArrayQueue;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.agrona.concurrent.EpochClock;
@@ -64,7 +63,7 @@ public final class DeliveryScheduler {
     private final QueueDispatchTurn turn;
     private final CpuCachePrefetcher prefetch = new CpuCachePrefetcher();
     /** Tasks to run when a queue has delivered all that it currently can. */
-    private final Map<MessageQueue, List<Runnable>> afterTurnTasks = new HashMap<>();
+    private final Map<MessageQueue, Deque<AfterTurnTask>> afterTurnTasks = new HashMap<>();
 
     /** Queues that deliver history. */
     private final Set<MessageQueue> historyQueues = Collections.newSetFromMap(new IdentityHashMap<>());
@@ -133,6 +132,8 @@ public final class DeliveryScheduler {
         }
     }
 
+    private record AfterTurnTask(long appendPosition, Runnable task) {}
+
     /** Marks a queue as delivering history, which gives it shorter turns. */
     public void setDeliversHistory(MessageQueue queue, boolean deliversHistory) {
         if (deliversHistory) {
@@ -142,18 +143,26 @@ public final class DeliveryScheduler {
         }
     }
 
-    /** Runs a task as soon as the queue has delivered all that it currently can. */
+    /** Runs a task as soon as the queue has delivered all that it can of its present messages, even if later ones are not durable. */
     public void afterTurn(MessageQueue queue, Runnable task) {
-        afterTurnTasks.computeIfAbsent(queue, key -> new ArrayList<>(1)).add(task);
+        afterTurnTasks
+                .computeIfAbsent(queue, key -> new ArrayDeque<>(1))
+                .add(new AfterTurnTask(journal.appendPosition(), task));
         schedule(queue);
     }
 
-    private void endTurn(MessageQueue queue) {
-        if (!afterTurnTasks.isEmpty()) {
-            List<Runnable> tasks = afterTurnTasks.remove(queue);
-            if (tasks != null) {
-                tasks.forEach(Runnable::run);
-            }
+    /** Runs the queue's tasks that began when the journal ended at or before this position. */
+    private void endTurn(MessageQueue queue, long position) {
+        Deque<AfterTurnTask> tasks = afterTurnTasks.isEmpty() ? null : afterTurnTasks.get(queue);
+        if (tasks == null) {
+            return;
+        }
+        // A task may add another, which needs a turn of its own.
+        for (int left = tasks.size(); left > 0 && tasks.peek().appendPosition() <= position; left--) {
+            tasks.remove().task().run();
+        }
+        if (tasks.isEmpty()) {
+            afterTurnTasks.remove(queue);
         }
     }
 
@@ -191,7 +200,7 @@ public final class DeliveryScheduler {
             MessageQueue queue = scheduled.poll();
             if (policies.isDeliveryPaused(queue.fullName())) {
                 queue.setScheduled(false);
-                endTurn(queue);
+                endTurn(queue, Long.MAX_VALUE);
                 continue;
             } else if (QueueObserverView.isBlocked(queue)) {
                 scheduled.add(queue);
@@ -205,9 +214,12 @@ public final class DeliveryScheduler {
             switch (result) {
                 case DONE -> {
                     queue.setScheduled(false);
-                    endTurn(queue);
+                    endTurn(queue, Long.MAX_VALUE);
                 }
-                case NOT_DURABLE -> waitingForDisk.add(queue);
+                case NOT_DURABLE -> {
+                    waitingForDisk.add(queue);
+                    endTurn(queue, durablePosition);
+                }
                 case LIMIT -> scheduled.add(queue);
                 default -> throw new IllegalStateException("result=" + result);
             }
