@@ -173,8 +173,11 @@ public final class Flow {
         List<BatchEntry> batch = new ArrayList<>();
         while (source.receiveInto(batch)) {
             BatchEntry entry = batch.get(batch.size() - 1);
-            if (batch.size() == 1 || !tryTarget(connected -> connected.send(entry))) {
+            boolean isFirst = batch.size() == 1;
+            if (!tryTarget(isFirst ? inNewTransaction(batch) : connected -> connected.send(entry))) {
                 sendInNewTransaction(batch);
+            } else if (isFirst) {
+                source.onTargetBegun();
             }
         }
         return batch;
@@ -185,12 +188,16 @@ public final class Flow {
      * dead-lettering it.
      */
     private void sendInNewTransaction(List<BatchEntry> batch) {
-        retryTarget(connected -> {
+        retryTarget(inNewTransaction(batch));
+    }
+
+    private TargetStep inNewTransaction(List<BatchEntry> batch) {
+        return connected -> {
             protocol.beginTarget(connected.connection());
             for (BatchEntry entry : batch) {
                 connected.send(entry);
             }
-        });
+        };
     }
 
     private void commit(List<BatchEntry> batch, FlowSource source, ProviderSession connection)

@@ -73,6 +73,11 @@ final class FlowSource {
         return false;
     }
 
+    /** Leaves the time that the target took to begin the batch out of its limit, or a distant target would get batches of one. */
+    void onTargetBegun() {
+        batchStartNs = System.nanoTime();
+    }
+
     private Message receiveFirst() throws JMSException {
         maxCount = parking.problem().isPresent() ? 1 : limit.maxCount();
         Message message = feed.receive(POLL_MS);
