@@ -124,6 +124,9 @@ public final class BrokerSession implements XaParticipantSession {
     void open(long request, int newGeneration, long sendTimeoutMs) {
         generation = newGeneration;
         transaction.clear();
+        if (association != null) {
+            consumers().values().forEach(consumer -> consumer.claims().onBranchInterrupted());
+        }
         branches.onReopened(this);
         confirmer.adoptProducer();
         blocked.begin(sendTimeoutMs);

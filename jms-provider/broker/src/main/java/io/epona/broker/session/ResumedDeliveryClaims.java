@@ -1,5 +1,6 @@
 package io.epona.broker.session;
 
+import io.epona.broker.destination.delivery.RedeliveryHandler.RequeueReason;
 import io.epona.broker.runtime.ProtocolViolationException;
 import io.epona.protocol.ErrorCode;
 
@@ -12,6 +13,7 @@ final class ResumedDeliveryClaims {
     private final BrokerConsumer consumer;
     private long request;
     private boolean hasReservationEnded;
+    private boolean mayOmitConsumed;
     private long remaining;
     private long lastClaimedId;
     private long nextId;
@@ -52,6 +54,15 @@ final class ResumedDeliveryClaims {
      */
     void onResumeComplete() {
         hasReservationEnded = false;
+        mayOmitConsumed = false;
+    }
+
+    /**
+     * Notes that the session has lost its socket while in an XA branch. If the branch's end was lost with it and the branch has
+     * been rolled back since, the client does not claim what the branch had consumed.
+     */
+    void onBranchInterrupted() {
+        mayOmitConsumed = true;
     }
 
     /** Returns how many claims are outstanding. */
@@ -80,7 +91,7 @@ final class ResumedDeliveryClaims {
                     "claimed delivery has not been made yet: consumer=" + consumer.number() + " deliveryId="
                             + deliveryId + " nextDeliveryId=" + nextId);
         }
-        consumer.requeueUndelivered(lastClaimedId + 1, deliveryId - 1);
+        requeueUnclaimed(deliveryId - 1);
         lastClaimedId = deliveryId;
         remaining--;
         return consumer.claim(deliveryId, messageNumber, hasReservationEnded);
@@ -88,6 +99,14 @@ final class ResumedDeliveryClaims {
 
     /** Requeues the deliveries after the last claim. */
     void end() {
-        consumer.requeueUndelivered(lastClaimedId + 1, Long.MAX_VALUE);
+        requeueUnclaimed(nextId - 1);
+        // These have never reached the client.
+        consumer.requeueUndelivered(nextId, Long.MAX_VALUE);
+    }
+
+    private void requeueUnclaimed(long to) {
+        if (lastClaimedId < to && consumer.queueConsumer().hasAnyInFlight(lastClaimedId + 1, to)) {
+            consumer.requeue(lastClaimedId + 1, to, mayOmitConsumed ? RequeueReason.PREFETCHED : RequeueReason.UNSEEN);
+        }
     }
 }

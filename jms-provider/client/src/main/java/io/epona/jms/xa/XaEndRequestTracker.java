@@ -47,16 +47,15 @@ final class XaEndRequestTracker {
     }
 
     /**
-     * Blocks until an end has its response. If that fails, the broker may lack an early start, or not know what the part has
-     * consumed. The end then counts as early, so that a rollback waits for it. Otherwise the rollback could arrive before the branch
-     * exists, or the messages could be requeued without being marked as redelivered.
+     * Blocks until an end has its response. If that fails, the broker may not have an early start either. The end then counts as early, so
+     * that a rollback does not arrive before the branch exists.
      */
     void await(SessionXaBranchPart part) throws JMSException {
         RequestsAwaitingResponse.Request request = part.endRequest();
         try {
             requests.awaitUninterruptibly(request, "end branch xid=" + part.xid());
         } finally {
-            if (!request.isComplete() && (part.isEarlyBegin() || !part.ranges().isEmpty())) {
+            if (!request.isComplete() && part.isEarlyBegin()) {
                 open.add(request.number());
             }
         }

@@ -3,7 +3,6 @@ package io.epona.system.jms.transaction;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.demo.ConditionPoller;
 import io.epona.jms.EponaRuntime;
 import io.epona.jms.EponaXAConnectionFactory;
 import io.epona.protocol.Protocol;
@@ -361,33 +360,38 @@ class XaEarlyStartTest extends XaTest {
         assertEquals(List.of("taken"), receive(consumer, 1));
     }
 
-    @Test
-    void shouldMarkAsRedeliveredWhatABranchConsumedBeforeItsEndWasLost() throws Exception {
-        XASession slow = open(new EponaXAConnectionFactory(
-                proxy.uri() + "?earlyBranchStarts=0&connectionsPerSocket=1&requestTimeoutMs=2000"));
-        XAResource resource = slow.getXAResource();
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldMarkAsRedeliveredWhatABranchConsumedBeforeItsEndWasLost(boolean isConsumerClosed) throws Exception {
+        XASession bean = open(new EponaXAConnectionFactory(uri()));
+        XASession slow =
+                open(new EponaXAConnectionFactory(proxy.uri() + "?connectionsPerSocket=1&requestTimeoutMs=1000"));
+        sendIn(bean, XAResource.TMNOFLAGS, "begun");
         send(other, "in", "taken");
+        slow.getXAResource().start(xid, XAResource.TMJOIN);
         MessageConsumer consumer = slow.createConsumer(slow.createQueue("in"));
-        resource.start(xid, XAResource.TMNOFLAGS);
         assertEquals(List.of("taken"), receive(consumer, 1));
-        proxy.rule((isToBroker, template, frame) -> template == EndBranchDecoder.TEMPLATE_ID ? 0 : frame.limit());
-        assertCode(XAException.XAER_RMFAIL, () -> resource.end(xid, XAResource.TMSUCCESS));
-
-        assertCode(XAException.XAER_RMFAIL, () -> resource.rollback(xid));
-        proxy.rule(FrameProxy.ALL);
-        // The backoff of the reconnect may outlast a request.
-        assertTrue(ConditionPoller.await(() -> isConnected(slow), 6 * TIMEOUT_MS));
-        resource.rollback(xid);
-
-        assertTrue(consumer.receive(TIMEOUT_MS).getJMSRedelivered());
-    }
-
-    private boolean isConnected(XASession session) {
-        try {
-            return browse(session, "out").isEmpty();
-        } catch (JMSException timeout) {
-            return false;
+        if (isConsumerClosed) {
+            consumer.close();
         }
+        CompletableFuture<Void> cut = new CompletableFuture<>();
+        proxy.rule((isToBroker, template, frame) -> {
+            if (template != EndBranchDecoder.TEMPLATE_ID) {
+                return frame.limit();
+            }
+            cut.join();
+            return 0;
+        });
+        try {
+            assertCode(XAException.XAER_RMFAIL, () -> slow.getXAResource().end(xid, XAResource.TMSUCCESS));
+
+            bean.getXAResource().rollback(xid);
+        } finally {
+            cut.complete(null);
+        }
+
+        MessageConsumer next = isConsumerClosed ? other.createConsumer(other.createQueue("in")) : consumer;
+        assertTrue(next.receive(TIMEOUT_MS).getJMSRedelivered());
     }
 
     @Test
