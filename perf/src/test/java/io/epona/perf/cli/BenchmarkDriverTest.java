@@ -85,6 +85,7 @@ class BenchmarkDriverTest {
     @Test
     void shouldRejectWorkloadsThatNeedJmsBeforeStartingABroker() {
         assertEquals(2, perf("run --provider kafka --topic --groups 3"));
+        assertEquals(2, perf("run --provider rocketmq --topic --groups 3"));
         assertEquals(
                 2,
                 perf(
@@ -94,7 +95,8 @@ class BenchmarkDriverTest {
                         "--step",
                         "b=--non-persistent"));
 
-        assertTrue(output.toString().contains("options=[--topic, --groups] provider=kafka"), output::toString);
+        assertTrue(output.toString().contains("options=[--topic] provider=kafka"), output::toString);
+        assertTrue(output.toString().contains("options=[--topic, --groups] provider=rocketmq"), output::toString);
     }
 
     @Test
