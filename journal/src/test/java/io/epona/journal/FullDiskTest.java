@@ -59,6 +59,35 @@ class FullDiskTest {
     }
 
     @Test
+    void shouldHaveRoomAsSoonAsSpaceIsFreed() throws Exception {
+        // The clock stands still, so work that waits for a quiet disk never runs.
+        SimulatedStore store = new SimulatedStore(TestJournal.config().build(), () -> 0, () -> {});
+        SegmentJournal journal = store.open(view -> {}, new TestJournal());
+        settle(store);
+        store.setFull(true);
+        for (int i = 0; i < 2; i++) {
+            journal.claim(1, 0, SEGMENT_LENGTH - 10_000);
+            journal.commit(true);
+            journal.flush(DurabilityLevel.FSYNC);
+            settle(store);
+        }
+        assertTrue(journal.isFull());
+
+        store.setFull(false);
+        settle(store);
+
+        assertFalse(journal.isFull());
+        assertTrue(journal.hasRoomFor(SEGMENT_LENGTH / 2));
+    }
+
+    private static void settle(SimulatedStore store) {
+        boolean hasWork = true;
+        while (hasWork) {
+            hasWork = store.pollWriter() | store.pollPipeline();
+        }
+    }
+
+    @Test
     void shouldFailWithAClearMessageWhenTheReserveIsExhausted() throws Exception {
         TestJournal test = openWithRoomFor(3);
         for (int i = 0; i < 3; i++) {

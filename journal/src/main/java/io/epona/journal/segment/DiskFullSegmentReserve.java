@@ -62,7 +62,10 @@ public final class DiskFullSegmentReserve {
     /** Whether the last measurement found space for a new spare. */
     private boolean isSpaceLeft;
 
-    /** Whether other files might take that space soon, so that a missing spare cannot wait. */
+    /**
+     * Whether a missing spare cannot wait: other files might take its space soon, or the disk counts as full until a spare
+     * has been made.
+     */
     private boolean isSpaceLow;
 
     private boolean wasFull;
@@ -93,9 +96,9 @@ public final class DiskFullSegmentReserve {
     private void measure() {
         long unallocated = capacity.unallocated(filling == null || isWholeFileLeft ? 0 : filledLength);
         isSpaceLeft = unallocated > 0;
-        isSpaceLow = unallocated <= (long) LOW_SEGMENTS * segmentLength;
         // The usable space does not reflect quotas and reserved blocks.
         boolean isDenied = OutOfSpaceException.isCauseOf(lastFailure) && pool.count() < COUNT;
+        isSpaceLow = isDenied || unallocated <= (long) LOW_SEGMENTS * segmentLength;
         long allocatedEnd = pool.allocatedEnd(segmentLength) + (isWholeFileLeft ? segmentLength : 0);
         capacity.update(logStart.getAsLong(), allocatedEnd, isDenied ? 0 : unallocated);
         if (wasFull != capacity.isFull()) {
