@@ -2,6 +2,7 @@ package io.epona.journal.disk;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -16,6 +17,8 @@ public final class FileSystemDirectory implements StorageDirectory {
     private final Path directory;
     private final FileAttribute<?>[] newFileAttributes;
     private final DurableFileOperations operations = new DurableFileOperations();
+
+    private volatile FileStore store;
 
     /** The directory must exist. */
     public FileSystemDirectory(Path directory) {
@@ -74,12 +77,20 @@ public final class FileSystemDirectory implements StorageDirectory {
 
     @Override
     public long usableSpace() throws IOException {
-        return Files.getFileStore(directory).getUsableSpace();
+        return store().getUsableSpace();
+    }
+
+    /** Finding the store parses the mount table, which is too slow for each step of the journal's maintenance. */
+    private FileStore store() throws IOException {
+        if (store == null) {
+            store = Files.getFileStore(directory);
+        }
+        return store;
     }
 
     @Override
     public String type() throws IOException {
-        return Files.getFileStore(directory).type();
+        return store().type();
     }
 
     @Override
