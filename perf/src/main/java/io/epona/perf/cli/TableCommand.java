@@ -31,7 +31,7 @@ final class TableCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Option(names = "--rows", split = ",", description = "Rows, such as 1,2,7-10 (default: all); see --list.")
+    @Option(names = "--rows", split = ",", description = "Rows, such as 1,2,7-10 (default: 1 to 19); see --list.")
     private List<String> rows = new ArrayList<>();
 
     @Option(names = "--list", description = "List the rows and exit.")

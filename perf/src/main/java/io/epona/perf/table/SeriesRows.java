@@ -48,7 +48,7 @@ final class SeriesRows {
 
     private SeriesRows() {}
 
-    static List<TableRow> all() {
+    static List<TableRow> standard() {
         List<TableRow> rows = new ArrayList<>();
         rows.addAll(aheadOfAll("13", "fsync", FSYNC, WINDOW_256, WINDOW_4096, SMALL, BLOCKING, LARGE));
         rows.addAll(curve());
@@ -62,6 +62,12 @@ final class SeriesRows {
                 PerformanceGoal.ratioAtMost("end to end p99.9, ms", 1)));
         rows.add(BLOCKING.row("17", "replicated", REPLICATED_JMS, PerformanceGoal.ratioAtMost("send p50, ms", 1)));
         rows.addAll(overload());
+        return rows;
+    }
+
+    /** The rows that run only if they are selected. */
+    static List<TableRow> optional() {
+        List<TableRow> rows = new ArrayList<>();
         rows.addAll(aheadOfAll("20", "fsync", List.of("epona", "kafka"), PROPERTIES, GROUPS, CONSUMERS, TRANSACTED));
         rows.addAll(aheadOfAll("21", "no fsync", NO_FSYNC, PROPERTIES, GROUPS, CONSUMERS, TRANSACTED));
         return rows;

@@ -117,8 +117,11 @@ public final class TableDefinition {
                     retention(),
                     List.of(PerformanceGoal.ratioAtLeast(SENT, 0.9))));
 
+    private static final List<TableRow> DEFAULT =
+            Stream.concat(FRESH_BROKER_ROWS.stream(), SeriesRows.standard().stream()).toList();
+
     private static final List<TableRow> ALL =
-            Stream.concat(FRESH_BROKER_ROWS.stream(), SeriesRows.all().stream()).toList();
+            Stream.concat(DEFAULT.stream(), SeriesRows.optional().stream()).toList();
 
     private TableDefinition() {}
 
@@ -160,12 +163,12 @@ public final class TableDefinition {
     /**
      * Returns the selected rows.
      *
-     * @param selections row numbers or ids; if empty, all rows
+     * @param selections row numbers or ids; if empty, all rows but the {@linkplain SeriesRows#optional optional} ones
      * @throws IllegalArgumentException if a selection matches no row
      */
     static List<TableRow> selected(List<String> selections) {
         if (selections.isEmpty()) {
-            return ALL;
+            return DEFAULT;
         }
         for (String selection : selections) {
             if (ALL.stream().noneMatch(row -> row.matches(selection))) {

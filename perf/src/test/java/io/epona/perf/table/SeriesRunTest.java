@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -124,7 +125,7 @@ class SeriesRunTest {
 
     @Test
     void shouldNameOnlyKnownProviders() throws Exception {
-        for (TableRow row : SeriesRows.all()) {
+        for (TableRow row : Stream.concat(SeriesRows.standard().stream(), SeriesRows.optional().stream()).toList()) {
             for (String provider : row.providers()) {
                 assertEquals(provider, PresetRegistry.named(provider).name());
             }

@@ -178,7 +178,8 @@ class TableRunTest {
         assertTrue(e.getMessage().contains("row=99 known=1,2,3,4,5,6,7-10,7-100"), e.getMessage());
         assertEquals(2, TableDefinition.selected(List.of("7")).size());
         assertEquals(1, TableDefinition.selected(List.of("1")).size());
-        assertEquals(52, TableDefinition.selected(List.of()).size());
+        assertEquals(44, TableDefinition.selected(List.of()).size());
+        assertEquals(8, TableDefinition.selected(List.of("20", "21")).size());
     }
 
     @Test
