@@ -11,7 +11,6 @@ import io.epona.protocol.wire.ResponseDecoder;
 import io.epona.protocol.wire.SendConfirmedDecoder;
 import java.io.IOException;
 import java.util.List;
-import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,17 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The messages that a rollback or a commit releases are delivered only once it is durable. */
 class DurableOutcomeTest {
-    /** With this source of randomness the disk syncs only on the test's request. */
-    private static final class Never extends Random {
-        private static final long serialVersionUID = 1;
-
-        @Override
-        public boolean nextBoolean() {
-            return false;
-        }
-    }
-
-    private final SimulatedBroker broker = new SimulatedBroker(new Never());
+    private final SimulatedBroker broker = new SimulatedBroker(new SyncOnRequest());
     private final SimulatedSocket socket = new SimulatedSocket(broker);
     private final WireClient wire = socket.client();
     private long confirmedSequence;

@@ -14,10 +14,10 @@ import org.agrona.MutableDirectBuffer;
 
 /** A socket between a scripted client and the core. Frames arrive when the simulation says so, or never. */
 final class SimulatedSocket implements ClientSocket {
-    /** Number of unread frames at which the broker stops sending to the client. */
-    private static final int MAX_UNREAD = 20;
+    private static final int USUAL_MAX_UNREAD = 20;
 
     private final SimulatedBroker broker;
+    private final int maxUnread;
     private final NioBuffer buffer = NioBuffer.growable(1024);
     private final Queue<byte[]> toBroker = new ArrayDeque<>();
     private final Queue<Sent> toClient = new ArrayDeque<>();
@@ -26,7 +26,13 @@ final class SimulatedSocket implements ClientSocket {
     private long receivedCount;
 
     SimulatedSocket(SimulatedBroker broker) {
+        this(broker, USUAL_MAX_UNREAD);
+    }
+
+    /** @param maxUnread the number of unread frames at which the broker stops sending to the client */
+    SimulatedSocket(SimulatedBroker broker, int maxUnread) {
         this.broker = broker;
+        this.maxUnread = maxUnread;
     }
 
     private record Sent(byte[] bytes, long sentMs) {}
@@ -88,7 +94,7 @@ final class SimulatedSocket implements ClientSocket {
 
     /** The client has read something. */
     void onRead() {
-        if (toClient.size() == MAX_UNREAD - 1) {
+        if (toClient.size() == maxUnread - 1) {
             handler.onWritable();
         }
     }
@@ -131,7 +137,7 @@ final class SimulatedSocket implements ClientSocket {
 
     @Override
     public boolean isWritable() {
-        return toClient.size() < MAX_UNREAD;
+        return toClient.size() < maxUnread;
     }
 
     @Override

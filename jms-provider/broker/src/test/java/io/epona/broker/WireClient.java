@@ -274,11 +274,15 @@ public final class WireClient implements AutoCloseable {
 
     /** Polls without ending the credit. */
     WireClient look(int request, int consumer) throws IOException {
+        return look(request, consumer, false);
+    }
+
+    WireClient look(int request, int consumer, boolean endsCredit) throws IOException {
         LookEncoder frame = new LookEncoder();
         frame.wrapAndApplyHeader(buffer, 0, header)
                 .request(request)
                 .consumer(consumer)
-                .endsCredit((short) 0);
+                .endsCredit((short) (endsCredit ? 1 : 0));
         return write(frame.encodedLength());
     }
 

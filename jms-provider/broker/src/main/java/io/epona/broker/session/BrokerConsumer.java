@@ -304,14 +304,13 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
         return state == MessageReclaimResult.LOCKED || state == MessageReclaimResult.GONE && !hasReservationEnded;
     }
 
-    /** Delivers the messages available now, then revokes the remaining credit if requested. */
-    void poll(boolean endsCredit, Runnable onDone) {
-        deliveries.afterTurn(queue(), () -> {
-            if (endsCredit) {
-                consumer.clearCredit();
-            }
-            onDone.run();
-        });
+    /** Delivers the messages available now, then runs the task. */
+    void poll(Runnable onDone) {
+        deliveries.afterTurn(consumer, onDone);
+    }
+
+    void revokeCredit() {
+        consumer.clearCredit();
     }
 
     /** Whether the consumer receives messages as soon as it has credit. */

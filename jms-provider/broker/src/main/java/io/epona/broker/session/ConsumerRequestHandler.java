@@ -224,25 +224,30 @@ public final class ConsumerRequestHandler {
      */
     public void poll(BrokerConnection connection, long request, int number, boolean endsCredit) {
         BrokerConsumer consumer = connection.consumers().find(number);
+        if (consumer == null || consumer.isClosed()) {
+            responses.done(connection, request);
+            return;
+        }
         int generation = connection.generation();
         Runnable respond = () -> {
-            // After a resume the client resends the request.
+            // A resume voids the request: the credit is then that of the new socket, and the client would not learn of its loss.
             if (connection.generation() == generation) {
+                if (endsCredit) {
+                    consumer.revokeCredit();
+                }
                 responses.done(connection, request);
             }
         };
-        if (consumer == null || consumer.isClosed()) {
-            respond.run();
-        } else if (consumer.isActive()) {
-            poll(consumer, endsCredit, respond);
+        if (consumer.isActive()) {
+            poll(consumer, respond);
         } else {
             // The consumer becomes active once everything appended so far is durable.
-            responses.whenDurable(() -> poll(consumer, endsCredit, respond));
+            responses.whenDurable(() -> poll(consumer, respond));
         }
     }
 
-    private void poll(BrokerConsumer consumer, boolean endsCredit, Runnable respond) {
-        catchUp.afterProgress(consumer.queue(), () -> consumer.poll(endsCredit, respond));
+    private void poll(BrokerConsumer consumer, Runnable respond) {
+        catchUp.afterProgress(consumer.queue(), () -> consumer.poll(respond));
     }
 
     private BrokerConsumer add(BrokerConnection connection, BrokerSession session, OpenRequest request)

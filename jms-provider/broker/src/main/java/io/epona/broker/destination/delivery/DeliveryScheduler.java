@@ -62,7 +62,7 @@ public final class DeliveryScheduler {
     private final RelocationOrigins origins;
     private final QueueDispatchTurn turn;
     private final CpuCachePrefetcher prefetch = new CpuCachePrefetcher();
-    /** Tasks to run when a queue has delivered all that it currently can. */
+    /** See {@link #afterTurn}. */
     private final Map<MessageQueue, Deque<AfterTurnTask>> afterTurnTasks = new HashMap<>();
 
     /** Queues that deliver history. */
@@ -132,7 +132,7 @@ public final class DeliveryScheduler {
         }
     }
 
-    private record AfterTurnTask(long appendPosition, Runnable task) {}
+    private record AfterTurnTask(QueueConsumer consumer, long appendPosition, Runnable task) {}
 
     /** Marks a queue as delivering history, which gives it shorter turns. */
     public void setDeliversHistory(MessageQueue queue, boolean deliversHistory) {
@@ -143,23 +143,32 @@ public final class DeliveryScheduler {
         }
     }
 
-    /** Runs a task as soon as the queue has delivered all that it can of its present messages, even if later ones are not durable. */
-    public void afterTurn(MessageQueue queue, Runnable task) {
+    /**
+     * Runs a task as soon as a consumer has been sent all that it can take of its queue's present messages. The task waits
+     * neither for later messages to become durable, nor for other consumers to drain a backlog once this one is out of credit.
+     */
+    public void afterTurn(QueueConsumer consumer, Runnable task) {
+        MessageQueue queue = consumer.queue();
         afterTurnTasks
                 .computeIfAbsent(queue, key -> new ArrayDeque<>(1))
-                .add(new AfterTurnTask(journal.appendPosition(), task));
+                .add(new AfterTurnTask(consumer, journal.appendPosition(), task));
         schedule(queue);
     }
 
-    /** Runs the queue's tasks that began when the journal ended at or before this position. */
+    /** Runs the queue's tasks that began when the journal ended at or before this position, or whose consumer has no credit. */
     private void endTurn(MessageQueue queue, long position) {
         Deque<AfterTurnTask> tasks = afterTurnTasks.isEmpty() ? null : afterTurnTasks.get(queue);
         if (tasks == null) {
             return;
         }
         // A task may add another, which needs a turn of its own.
-        for (int left = tasks.size(); left > 0 && tasks.peek().appendPosition() <= position; left--) {
-            tasks.remove().task().run();
+        for (int left = tasks.size(); left > 0; left--) {
+            AfterTurnTask next = tasks.remove();
+            if (next.appendPosition() <= position || !next.consumer().hasCredit()) {
+                next.task().run();
+            } else {
+                tasks.add(next);
+            }
         }
         if (tasks.isEmpty()) {
             afterTurnTasks.remove(queue);
@@ -220,7 +229,10 @@ public final class DeliveryScheduler {
                     waitingForDisk.add(queue);
                     endTurn(queue, durablePosition);
                 }
-                case LIMIT -> scheduled.add(queue);
+                case LIMIT -> {
+                    scheduled.add(queue);
+                    endTurn(queue, Long.MIN_VALUE);
+                }
                 default -> throw new IllegalStateException("result=" + result);
             }
         }

@@ -96,6 +96,10 @@ public final class QueueConsumer {
         creditBytes -= bytes;
     }
 
+    public boolean hasCredit() {
+        return creditMessages > 0 && creditBytes > 0;
+    }
+
     /** Revokes all credit, for example when the client starts over. */
     public void clearCredit() {
         creditMessages = 0;
@@ -181,8 +185,7 @@ public final class QueueConsumer {
 
     boolean canAccept() {
         return isActive
-                && creditMessages > 0
-                && creditBytes > 0
+                && hasCredit()
                 && inFlight.count() < inFlightLimit
                 && sender.isWritable()
                 && queue.memory.deliveryBudget().admitsDelivery(inFlight.count(), queue);
