@@ -117,8 +117,9 @@ public final class TableDefinition {
                     retention(),
                     List.of(PerformanceGoal.ratioAtLeast(SENT, 0.9))));
 
-    private static final List<TableRow> DEFAULT =
-            Stream.concat(FRESH_BROKER_ROWS.stream(), SeriesRows.standard().stream()).toList();
+    private static final List<TableRow> DEFAULT = Stream.concat(
+                    FRESH_BROKER_ROWS.stream(), SeriesRows.standard().stream())
+            .toList();
 
     private static final List<TableRow> ALL =
             Stream.concat(DEFAULT.stream(), SeriesRows.optional().stream()).toList();

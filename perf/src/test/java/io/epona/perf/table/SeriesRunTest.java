@@ -125,7 +125,8 @@ class SeriesRunTest {
 
     @Test
     void shouldNameOnlyKnownProviders() throws Exception {
-        for (TableRow row : Stream.concat(SeriesRows.standard().stream(), SeriesRows.optional().stream()).toList()) {
+        for (TableRow row : Stream.concat(SeriesRows.standard().stream(), SeriesRows.optional().stream())
+                .toList()) {
             for (String provider : row.providers()) {
                 assertEquals(provider, PresetRegistry.named(provider).name());
             }

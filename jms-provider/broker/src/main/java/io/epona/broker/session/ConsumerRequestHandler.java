@@ -230,7 +230,8 @@ public final class ConsumerRequestHandler {
         }
         int generation = connection.generation();
         Runnable respond = () -> {
-            // A resume voids the request: the credit is then that of the new socket, and the client would not learn of its loss.
+            // A resume voids the request: the credit is then that of the new socket, and the client would not learn of
+            // its loss.
             if (connection.generation() == generation) {
                 if (endsCredit) {
                     consumer.revokeCredit();

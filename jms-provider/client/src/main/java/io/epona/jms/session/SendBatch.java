@@ -35,7 +35,7 @@ public final class SendBatch {
 
     private int limit;
 
-    /** What the link accepts. */
+    /** The largest message that the link accepts. */
     private int messageLimit;
 
     private boolean acceptsCompression;
