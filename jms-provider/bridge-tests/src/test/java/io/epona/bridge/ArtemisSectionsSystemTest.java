@@ -5,8 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.epona.bridge.flow.Flow;
-import io.epona.bridge.flow.FlowEnds;
-import io.epona.bridge.flow.FlowSettings;
 import io.epona.testing.Extended;
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
@@ -126,21 +124,21 @@ class ArtemisSectionsSystemTest extends ArtemisCoreFixture {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
-    void shouldKeepAConsumerOnAQueueThatIsPurgedWithoutOneOrElseHalt(int maxConsumers) throws Exception {
+    void shouldKeepAConsumerOrElseHaltIfPurgingIsTurnedOnWhileItRuns(int maxConsumers) throws Exception {
         String queue = "strict.once.purged." + maxConsumers;
-        core.createQueue(
-                ArtemisPolicies.queue(queue).setMaxConsumers(maxConsumers).setPurgeOnNoConsumers(true));
-        Flow flow = flow(queue);
+        core.createQueue(ArtemisPolicies.queue(queue).setMaxConsumers(maxConsumers));
+        Flow flow = flow("queue://" + queue);
         Bridge bridge = Bridge.start(List.of(flow));
         try {
             Await.until(
                     () -> core.queueQuery(SimpleString.of(queue)).getConsumerCount() > 0,
                     Await.TIMEOUT_MS,
                     () -> "no consumer");
+            setPurgeOnNoConsumers(queue, true);
             send(queue, AmqpLink.encode(data("1")), AmqpLink.encode(data("2")));
             if (maxConsumers == 1) {
                 Supplier<String> problem = () -> flow.status().problem().toString();
-                Await.until(() -> problem.get().contains("raise max-consumers"), Await.TIMEOUT_MS, problem);
+                Await.until(() -> problem.get().contains("turn off purge-on-no-consumers"), Await.TIMEOUT_MS, problem);
             } else {
                 assertMoved(queue, "1", "2");
             }
@@ -162,27 +160,12 @@ class ArtemisSectionsSystemTest extends ArtemisCoreFixture {
         Migrate.run(pair.inwards(), "queue://forwarded").expect(0, "moved=1 parked=0 left=0");
     }
 
-    private Flow flow(String queue) throws Exception {
-        return new Flow(
-                new FlowSettings(
-                        pair.peerProvider(""),
-                        pair.eponaProvider(),
-                        null,
-                        null,
-                        "color IS NULL",
-                        10,
-                        Long.MAX_VALUE,
-                        false,
-                        false),
-                FlowEnds.parse("queue://" + queue));
-    }
-
     @Test
     void shouldCheckTheMessagesThatArriveWhileItRuns() throws Exception {
         String queue = "strict.once.arriving";
         String[] numbers = new String[300];
         Arrays.setAll(numbers, Integer::toString);
-        Bridge bridge = Bridge.start(List.of(flow(queue)));
+        Bridge bridge = Bridge.start(List.of(flow("queue://" + queue)));
         try {
             send(
                     queue,

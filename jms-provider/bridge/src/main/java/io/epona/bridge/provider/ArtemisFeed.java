@@ -114,9 +114,10 @@ final class ArtemisFeed implements MessageFeed {
         // The two consumers overlap if there is room, since the broker may purge or delete a queue that has none.
         Object query = queryQueue();
         int maxConsumers = (Integer) call(query, "getMaxConsumers");
+        // Purging may have been turned on since the flow has connected.
         if (maxConsumers == 1 && (Boolean) call(query, "isPurgeOnNoConsumers")) {
             throw UndeliverableMessageException.staying("AMQP body may have several sections, and the check needs a"
-                    + " second consumer: raise max-consumers, since the broker purges this queue whenever it has none");
+                    + " second consumer: turn off purge-on-no-consumers");
         } else if (maxConsumers >= 0 && (Integer) call(query, "getConsumerCount") >= maxConsumers) {
             call(former, "close");
         }

@@ -39,6 +39,7 @@ record ArtemisProvider(ForeignClient client) implements ForeignProvider {
             checkSourceQueue(session, source.name());
             located = ArtemisQueues.locate(session, source.name()).orElse(source);
         }
+        ArtemisQueues.checkNotPurged(session, located, subscription);
         ArtemisFeed feed = ArtemisFeed.of(located.consumer(session, subscription, selector), session);
         long[] unconvertible = findUnconvertible(feed);
         if (unconvertible.length > 0) {
@@ -60,9 +61,11 @@ record ArtemisProvider(ForeignClient client) implements ForeignProvider {
     @Override
     public MessageFeed browse(Session session, DestinationName queue, String selector) throws JMSException {
         Optional<DestinationName> located = ArtemisQueues.locate(session, queue.name());
-        return located.isEmpty()
-                ? timeoutMs -> null
-                : ArtemisFeed.of(session.createBrowser((Queue) located.get().in(session), selector), session);
+        if (located.isEmpty()) {
+            return timeoutMs -> null;
+        }
+        ArtemisQueues.checkNotPurged(session, located.get(), null);
+        return ArtemisFeed.of(session.createBrowser((Queue) located.get().in(session), selector), session);
     }
 
     @Override

@@ -40,6 +40,32 @@ final class ArtemisQueues {
         session.createQueue(name);
     }
 
+    /**
+     * Fails if the broker purges the source whenever it has no consumer. Closing a consumer or even a browser would then delete its
+     * messages, including a batch that is not committed.
+     *
+     * @param subscription the name of the durable subscription, if the source is a topic
+     */
+    static void checkNotPurged(Session session, DestinationName source, String subscription) throws JMSException {
+        String coreName = (String) call(source.in(session), "getAddress");
+        // A subscription's queue is named after the client id and the subscription.
+        Optional<String> name = source.isTopic()
+                ? queuesOf(session, coreName).stream()
+                        .filter(each -> each.endsWith("." + subscription))
+                        .findFirst()
+                : Optional.of(coreName);
+        Object queue = name.isPresent() ? query(session, "queueQuery", name.get()) : null;
+        if (queue != null && (Boolean) call(queue, "isExists")) {
+            if ((Boolean) call(queue, "isPurgeOnNoConsumers")) {
+                throw UndeliverableMessageException.staying("Artemis would purge the queue when the bridge disconnects;"
+                        + " turn off purge-on-no-consumers: queue=" + name.get());
+            }
+        } else if ((Boolean) call(query(session, "addressQuery", coreName), "isDefaultPurgeOnNoConsumers")) {
+            throw UndeliverableMessageException.staying("Artemis would purge a new queue when the bridge disconnects;"
+                    + " turn off default-purge-on-no-consumers: address=" + coreName);
+        }
+    }
+
     /** The name under which the JMS client finds a queue, whatever its address; empty if it does not exist. */
     static Optional<DestinationName> locate(Session session, String name) throws JMSException {
         // The client may add a prefix.

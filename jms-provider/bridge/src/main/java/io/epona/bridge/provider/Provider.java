@@ -36,7 +36,8 @@ public interface Provider {
      *
      * @param subscription the name of the durable subscription, if the source is a topic
      * @param selector null for none
-     * @throws UndeliverableMessageException if the source is known to have messages that would make the consumer fail
+     * @throws UndeliverableMessageException if the source is known to have messages that would make the consumer fail, or to be
+     *     purged when the consumer closes
      */
     default MessageFeed consume(Session session, DestinationName source, String subscription, String selector)
             throws JMSException {
