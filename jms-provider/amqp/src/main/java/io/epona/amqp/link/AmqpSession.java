@@ -4,6 +4,7 @@ import io.epona.amqp.frame.AmqpException;
 import io.epona.amqp.frame.Frame;
 import io.epona.gateway.core.Completion;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.apache.qpid.protonj2.types.transactions.Coordinator;
 import org.apache.qpid.protonj2.types.transport.AmqpError;
@@ -22,6 +23,8 @@ import org.apache.qpid.protonj2.types.transport.Transfer;
 public final class AmqpSession {
     private static final int MAX_HANDLE = 65_535;
     private static final int ESTIMATED_BYTES = 512;
+    private static final long MAX_OUTCOME_WAIT_MS = 2_000;
+    private static final long OUTCOME_CHECK_MS = 5;
     /** Link credit and TCP provide the backpressure. Each {@code flow} renews this window. */
     private static final int WINDOW = Integer.MAX_VALUE;
 
@@ -131,7 +134,23 @@ public final class AmqpSession {
     private void onEnd() {
         context.gate().suspend();
         context.hold(-ESTIMATED_BYTES);
-        links.values().forEach(endpoint -> endpoint.free(false, Completion.IGNORED));
+        endAfterOutcomes(MAX_OUTCOME_WAIT_MS);
+    }
+
+    /**
+     * Frees the links and responds, once the client has the outcomes of its messages: it would report the others as failed,
+     * although they are stored. The wait is limited, because a full destination may need this connection's consumers.
+     */
+    private void endAfterOutcomes(long remainingMs) {
+        for (LinkEndpoint endpoint : List.copyOf(links.values())) {
+            if (remainingMs <= 0 || !(endpoint.link() instanceof IncomingLink link && link.owesOutcomes())) {
+                links.remove(endpoint.request().getHandle()).free(false, Completion.IGNORED);
+            }
+        }
+        if (!links.isEmpty()) {
+            context.schedule(OUTCOME_CHECK_MS, () -> endAfterOutcomes(remainingMs - OUTCOME_CHECK_MS));
+            return;
+        }
         context.core().consumers().whenSettled(() -> {
             write(new End());
             context.gate().resume();

@@ -65,6 +65,11 @@ final class IncomingLink implements Link {
         });
     }
 
+    /** Whether a message has yet to be accepted or rejected, and the client can still learn of that. */
+    boolean owesOutcomes() {
+        return withoutOutcome > 0 && !endpoint.isDetached();
+    }
+
     private void grantCredit() {
         long bytes = Math.min(MAX_WINDOW_BYTES, MIN_WINDOW_BYTES + context.inputLimit());
         int window = (int) Math.max(MIN_WINDOW, Math.min(MAX_WINDOW, bytes / (averageLength + 1)));
