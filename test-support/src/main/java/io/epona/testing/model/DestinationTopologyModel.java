@@ -104,6 +104,8 @@ public final class DestinationTopologyModel {
     /** A null value unsets a property. */
     public void setProperties(ModelDestinationName modelDestinationName, Map<String, String> changes) {
         ModelDestination destination = create(modelDestinationName);
+        // The request asks for the creation, which declares the destination even if no property remains.
+        destination.isDeclared = true;
         boolean wasPaused = policy(modelDestinationName).pauses("receivers");
         destination.propertyChanges++;
         destination.properties.putAll(changes);
