@@ -43,10 +43,26 @@ final class SimulatedBackups implements BackupProgress {
         disk = new SimulatedBackupDisk();
     }
 
+    private BackupSummary write(WireConnection wire) throws IOException {
+        return new BackupWriter(disk.directory(), new WireBackupSource(wire, () -> churn(wire)), this).run();
+    }
+
+    /** A pipeline that seldom gets a turn can be minutes behind. A backup that it has timed out must succeed once it has caught up. */
+    private BackupSummary writeOrRetry(WireConnection wire) throws IOException {
+        try {
+            return write(wire);
+        } catch (IOException e) {
+            if (!broker.isPipelineSlow() || !e.getMessage().contains("journal was not synced in time")) {
+                throw e;
+            }
+            broker.drainPipeline();
+            return write(wire);
+        }
+    }
+
     private void run(WireConnection wire) {
         try {
-            BackupSummary summary =
-                    new BackupWriter(disk.directory(), new WireBackupSource(wire, () -> churn(wire)), this).run();
+            BackupSummary summary = writeOrRetry(wire);
             ModelViolation.unless(summary.findings().isEmpty(), "backup is inconsistent", summary::toString);
         } catch (IOException e) {
             throw new AssertionError("backup fails: " + e, e);

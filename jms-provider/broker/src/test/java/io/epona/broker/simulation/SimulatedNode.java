@@ -314,6 +314,10 @@ final class SimulatedNode implements DurabilityListener {
         loop.requestCycle();
     }
 
+    boolean isPipelineSlow() {
+        return settings.pipelineOneIn() == SimulatedSettings.SLOW_PIPELINE_ONE_IN;
+    }
+
     /** Gives each disk a size, so that clients can fill it. */
     void limitDisks(long length) {
         nodes.forEach(node -> node.setCapacity(length));

@@ -44,6 +44,8 @@ import org.agrona.concurrent.EpochClock;
  * @param pipelineOneIn how seldom the journal's pipeline gets to run
  */
 record SimulatedSettings(CoreSettings core, JournalConfig journal, long diskLatencyNs, int pipelineOneIn) {
+    static final int SLOW_PIPELINE_ONE_IN = 200;
+
     /** Longer than compaction on a slow disk keeps the loop busy, while clients wait for their turn to resume. */
     static final int GRACE_MS = 2_000;
 
@@ -109,7 +111,7 @@ record SimulatedSettings(CoreSettings core, JournalConfig journal, long diskLate
                 .clock(() -> Instant.ofEpochMilli(clock.time()))
                 .build();
         int diskLatencyNs = oneOf(random, 0, 400_000);
-        int pipelineOneIn = oneOf(random, 1, 4, 200);
+        int pipelineOneIn = oneOf(random, 1, 4, SLOW_PIPELINE_ONE_IN);
         int chunkCapacity = oneOf(random, 4, 8, 32, QueueEntryChunk.CAPACITY);
         CoreSettings core = new CoreSettings(
                 limits,
