@@ -28,6 +28,16 @@ class CoreSimulationMoreSeedsTest {
         check.run(Seeds.fixed(1988174712880860955L));
     }
 
+    @Test
+    void shouldWaitForRoomToRewriteAScheduleThatIsLargerThanASegment() {
+        check.run(Seeds.fixed(717_525_729_408L));
+    }
+
+    @Test
+    void shouldNotRetainHistoryThatAnEarlierLeaderHasDropped() {
+        check.run(Seeds.fixed(717_525_729_670L));
+    }
+
     @TestFactory
     Stream<DynamicTest> shouldDoWhatTheModelPredicts() {
         return check.seedTests(CoreSimulationTest.SEED_COUNT + 1, CoreSimulationTest.SEED_COUNT + SEED_COUNT);

@@ -24,6 +24,9 @@ public final class CronScheduleRegistry implements JournaledState {
     /** This many bytes count as one record against the limit of a compaction step. */
     private static final int LENGTH_AS_ONE = 1024;
 
+    /** Half of the smallest segment. A compaction step writes a larger record only as its first. */
+    private static final int LARGE_LENGTH = 32 * 1024;
+
     private final TreeMap<String, CronSchedule> byName = new TreeMap<>();
     /** The position of each schedule's latest record, by name. */
     private final Map<String, Long> recordedAt = new HashMap<>();
@@ -76,11 +79,16 @@ public final class CronScheduleRegistry implements JournaledState {
     }
 
     private static long length(CronSchedule schedule) {
-        long length = RECORD_OVERHEAD + schedule.body().length();
+        long length =
+                RECORD_OVERHEAD + length(schedule.name()) + length(schedule.destination()) + length(schedule.body());
         for (Map.Entry<String, String> property : schedule.properties().entrySet()) {
-            length += property.getKey().length() + property.getValue().length();
+            length += length(property.getKey()) + length(property.getValue());
         }
         return length;
+    }
+
+    private static long length(String text) {
+        return text.getBytes(StandardCharsets.UTF_8).length;
     }
 
     @Override
@@ -147,14 +155,26 @@ public final class CronScheduleRegistry implements JournaledState {
     }
 
     @Override
+    public long nextLargeRewriteLength(long position) {
+        for (CronSchedule schedule : byName.values()) {
+            if (recordedAt.get(schedule.name()) < position) {
+                long length = length(schedule);
+                return length > LARGE_LENGTH ? length : 0;
+            }
+        }
+        return 0;
+    }
+
+    @Override
     public boolean rewriteBefore(long position, JournalEffectWriter effects, int limit) {
         long left = limit;
         for (CronSchedule schedule : byName.values()) {
             if (recordedAt.get(schedule.name()) < position) {
-                if (left <= 0) {
+                long length = length(schedule);
+                if (left <= 0 || left < limit && length > LARGE_LENGTH) {
                     return false;
                 }
-                left -= 1 + length(schedule) / LENGTH_AS_ONE;
+                left -= 1 + length / LENGTH_AS_ONE;
                 new CronScheduleRecordEncoder(effects).created(fields(schedule));
                 recordedAt.put(schedule.name(), effects.lastPosition());
             }

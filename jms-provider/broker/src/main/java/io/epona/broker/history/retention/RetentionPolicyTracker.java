@@ -45,6 +45,7 @@ final class RetentionPolicyTracker {
         this.archive = history.archive();
         destinations.queues().forEach(queue -> recoverGap(true, queue.name()));
         destinations.topics().forEach(topic -> recoverGap(false, topic.name()));
+        history.gaps().recoverDrops();
         seenDestination = destinations.lastNumber();
         seenMessage = numbers.last();
     }
@@ -104,7 +105,9 @@ final class RetentionPolicyTracker {
         }
         RetainedDestination retained = archive.find(number);
         if (retained == null && retention.isAny()) {
-            long lost = Math.max(history.completeAfter(number), passedUpTo);
+            long dropped =
+                    Math.max(history.completeAfter(number), history.gaps().lastDroppedByLeaders());
+            long lost = Math.max(dropped, passedUpTo);
             Map.Entry<Integer, Long> creation = creations.floorEntry(number);
             long emptyUpTo = Math.max(creation == null ? 0 : creation.getValue(), history.deletedUpTo(isQueue, name));
             retained = archive.add(number, isQueue, name, emptyUpTo >= lost ? 0 : lost, Math.max(emptyUpTo, lost));

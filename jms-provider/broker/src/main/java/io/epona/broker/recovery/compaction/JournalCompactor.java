@@ -4,7 +4,7 @@ import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.delivery.MessageRelocator;
 import io.epona.broker.destination.delivery.SentMessageRouter;
 import io.epona.broker.recovery.BrokerState;
-import io.epona.broker.storage.archive.SegmentMessageNumberRanges;
+import io.epona.broker.storage.archive.MessageHistoryMetadata;
 import io.epona.broker.storage.body.ExternalBodyStore;
 import io.epona.broker.storage.effect.ExpectedJournalStart;
 import io.epona.broker.storage.effect.JournalEffectSink;
@@ -74,7 +74,7 @@ public final class JournalCompactor {
     private static final long REPORT_PAUSE_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final Journal journal;
-    private final SegmentMessageNumberRanges segments;
+    private final MessageHistoryMetadata history;
     private final PendingCorruptionReports reports;
     private final LargeTransactionStore largeTransactions;
     private final SentMessageRouter router;
@@ -136,7 +136,7 @@ public final class JournalCompactor {
         this.nanoTime = nanoTime;
         this.retention = retention;
         this.journal = journal;
-        this.segments = state.history().segments();
+        this.history = state.history();
         this.reports = state.corruption();
         this.largeTransactions = state.large();
         this.router = state.router();
@@ -185,7 +185,7 @@ public final class JournalCompactor {
     }
 
     private boolean compact() {
-        segments.markNewSegment(effects);
+        history.segments().markNewSegment(effects);
         isOutOfRoom = false;
         if (isSuspended || journal.appendPosition() - journal.durablePosition() > BACKLOG_LIMIT) {
             return false;
@@ -412,7 +412,9 @@ public final class JournalCompactor {
         for (int i = 0; i < recorded.size() && isDone; i++) {
             // It is not known how much of the state lies in this segment, so a low reserve is spent in small steps.
             int limit = (int) Math.max(2, Math.min(REWRITE_LIMIT, journal.freeLength() / ITEM_LENGTH));
-            isDone = hasRoomFor(0) && recorded.get(i).rewriteBefore(segmentEnd, effects, limit);
+            JournaledState part = recorded.get(i);
+            isDone = hasRoomFor(part.nextLargeRewriteLength(segmentEnd))
+                    && part.rewriteBefore(segmentEnd, effects, limit);
         }
         compactedSize.add(start, journal.appendPosition());
         return isDone;
@@ -420,6 +422,9 @@ public final class JournalCompactor {
 
     private void drop() {
         long length = segmentEnd - journal.oldestPosition();
+        if (journal.isReplicated()) {
+            history.gaps().onLeaderDrops(history.lastDroppedWith(segmentEnd));
+        }
         effects.numbersGiven(router.numbers().last(), router.numbers().lastCoarse(), destinations.lastNumber());
         logStart.writeAtLeast(new JournalEffectSink(journal), effects.versions().active(), segmentEnd);
         journal.dropBefore(segmentEnd);

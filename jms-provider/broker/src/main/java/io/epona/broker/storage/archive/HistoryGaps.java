@@ -17,6 +17,10 @@ import java.nio.charset.StandardCharsets;
 public final class HistoryGaps {
     private static final long PRODUCER_RANGE = 1L << 56;
     private static final long FIRST_PRODUCER = Long.MIN_VALUE + PRODUCER_RANGE;
+
+    /** Its sequence is the highest message number whose original record a cluster's leader has dropped. */
+    private static final long DROPS_PRODUCER = FIRST_PRODUCER + 2 * PRODUCER_RANGE;
+
     private static final long FNV_OFFSET = 0xcbf29ce484222325L;
     private static final long FNV_PRIME = 0x100000001b3L;
     private static final long CLOSED = 1;
@@ -79,6 +83,27 @@ public final class HistoryGaps {
         effects.producerAdvanced(producer, sequence);
         duplicateDetector.advance(producer, sequence, effects.lastPosition());
         duplicateDetector.adopt(producer);
+    }
+
+    /**
+     * Notes that a cluster's leader is about to drop the original records up to a message number. Segments end at other
+     * places on other nodes, so the next leader may still have some of them. It must not retain those: the history would
+     * have an unnoticed gap once this node leads again.
+     */
+    public void onLeaderDrops(long number) {
+        if (number > lastDroppedByLeaders()) {
+            record(DROPS_PRODUCER, number);
+        }
+    }
+
+    /** The message number after which no leader has dropped an original record; 0 if none ever has. */
+    public long lastDroppedByLeaders() {
+        return duplicateDetector.lastSequence(DROPS_PRODUCER);
+    }
+
+    /** Called once after recovery, so that {@link #lastDroppedByLeaders} does not expire like a client's producer. */
+    public void recoverDrops() {
+        duplicateDetector.adopt(DROPS_PRODUCER);
     }
 
     /** For an export: notes, without journaling it, that the history has nothing up to the destination's start. */

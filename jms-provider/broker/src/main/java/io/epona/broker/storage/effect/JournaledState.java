@@ -21,6 +21,14 @@ public interface JournaledState {
      */
     boolean rewriteBefore(long position, JournalEffectWriter effects, int limit);
 
+    /**
+     * The size of the record that {@link #rewriteBefore} would write first, if that may be too large for a spare segment;
+     * otherwise 0. Compaction waits until the disk has room for it.
+     */
+    default long nextLargeRewriteLength(long position) {
+        return 0;
+    }
+
     /** The approximate size of the rewritten records in the log; may be 0 if it is small. */
     default long recordedLength() {
         return 0;
