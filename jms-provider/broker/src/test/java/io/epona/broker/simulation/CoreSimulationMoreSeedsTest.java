@@ -34,6 +34,11 @@ class CoreSimulationMoreSeedsTest {
     }
 
     @Test
+    void shouldWaitForRoomToRewriteALargePreparedBranch() {
+        check.run(Seeds.fixed(262_788_683_833L));
+    }
+
+    @Test
     void shouldNotRetainHistoryThatAnEarlierLeaderHasDropped() {
         check.run(Seeds.fixed(717_525_729_670L));
     }

@@ -24,9 +24,6 @@ public final class CronScheduleRegistry implements JournaledState {
     /** This many bytes count as one record against the limit of a compaction step. */
     private static final int LENGTH_AS_ONE = 1024;
 
-    /** Half of the smallest segment. A compaction step writes a larger record only as its first. */
-    private static final int LARGE_LENGTH = 32 * 1024;
-
     private final TreeMap<String, CronSchedule> byName = new TreeMap<>();
     /** The position of each schedule's latest record, by name. */
     private final Map<String, Long> recordedAt = new HashMap<>();
@@ -155,23 +152,12 @@ public final class CronScheduleRegistry implements JournaledState {
     }
 
     @Override
-    public long nextLargeRewriteLength(long position) {
-        for (CronSchedule schedule : byName.values()) {
-            if (recordedAt.get(schedule.name()) < position) {
-                long length = length(schedule);
-                return length > LARGE_LENGTH ? length : 0;
-            }
-        }
-        return 0;
-    }
-
-    @Override
     public boolean rewriteBefore(long position, JournalEffectWriter effects, int limit) {
         long left = limit;
         for (CronSchedule schedule : byName.values()) {
             if (recordedAt.get(schedule.name()) < position) {
                 long length = length(schedule);
-                if (left <= 0 || left < limit && length > LARGE_LENGTH) {
+                if (left <= 0 || !effects.reserve().hasRoomToCopy(length)) {
                     return false;
                 }
                 left -= 1 + length / LENGTH_AS_ONE;

@@ -412,9 +412,9 @@ public final class JournalCompactor {
         for (int i = 0; i < recorded.size() && isDone; i++) {
             // It is not known how much of the state lies in this segment, so a low reserve is spent in small steps.
             int limit = (int) Math.max(2, Math.min(REWRITE_LIMIT, journal.freeLength() / ITEM_LENGTH));
-            JournaledState part = recorded.get(i);
-            isDone = hasRoomFor(part.nextLargeRewriteLength(segmentEnd))
-                    && part.rewriteBefore(segmentEnd, effects, limit);
+            long before = journal.appendPosition();
+            isDone = hasRoomFor(0) && recorded.get(i).rewriteBefore(segmentEnd, effects, limit);
+            isOutOfRoom = !isDone && journal.appendPosition() == before;
         }
         compactedSize.add(start, journal.appendPosition());
         return isDone;

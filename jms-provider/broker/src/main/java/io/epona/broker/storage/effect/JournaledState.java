@@ -13,21 +13,14 @@ public interface JournaledState {
     List<Consumer<JournalEffectWriter>> checkpointSteps();
 
     /**
-     * Rewrites the records of this state that lie before a position.
+     * Rewrites the records of this state that lie before a position. If an item can be as large as a message, the call ends before
+     * one for which the {@linkplain JournalEffectWriter#reserve reserve} has no room.
      *
      * @param effects writes to the journal
      * @param limit the maximum number of items in this call
      * @return whether the rewrite is complete
      */
     boolean rewriteBefore(long position, JournalEffectWriter effects, int limit);
-
-    /**
-     * The size of the record that {@link #rewriteBefore} would write first, if that may be too large for a spare segment;
-     * otherwise 0. Compaction waits until the disk has room for it.
-     */
-    default long nextLargeRewriteLength(long position) {
-        return 0;
-    }
 
     /** The approximate size of the rewritten records in the log; may be 0 if it is small. */
     default long recordedLength() {

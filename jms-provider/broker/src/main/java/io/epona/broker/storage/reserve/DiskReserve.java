@@ -140,6 +140,11 @@ public final class DiskReserve {
         return fits(length + sparesLength()) && length + unwritten <= journal.usableSpace();
     }
 
+    /** Whether compaction can write a group of records of this total size, each of which it {@linkplain #hasRoomToCopy can copy}. */
+    public boolean hasRoomToCopyGroup(long length) {
+        return !journal.isFull() || fits(length);
+    }
+
     private boolean fits(long length) {
         JournalSegment newest = journal.segment(journal.appendPosition());
         long rest = newest.basePosition() + newest.length() - journal.appendPosition();

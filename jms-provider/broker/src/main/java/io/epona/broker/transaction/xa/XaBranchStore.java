@@ -12,6 +12,7 @@ import io.epona.broker.storage.effect.XaBranchRecordEncoder;
 import io.epona.broker.storage.memory.HeapBudget;
 import io.epona.broker.storage.memory.InMemoryMessageStore;
 import io.epona.broker.storage.memory.ReferenceCountCheck;
+import io.epona.broker.storage.reserve.DiskReserve;
 import io.epona.broker.transaction.XaBranchWork;
 import io.epona.broker.transaction.large.LargeTransaction;
 import io.epona.broker.transaction.large.LargeTransactionStore;
@@ -228,7 +229,7 @@ public final class XaBranchStore implements JournaledState {
     public boolean rewriteBefore(long position, JournalEffectWriter effects, int limit) {
         int left = limit;
         XaBranch branch = firstBefore(position);
-        while (branch != null && left > 0) {
+        while (branch != null && left > 0 && hasRoomFor(branch, effects.reserve())) {
             recordPrepared(branch, effects);
             left -= 1 + (int) (branch.recordedLength() / LENGTH_AS_ONE);
             branch = firstBefore(position);
@@ -242,6 +243,11 @@ public final class XaBranchStore implements JournaledState {
             entry = outcomes.firstBefore(position, nowMs);
         }
         return branch == null && entry == null;
+    }
+
+    private static boolean hasRoomFor(XaBranch branch, DiskReserve reserve) {
+        return reserve.hasRoomToCopyGroup(branch.recordedLength())
+                && reserve.hasRoomToCopy(branch.work().longestSentLength());
     }
 
     private XaBranch firstBefore(long position) {
