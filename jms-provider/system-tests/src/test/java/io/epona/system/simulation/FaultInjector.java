@@ -271,6 +271,9 @@ final class FaultInjector {
         if (isFailover) {
             workload.observer.count("failover", "");
         }
+        if (broker.hasOmittedDeliveryCounts()) {
+            workload.history.onDeliveryCountsLost();
+        }
         broker.stop(how);
         workload.history.onBrokerFailure(failure);
         scheduler.after(downNs, () -> {

@@ -247,6 +247,9 @@ final class Simulation implements AutoCloseable {
         assertEquals(Set.of(), workload.uncompleted.keySet(), "completion listeners were not called");
         awaitLostConnections();
         if (!scenario.isHealthy() && scenario.durability() == Durability.FSYNC && random.nextBoolean()) {
+            if (brokers.stream().anyMatch(SimulatedBroker::hasOmittedDeliveryCounts)) {
+                workload.history.onDeliveryCountsLost();
+            }
             brokers.forEach(broker -> broker.stop(SimulatedBroker.Stop.POWER_LOSS));
             workload.history.onBrokerFailure(Failure.POWER_LOSS);
             scheduler.run(VirtualScheduler.ms(5));

@@ -11,16 +11,23 @@ final class HistoryChecker {
     private final List<SentMessage> messages;
     private final List<Receipt> receipts;
     private final List<Long> failureSteps;
+    private final List<Long> lostCountSteps;
     /** What has really happened to each work, as far as the history shows. */
     private final Map<Work, Outcome> effects = new HashMap<>();
 
     private final List<String> violations = new ArrayList<>();
 
-    HistoryChecker(List<Work> works, List<SentMessage> messages, List<Receipt> receipts, List<Long> failureSteps) {
+    HistoryChecker(
+            List<Work> works,
+            List<SentMessage> messages,
+            List<Receipt> receipts,
+            List<Long> failureSteps,
+            List<Long> lostCountSteps) {
         this.works = works;
         this.messages = messages;
         this.receipts = receipts;
         this.failureSteps = failureSteps;
+        this.lostCountSteps = lostCountSteps;
     }
 
     List<String> run() {
@@ -114,10 +121,13 @@ final class HistoryChecker {
         }
     }
 
-    /** The count of a JMS client's rollback has no fsync of its own, and that client resumes without the message. */
+    /**
+     * The count of a JMS client's rollback has no fsync of its own, and that client resumes without the message. That of a
+     * gateway's client is lost only if a full disk had no room for it.
+     */
     private boolean mayHaveLostCount(Receipt first, Receipt second) {
-        return !first.reader().isOfGateway()
-                && failureSteps.stream().anyMatch(step -> first.step() < step && step < second.step());
+        List<Long> steps = first.reader().isOfGateway() ? lostCountSteps : failureSteps;
+        return steps.stream().anyMatch(step -> first.step() < step && step < second.step());
     }
 
     /** A consumer that is cut off does not know that its prefetched messages have gone to others. */

@@ -249,6 +249,11 @@ public final class SimulatedBroker {
         }
     }
 
+    /** Whether a restart may clear redelivered flags, as the manual allows after a full disk. */
+    public boolean hasOmittedDeliveryCounts() {
+        return isRunning() && core.diskReserve().hasOmittedDeliveryCounts();
+    }
+
     public void changeUsers(Users newUsers) {
         users = newUsers;
         if (isRunning() && newUsers.isConfigured()) {
