@@ -264,7 +264,7 @@ public final class TransactionsModel {
 
     /** Whether a prepared branch, or an open transaction that can still commit, has sent to the destination. */
     boolean willSendTo(ModelDestinationName destination) {
-        // A branch whose destination was deleted does not depend on a new one of that name: its commit creates it again.
+        // A branch does not depend on a namesake of its deleted destination: the commit creates one if need be.
         return isPreparedFor(destination) && !isPreparedForFormer(destination)
                 || List.copyOf(open.keySet()).stream()
                         .filter(session -> !isDoomed(session))
