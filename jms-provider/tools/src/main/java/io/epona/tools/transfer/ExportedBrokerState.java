@@ -96,6 +96,8 @@ public final class ExportedBrokerState {
         // These are exported by name, because an import assigns new numbers.
         state.schedules().all().forEach(schedule -> ids.remove(schedule.number()));
         ids.removeIf(SubscriptionCatchUpProgress::isProducer);
+        // It describes the segments of a cluster's nodes, which an import does not have.
+        ids.remove(HistoryGaps.DROPS_PRODUCER);
         ids.forEach(id -> addProducer(state, id));
         for (MessageQueue queue : state.destinations().durableQueues()) {
             for (Object holder : queue.awaitedHolders().all()) {

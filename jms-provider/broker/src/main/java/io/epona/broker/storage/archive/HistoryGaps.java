@@ -19,7 +19,7 @@ public final class HistoryGaps {
     private static final long FIRST_PRODUCER = Long.MIN_VALUE + PRODUCER_RANGE;
 
     /** Its sequence is the highest message number whose original record a cluster's leader has dropped. */
-    private static final long DROPS_PRODUCER = FIRST_PRODUCER + 2 * PRODUCER_RANGE;
+    public static final long DROPS_PRODUCER = FIRST_PRODUCER + 2 * PRODUCER_RANGE;
 
     private static final long FNV_OFFSET = 0xcbf29ce484222325L;
     private static final long FNV_PRIME = 0x100000001b3L;
