@@ -4,7 +4,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The rule for how many messages a consumer may prefetch. The window doubles while it makes a fast consumer wait, and
- * shrinks when the consumer slows down, so that whatever exceeds the initial size is only a moment's work. Guarded by
+ * shrinks when the consumer stays slow, so that whatever exceeds the initial size is only a moment's work. Guarded by
  * the session lock.
  */
 final class PrefetchWindow {
@@ -16,9 +16,17 @@ final class PrefetchWindow {
     /** A grown window shrinks if the consumer takes longer than this for it. */
     private static final long SLOW_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
+    /**
+     * How long it must be that slow. Competing consumers get the returned messages after later ones, so a pause for garbage
+     * collection or a wait for a core must not be enough.
+     */
+    private static final long SHRINK_DELAY_NS = TimeUnit.SECONDS.toNanos(2);
+
     private final int minSize;
     private final int maxSize;
     private int size;
+    /** The length of the latest consecutive slow periods. */
+    private long slowNs;
 
     // The current period
     private long startNs;
@@ -71,15 +79,22 @@ final class PrefetchWindow {
     void endPeriod(long nowNs) {
         long elapsedNs = Math.max(1, nowNs - startNs);
         long fastCount = takenCount * FAST_NS / elapsedNs;
+        slowNs = isSlow(takenCount * SLOW_NS / elapsedNs) ? slowNs + elapsedNs : 0;
         if (hasWaited && isLimiting && fastCount >= size) {
             size = Math.min(maxSize, 2 * size);
-        } else if (takenCount * SLOW_NS / elapsedNs < size) {
+        } else if (slowNs >= SHRINK_DELAY_NS) {
             size = (int) Math.max(minSize, fastCount);
         }
         beginPeriod(nowNs);
     }
 
+    /** A consumer that runs out of messages is held back by their supply, so it keeps its window unless it is nearly idle. */
+    private boolean isSlow(long countInSlowNs) {
+        return countInSlowNs < (hasWaited ? minSize : size);
+    }
+
     void reset() {
         size = minSize;
+        slowNs = 0;
     }
 }

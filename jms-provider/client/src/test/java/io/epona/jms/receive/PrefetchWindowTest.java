@@ -55,14 +55,38 @@ class PrefetchWindowTest {
         assertEquals(1_000, pass(100, 50_000), "the byte limit is what it waits for");
     }
 
-    @ParameterizedTest
-    @CsvSource({"8001, 8000", "8000, 8000", "7999, 1599", "100, 1000", "0, 1000"})
-    void shouldShrinkIfTheWindowIsMoreThanAPeriodOfWork(int takenCount, int size) {
+    private void growTo8000() {
         for (int i = 0; i < 3; i++) {
             passWaiting(100, 50_000);
         }
+    }
 
-        assertEquals(size, passWaiting(100, takenCount));
+    @ParameterizedTest
+    @CsvSource({"8001, 8000", "8000, 8000", "7999, 1599", "100, 1000", "0, 1000"})
+    void shouldShrinkIfTheWindowIsMoreThanAPeriodOfWorkForTwoSeconds(int takenCount, int size) {
+        growTo8000();
+        for (int i = 0; i < 19; i++) {
+            assertEquals(8_000, pass(100, takenCount));
+        }
+
+        assertEquals(size, pass(100, takenCount));
+    }
+
+    @Test
+    void shouldKeepItsSizeOverShortPauses() {
+        growTo8000();
+        for (int i = 0; i < 3; i++) {
+            assertEquals(8_000, pass(1_900, 0));
+            assertEquals(8_000, pass(100, 8_000));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"20000, 8000", "19999, 1000"})
+    void shouldShrinkForAConsumerThatRunsOutOfMessagesOnlyIfItIsNearlyIdle(int takenCount, int size) {
+        growTo8000();
+
+        assertEquals(size, passWaiting(2_000, takenCount));
     }
 
     @ParameterizedTest

@@ -165,7 +165,18 @@ class SimulatedPrefetchTest {
             MessageConsumer other = competitor();
             receive(open(GROWING), FAST_COUNT);
 
-            assertEquals(4, heldAfter(300, other));
+            assertEquals(4, heldAfter(2_300, other));
+        });
+    }
+
+    @Test
+    void shouldKeepTheOrderOfACompetitorOverAShortPause() {
+        run(() -> {
+            MessageConsumer other = competitor();
+            receive(open(GROWING), FAST_COUNT);
+
+            int held = heldAfter(15, other);
+            assertEquals(held + 1, heldAfter(1_000, other));
         });
     }
 
@@ -192,7 +203,7 @@ class SimulatedPrefetchTest {
             while (nextNumber < BACKLOG) {
                 check(consumer.receiveNoWait());
                 if (random.nextInt(300) == 0) {
-                    Coroutine.delay(VirtualScheduler.ms(90 + random.nextInt(120)));
+                    Coroutine.delay(VirtualScheduler.ms(1_990 + random.nextInt(220)));
                 }
             }
         });
