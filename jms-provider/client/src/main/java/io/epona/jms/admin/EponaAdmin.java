@@ -73,7 +73,7 @@ public final class EponaAdmin implements AutoCloseable {
     }
 
     static EponaAdmin connect(BrokerUriAndCredentials target, SharedClientResources resources) throws JMSException {
-        ShardedConnection connection = ShardedConnection.open(target, resources);
+        ShardedConnection connection = ShardedConnection.openAdministrative(target, resources);
         boolean isOpen = false;
         try {
             EponaAdmin admin = new EponaAdmin(connection, connection.openSession(false));

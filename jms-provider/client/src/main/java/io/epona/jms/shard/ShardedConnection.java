@@ -43,13 +43,14 @@ public final class ShardedConnection {
     private volatile Topology topology;
     private volatile String clientId;
     private volatile boolean isReady;
+    private volatile boolean isAdministrative;
     private volatile ErrorCodeAndText failure;
     /** Null until the handshake is complete. */
     private volatile ResourceManagerIds.Id resourceManagerId;
     /** Set under the monitor. */
     private volatile boolean isClosed;
 
-    /** The link to one shard. Event loop only, except for its number, its future and {@link #confirmAfterClose}. */
+    /** The link to one shard. Event loop only, except for its number, its future and {@link #confirmAlone}. */
     private final class Link implements ShardListener {
         private final CompletableFuture<Void> firstAttempt =
                 resources.platform().newFuture();
@@ -90,10 +91,10 @@ public final class ShardedConnection {
         }
 
         /**
-         * A link outlives the close of its connection while an XA branch needs it. It then has no consumers and routes no send, so
-         * it must not hold up a move, although the other links are gone.
+         * For a connection without consumers and sends, which must not hold up a move whatever the state of its other links: an
+         * administrator's, or a closed one whose link an XA branch still needs.
          */
-        private void confirmAfterClose() {
+        private void confirmAlone() {
             if (announcedVersion != 0 && connection.isResumed()) {
                 connection.confirmMap(announcedVersion);
             }
@@ -152,7 +153,20 @@ public final class ShardedConnection {
     /** Connects and performs the handshake without a client id. The next call reports a later failure. Blocks. */
     public static ShardedConnection open(BrokerUriAndCredentials target, SharedClientResources resources)
             throws JMSException {
+        return open(target, resources, false);
+    }
+
+    /** Like {@link #open}, for a caller that neither sends nor consumes. No move waits for it to reach all shards. */
+    public static ShardedConnection openAdministrative(BrokerUriAndCredentials target, SharedClientResources resources)
+            throws JMSException {
+        return open(target, resources, true);
+    }
+
+    private static ShardedConnection open(
+            BrokerUriAndCredentials target, SharedClientResources resources, boolean isAdministrative)
+            throws JMSException {
         ShardedConnection connection = new ShardedConnection(target, resources, failure -> {});
+        connection.isAdministrative = isAdministrative;
         try {
             connection.handshake("");
             return connection;
@@ -263,8 +277,8 @@ public final class ShardedConnection {
 
     /** Once all links are established, the consumers are attached to every shard of the map. Event loop. */
     private void confirmMap() {
-        if (isClosed) {
-            links.forEach(Link::confirmAfterClose);
+        if (isClosed || isAdministrative) {
+            links.forEach(Link::confirmAlone);
         } else if (topology != null
                 && topology.map() != null
                 && links.stream().allMatch(link -> link.connection.isConnected())) {
@@ -373,7 +387,7 @@ public final class ShardedConnection {
         }
         resources.resourceManagerIds().remove(member);
         for (Link link : links) {
-            link.confirmAfterClose();
+            link.confirmAlone();
             how.accept(link.connection);
             link.firstAttempt.complete(null);
         }

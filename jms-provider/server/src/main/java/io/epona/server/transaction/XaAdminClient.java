@@ -29,7 +29,7 @@ public record XaAdminClient(BrokerUriAndCredentials target) {
      * @param onPartial receives the shards that are left out because they are unreachable
      */
     public List<XaBranchRow> list(Consumer<List<Integer>> onPartial) throws JMSException {
-        ShardedConnection connection = ShardedConnection.open(target, SharedClientResources.SHARED);
+        ShardedConnection connection = ShardedConnection.openAdministrative(target, SharedClientResources.SHARED);
         try {
             List<ClientSession> shards = connection.openSession(false).shards().all();
             List<XaBranchRow> rows = new ArrayList<>();
@@ -50,7 +50,7 @@ public record XaAdminClient(BrokerUriAndCredentials target) {
 
     /** @throws XAException if the broker did not complete the branch */
     public void decide(BranchVerb verb, BranchXid xid) throws JMSException, XAException {
-        ShardedConnection connection = ShardedConnection.open(target, SharedClientResources.SHARED);
+        ShardedConnection connection = ShardedConnection.openAdministrative(target, SharedClientResources.SHARED);
         try {
             connection.openSession(false).branches().complete(verb, xid);
         } finally {
