@@ -7,7 +7,7 @@ import io.epona.amqp.frame.Frame;
 import io.epona.amqp.frame.FrameReader;
 import io.epona.amqp.frame.FrameWriter;
 import io.epona.amqp.frame.ProtocolHeader;
-import io.epona.amqp.link.AmqpSession;
+import io.epona.amqp.link.AmqpSessions;
 import io.epona.amqp.link.LinkContext;
 import io.epona.amqp.link.MessageConverter;
 import io.epona.gateway.FrameGate;
@@ -20,20 +20,16 @@ import io.epona.shaded.io.netty.buffer.ByteBuf;
 import io.epona.shaded.io.netty.channel.ChannelHandlerContext;
 import io.epona.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import org.apache.qpid.protonj2.types.Symbol;
 import org.apache.qpid.protonj2.types.transport.AmqpError;
-import org.apache.qpid.protonj2.types.transport.Begin;
 import org.apache.qpid.protonj2.types.transport.Close;
 import org.apache.qpid.protonj2.types.transport.ConnectionError;
-import org.apache.qpid.protonj2.types.transport.End;
 import org.apache.qpid.protonj2.types.transport.Open;
 
-/** One client's connection: the protocol headers, SASL, {@code open} and {@code close}, and its sessions by channel. */
+/** One client's connection: the protocol headers, SASL, {@code open} and {@code close}. */
 final class AmqpConnection extends ChannelInboundHandlerAdapter implements ProtocolHandler {
-    private static final int MAX_CHANNEL = 8_191;
     private static final long DEFAULT_IDLE_TIMEOUT_MS = 60_000;
     private static final int MIN_HEARTBEAT_MS = 50;
     /** Qpid JMS sends its {@code open} only once the application has had the chance to set a client id. */
@@ -62,10 +58,10 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter implements Proto
     private final FrameReader reader;
     private final FrameWriter writer;
     private final FrameGate gate = new FrameGate(this::readFrames);
-    private final Map<Integer, AmqpSession> sessions = new HashMap<>();
     private Phase phase = Phase.FIRST_HEADER;
     private SaslServer sasl;
     private LinkContext links;
+    private AmqpSessions sessions;
     private AmqpException violation;
     private boolean isReading;
     private boolean hasInputEnded;
@@ -142,7 +138,9 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter implements Proto
     }
 
     private void close(CoreError error) {
-        sessions.values().forEach(AmqpSession::onConnectionClosing);
+        if (sessions != null) {
+            sessions.onConnectionClosing();
+        }
         socket.close(error);
     }
 
@@ -159,10 +157,8 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter implements Proto
         } else if (frame.body() instanceof Close) {
             gate.shut();
             close(null);
-        } else if (frame.body() instanceof Begin begin) {
-            onBegin(frame.channel(), begin);
         } else {
-            onSessionFrame(frame);
+            sessions.onFrame(frame);
         }
         return true;
     }
@@ -176,6 +172,7 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter implements Proto
         socket.core().open(isSole ? containerId : "", containerId, () -> {
             phase = Phase.SESSIONS;
             links = new LinkContext(socket, writer, gate, codec, converter, containerId);
+            sessions = new AmqpSessions(links, open.getChannelMax());
             writer.write(0, open(Map.of(Symbol.valueOf("product"), "Epona")));
             long heartbeatMs = open.getIdleTimeout() == 0 ? 0 : Math.max(MIN_HEARTBEAT_MS, open.getIdleTimeout() / 2);
             socket.startHeartbeats(
@@ -202,35 +199,18 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter implements Proto
         return new Open()
                 .setContainerId("epona")
                 .setMaxFrameSize(FrameReader.MAX_FRAME_LENGTH)
-                .setChannelMax(MAX_CHANNEL)
+                .setChannelMax(AmqpSessions.MAX_CHANNEL)
                 .setIdleTimeout((idleTimeoutMs(socket.settings().timeouts(), true) + 1) / 2)
                 .setOfferedCapabilities(CAPABILITIES)
                 .setProperties(properties);
     }
 
-    private void onBegin(int channel, Begin begin) {
-        if (channel > MAX_CHANNEL) {
-            throw new AmqpException(
-                    ConnectionError.FRAMING_ERROR, "channel too high: channel=" + channel + " limit=" + MAX_CHANNEL);
-        } else if (sessions.containsKey(channel) || begin.hasRemoteChannel()) {
-            throw new AmqpException(AmqpError.ILLEGAL_STATE, "session cannot begin: channel=" + channel);
-        }
-        sessions.put(channel, AmqpSession.begin(links, channel, begin));
-    }
-
-    private void onSessionFrame(Frame frame) {
-        AmqpSession session =
-                frame.body() instanceof End ? sessions.remove(frame.channel()) : sessions.get(frame.channel());
-        if (session == null) {
-            throw new AmqpException(AmqpError.ILLEGAL_STATE, "no such session: channel=" + frame.channel());
-        }
-        session.onFrame(frame);
-    }
-
     @Override
     public void onEnded(CoreError error) {
         reader.clear();
-        sessions.clear();
+        if (sessions != null) {
+            sessions.clear();
+        }
         if (phase == Phase.FIRST_HEADER && violation != null) {
             // The specification's response to an unsupported header is a supported one.
             writer.header(ProtocolHeader.SASL);

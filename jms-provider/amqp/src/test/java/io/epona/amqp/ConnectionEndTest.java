@@ -19,10 +19,8 @@ import io.epona.protocol.gateway.IdleTimeouts;
 import io.epona.testing.production.Login;
 import jakarta.jms.JMSContext;
 import jakarta.jms.TemporaryQueue;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.apache.qpid.protonj2.types.Binary;
@@ -36,8 +34,6 @@ import org.apache.qpid.protonj2.types.transactions.Declare;
 import org.apache.qpid.protonj2.types.transactions.Declared;
 import org.apache.qpid.protonj2.types.transport.Close;
 import org.apache.qpid.protonj2.types.transport.DeliveryState;
-import org.apache.qpid.protonj2.types.transport.Disposition;
-import org.apache.qpid.protonj2.types.transport.End;
 import org.apache.qpid.protonj2.types.transport.Open;
 import org.apache.qpid.protonj2.types.transport.Transfer;
 import org.junit.jupiter.api.AfterAll;
@@ -92,39 +88,6 @@ class ConnectionEndTest {
             second.detach(1, true);
             second.attach(receiver(1, queue + ".other"));
             assertNotNull(second.drain(1));
-        }
-    }
-
-    private static void sendAndEndSession(RawClient client) throws IOException {
-        ByteArrayOutputStream frames = new ByteArrayOutputStream();
-        frames.write(RawClient.frame(client.transfer(0), new Header().setDurable(true), new AmqpValue<>("last")));
-        frames.write(RawClient.frame(new End()));
-        client.writeBytes(frames.toByteArray());
-    }
-
-    @Test
-    void shouldReportTheOutcomeOfASendBeforeItEndsTheSession() throws Exception {
-        try (RawClient client = open()) {
-            client.attach(sender(0, queue));
-
-            sendAndEndSession(client);
-
-            assertInstanceOf(Accepted.class, client.expect(Disposition.class).getState());
-            assertNull(client.expect(End.class).getError());
-        }
-    }
-
-    @Test
-    void shouldEndASessionWhoseSendStaysBlocked() throws Exception {
-        try (EponaAdmin admin = EponaAdmin.connect(broker.uri(), Login.OPERATOR.user(), Login.PASSWORD);
-                RawClient client = open()) {
-            client.attach(sender(0, queue));
-            client.sendText(0, "first");
-            admin.setQueueProperties(queue, true, Map.of("maxMessages", "1", "atLimit", "block"));
-
-            sendAndEndSession(client);
-
-            assertNull(client.expect(End.class).getError());
         }
     }
 

@@ -60,6 +60,7 @@ final class RawClient implements AutoCloseable {
     private final Map<Long, Integer> deliveryCounts = new HashMap<>();
     private int nextDeliveryId;
     private int transfersRead;
+    private int lastChannel;
     private ProtonBuffer payload;
 
     /** A message that was received. */
@@ -113,8 +114,12 @@ final class RawClient implements AutoCloseable {
     }
 
     private RawClient openSession() throws IOException {
+        return openSession(new Open().setContainerId("raw"));
+    }
+
+    RawClient openSession(Open open) throws IOException {
         exchangeHeader(AMQP_HEADER);
-        write(new Open().setContainerId("raw"));
+        write(open);
         write(begin());
         expect(Open.class);
         expect(Begin.class);
@@ -163,12 +168,16 @@ final class RawClient implements AutoCloseable {
 
     /** A frame of channel 0. An array among the values is taken as it is. */
     static byte[] frame(Object... values) {
+        return frameOn(0, values);
+    }
+
+    static byte[] frameOn(int channel, Object... values) {
         byte[] body = encode(values);
         return ByteBuffer.allocate(8 + body.length)
                 .putInt(8 + body.length)
                 .put((byte) 2)
                 .put((byte) (values[0] instanceof SaslPerformative ? 1 : 0))
-                .putShort((short) 0)
+                .putShort((short) channel)
                 .put(body)
                 .array();
     }
@@ -204,6 +213,7 @@ final class RawClient implements AutoCloseable {
         if (body.length == 0) {
             return read();
         }
+        lastChannel = ByteBuffer.wrap(start).getShort(6);
         payload = ProtonBufferAllocator.defaultAllocator().copy(body);
         Decoder chosen = start[5] == 1 ? saslDecoder : decoder;
         Object performative = chosen.readObject(payload, chosen.newDecoderState());
@@ -214,6 +224,20 @@ final class RawClient implements AutoCloseable {
             deliveryCounts.put(flow.getHandle(), (int) flow.getDeliveryCount());
         }
         return performative;
+    }
+
+    /** The channel of the frame that was read last. */
+    int lastChannel() {
+        return lastChannel;
+    }
+
+    /** Reads up to a performative of this type. */
+    <T> T skipTo(Class<T> type) throws IOException {
+        Object performative = read();
+        while (performative != null && !type.isInstance(performative)) {
+            performative = read();
+        }
+        return assertInstanceOf(type, performative);
     }
 
     /** Reads a performative of this type. Credit for a sender may come first. */

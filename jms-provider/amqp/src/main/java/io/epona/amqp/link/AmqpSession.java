@@ -6,6 +6,7 @@ import io.epona.gateway.core.Completion;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Future;
 import org.apache.qpid.protonj2.types.transactions.Coordinator;
 import org.apache.qpid.protonj2.types.transport.AmqpError;
 import org.apache.qpid.protonj2.types.transport.Attach;
@@ -19,12 +20,11 @@ import org.apache.qpid.protonj2.types.transport.Role;
 import org.apache.qpid.protonj2.types.transport.SessionError;
 import org.apache.qpid.protonj2.types.transport.Transfer;
 
-/** A session: its links by handle, and its transfer windows. It has the same channel as the client's end. */
-public final class AmqpSession {
+/** A session: its links by handle, and its transfer windows. */
+final class AmqpSession {
     private static final int MAX_HANDLE = 65_535;
     private static final int ESTIMATED_BYTES = 512;
     private static final long MAX_OUTCOME_WAIT_MS = 2_000;
-    private static final long OUTCOME_CHECK_MS = 5;
     /** Link credit and TCP provide the backpressure. Each {@code flow} renews this window. */
     private static final int WINDOW = Integer.MAX_VALUE;
 
@@ -33,6 +33,8 @@ public final class AmqpSession {
     private final Map<Long, LinkEndpoint> links = new HashMap<>();
     private final OutgoingTransfers outgoing;
     private int nextIncomingId;
+    /** Null unless the session has begun to wait for outcomes before it ends. */
+    private Future<?> outcomeDeadline;
 
     private AmqpSession(LinkContext context, int channel, Begin begin) {
         this.context = context;
@@ -41,12 +43,12 @@ public final class AmqpSession {
         this.nextIncomingId = (int) begin.getNextOutgoingId();
     }
 
-    /** Responds to a client's {@code begin}. */
-    public static AmqpSession begin(LinkContext context, int channel, Begin begin) {
+    /** Responds to a client's {@code begin}, which came on {@code remoteChannel}. */
+    static AmqpSession begin(LinkContext context, int channel, int remoteChannel, Begin begin) {
         AmqpSession session = new AmqpSession(context, channel, begin);
         context.hold(ESTIMATED_BYTES);
         session.write(new Begin()
-                .setRemoteChannel(channel)
+                .setRemoteChannel(remoteChannel)
                 .setNextOutgoingId(0)
                 .setIncomingWindow(WINDOW)
                 .setOutgoingWindow(WINDOW)
@@ -54,8 +56,13 @@ public final class AmqpSession {
         return session;
     }
 
+    /** The channel of the broker's frames. */
+    int channel() {
+        return channel;
+    }
+
     /** @throws AmqpException if the frame breaks the protocol */
-    public void onFrame(Frame frame) {
+    void onFrame(Frame frame) {
         Object body = frame.body();
         if (body instanceof Transfer transfer) {
             onTransfer(transfer, frame);
@@ -68,10 +75,8 @@ public final class AmqpSession {
             onFlow(flow);
         } else if (body instanceof Attach attach) {
             onAttach(attach, frame.bytes().length);
-        } else if (body instanceof Detach detach) {
-            onDetach(detach);
         } else {
-            onEnd();
+            onDetach((Detach) body);
         }
     }
 
@@ -131,34 +136,54 @@ public final class AmqpSession {
         endpoint.onDetach(detach);
     }
 
-    private void onEnd() {
-        context.gate().suspend();
-        context.hold(-ESTIMATED_BYTES);
-        endAfterOutcomes(MAX_OUTCOME_WAIT_MS);
-    }
-
     /**
-     * Frees the links and responds, once the client has the outcomes of its messages: it would report the others as failed,
-     * although they are stored. The wait is limited, because a full destination may need this connection's consumers.
+     * Frees the links and responds to the client's {@code end}, once the client has the outcomes of its messages: it would
+     * report the others as failed, although they are stored. The wait is limited, because a destination may stay full.
+     * The connection's other sessions carry on meanwhile.
      */
-    private void endAfterOutcomes(long remainingMs) {
+    void end(Runnable onEnded) {
         for (LinkEndpoint endpoint : List.copyOf(links.values())) {
-            if (remainingMs <= 0 || !(endpoint.link() instanceof IncomingLink link && link.owesOutcomes())) {
-                links.remove(endpoint.request().getHandle()).free(false, Completion.IGNORED);
+            if (endpoint.link() instanceof IncomingLink link && link.owesOutcomes()) {
+                // In a later turn, since the core's session is in the middle of completing its sends.
+                link.afterOutcomes(() -> context.core().execute(() -> stopAwaiting(List.of(endpoint), onEnded)));
+            } else {
+                free(endpoint);
             }
         }
-        if (!links.isEmpty()) {
-            context.schedule(OUTCOME_CHECK_MS, () -> endAfterOutcomes(remainingMs - OUTCOME_CHECK_MS));
-            return;
+        if (links.isEmpty()) {
+            respondToEnd(onEnded);
+        } else {
+            outcomeDeadline =
+                    context.schedule(MAX_OUTCOME_WAIT_MS, () -> stopAwaiting(List.copyOf(links.values()), onEnded));
         }
+    }
+
+    /** Does nothing after the deadline, which has freed all links. */
+    private void stopAwaiting(List<LinkEndpoint> done, Runnable onEnded) {
+        if (!links.isEmpty()) {
+            done.forEach(this::free);
+            if (links.isEmpty()) {
+                outcomeDeadline.cancel(false);
+                respondToEnd(onEnded);
+            }
+        }
+    }
+
+    private void free(LinkEndpoint endpoint) {
+        links.remove(endpoint.request().getHandle());
+        endpoint.free(false, Completion.IGNORED);
+    }
+
+    private void respondToEnd(Runnable onEnded) {
         context.core().consumers().whenSettled(() -> {
+            context.hold(-ESTIMATED_BYTES);
             write(new End());
-            context.gate().resume();
+            onEnded.run();
         });
     }
 
     /** The connection is about to end, with or without the client's {@code close}. */
-    public void onConnectionClosing() {
+    void onConnectionClosing() {
         for (LinkEndpoint endpoint : links.values()) {
             if (endpoint.link() instanceof ConsumerLink consumer) {
                 consumer.onConnectionClosing();

@@ -37,6 +37,8 @@ final class IncomingLink implements Link {
     private int credit;
     private int withoutOutcome;
     private long averageLength = ASSUMED_MESSAGE_LENGTH;
+    /** Null unless the session's end waits for this link. */
+    private Runnable afterOutcomes;
 
     /** The first frame of the message that is arriving; null between messages. */
     private Transfer first;
@@ -68,6 +70,11 @@ final class IncomingLink implements Link {
     /** Whether a message has yet to be accepted or rejected, and the client can still learn of that. */
     boolean owesOutcomes() {
         return withoutOutcome > 0 && !endpoint.isDetached();
+    }
+
+    /** Runs a task once the link no longer {@link #owesOutcomes}, which it must do now. */
+    void afterOutcomes(Runnable task) {
+        afterOutcomes = task;
     }
 
     private void grantCredit() {
@@ -183,6 +190,10 @@ final class IncomingLink implements Link {
                 endpoint.detach(rejected.getError());
             }
             grantCredit();
+            if (afterOutcomes != null && !owesOutcomes()) {
+                afterOutcomes.run();
+                afterOutcomes = null;
+            }
         };
     }
 
