@@ -297,8 +297,9 @@ public final class ConsumerRequestHandler {
                     ? PermissionScope.topic(request.destination())
                     : PermissionScope.queue(request.destination());
             connection.authorizer().require(Permission.RECEIVE, scope);
-            connection.authorizer().shards().checkRead(request.destination(), !kind.isTopic());
-            connection.authorizer().checkAddress(request.destination(), !kind.isTopic());
+            boolean isQueue = !kind.isTopic();
+            connection.authorizer().shards().checkConsume(request.destination(), isQueue, isQueue || kind.isDurable());
+            connection.authorizer().checkAddress(request.destination(), isQueue);
         }
         return selector;
     }
@@ -385,6 +386,8 @@ public final class ConsumerRequestHandler {
         if (isSame) {
             return known.queue();
         }
+        // During a move, the target would lack a subscription that is created or replaced here.
+        connection.authorizer().shards().checkRead(request.destination(), false);
         connection
                 .authorizer()
                 .checkRoomFor(ObjectSizeEstimates.ofDestination(key.name())
@@ -419,6 +422,7 @@ public final class ConsumerRequestHandler {
                     ErrorCode.NO_SUCH_SUBSCRIPTION, "no such subscription: " + key.describe());
         }
         requireReceive(connection, known);
+        connection.authorizer().shards().checkRead(known.topic().name(), false);
         delete(known);
     }
 
@@ -430,7 +434,7 @@ public final class ConsumerRequestHandler {
                 .require(
                         Permission.RECEIVE,
                         PermissionScope.topic(subscription.definition().topic().name()));
-        connection.authorizer().shards().checkRead(subscription.topic().name(), false);
+        connection.authorizer().shards().checkConsume(subscription.topic().name(), false, true);
     }
 
     /** An in-flight message could not be settled once its subscription is deleted. */

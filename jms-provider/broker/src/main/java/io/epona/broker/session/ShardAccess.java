@@ -5,6 +5,7 @@ import io.epona.broker.destination.delivery.SentMessage;
 import io.epona.broker.destination.policy.DestinationPolicyResolver;
 import io.epona.broker.destination.policy.ShardMembership;
 import io.epona.broker.message.queue.MessageGroupKey;
+import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.runtime.ProtocolViolationException;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.protocol.ErrorCode;
@@ -16,7 +17,10 @@ import io.epona.protocol.shard.ShardSets;
 /**
  * Restricts one connection to the destinations and slots of this shard. A client that routes may consume anything, and
  * send to this shard's slots. Any other may use only destinations that lie entirely on this shard, so that it never
- * mistakes a partition for the whole destination. Event loop only.
+ * mistakes a partition for the whole destination.
+ *
+ * <p>During a move, such a client consumes from the shard that had the destination until the move ends, since that waits for the backlog
+ * there. It sends to the new shard once the slots are assigned. Event loop only.
  */
 public final class ShardAccess {
     private final ShardMembership shards;
@@ -88,13 +92,13 @@ public final class ShardAccess {
                             ErrorCode.WRONG_SHARD,
                             "key has moved to another shard while the message was in transit, send it again: destination="
                                     + name + " shard=" + shards.shard())
-                    : notWhole(name, rule.shards());
+                    : notWhole(name, rule.acceptingShards());
         }
     }
 
     private boolean accepts(ShardRule rule, long group, long producerId) {
         if (!isRouting || Integer.bitCount(rule.shards()) == 1) {
-            return rule.shards() == ShardSets.of(shards.shard());
+            return rule.acceptingShards() == ShardSets.of(shards.shard());
         } else if (group != MessageGroupKey.NONE) {
             return rule.owner(ShardRule.slotOfGroup(group)) == shards.shard();
         }
@@ -106,30 +110,51 @@ public final class ShardAccess {
     /** Rejects a destination for which this shard accepts no message. For a client that routes, that depends on the message. */
     void checkSend(String name, boolean isQueue) throws RequestRejectedException {
         if (!isRouting && shards.map() != null) {
-            int owners = shards.map().ruleFor(name, isQueue).shards();
+            int owners = shards.map().ruleFor(name, isQueue).acceptingShards();
             if (owners != ShardSets.of(shards.shard())) {
                 throw notWhole(name, owners);
             }
         }
     }
 
-    /** Whether the client would see all messages of a destination. */
-    boolean mayRead(String name, boolean isQueue) {
-        return isRouting || shards.map() == null || shardsWithMessages(name, isQueue) == ShardSets.of(shards.shard());
+    /** Rejects the use of a destination that the client would not see whole. */
+    public void checkRead(String name, boolean isQueue) throws RequestRejectedException {
+        check(name, isQueue, false);
     }
 
-    /** Rejects the use of a destination that the client {@linkplain #mayRead would not see whole}. */
-    public void checkRead(String name, boolean isQueue) throws RequestRejectedException {
-        if (!mayRead(name, isQueue)) {
-            throw notWhole(name, shardsWithMessages(name, isQueue));
+    /**
+     * Like {@link #checkRead}, for a consumer.
+     *
+     * @param keepsMessages whether it is of a queue or an existing durable subscription, for which a move's target keeps the new messages
+     */
+    void checkConsume(String name, boolean isQueue, boolean keepsMessages) throws RequestRejectedException {
+        check(name, isQueue, keepsMessages);
+    }
+
+    /** Whether {@link #checkConsume} would accept a consumer that is open. */
+    boolean mayConsume(MessageQueue queue) {
+        boolean isQueue = !queue.fullName().isTopic();
+        return servingShards(queue.fullName().destination(), isQueue, isQueue || queue.isDurable())
+                == ShardSets.of(shards.shard());
+    }
+
+    private void check(String name, boolean isQueue, boolean isBacklog) throws RequestRejectedException {
+        int serving = servingShards(name, isQueue, isBacklog);
+        if (serving != ShardSets.of(shards.shard())) {
+            throw notWhole(name, serving);
         }
     }
 
-    /** Dead letters and check requests stay on the shard where they arise. */
-    private int shardsWithMessages(String name, boolean isQueue) {
-        boolean isLocal = isQueue
-                && (policies.isForDeadLetters(name) || name.startsWith(TransactionStatusCheckProtocol.queueOf("")));
-        return isLocal ? shards.map().shards() : shards.map().shardsOf(name, isQueue);
+    /** The shards that the client would have to read from. Dead letters and check requests stay on the shard where they arise. */
+    private int servingShards(String name, boolean isQueue, boolean isBacklog) {
+        ShardMap map = shards.map();
+        if (isRouting || map == null) {
+            return ShardSets.of(shards.shard());
+        } else if (isQueue
+                && (policies.isForDeadLetters(name) || name.startsWith(TransactionStatusCheckProtocol.queueOf("")))) {
+            return map.shards();
+        }
+        return isBacklog ? map.initialShardsOf(name, isQueue) : map.shardsOf(name, isQueue);
     }
 
     /** The code is one that released clients know. */

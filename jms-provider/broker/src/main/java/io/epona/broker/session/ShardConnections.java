@@ -29,8 +29,7 @@ public final class ShardConnections {
             ShardAccess access = connection.authorizer().shards();
             if (access.isRouting()) {
                 connection.write(socket -> frames.shardMapChanged(socket, shards.shard(), shards.durableMap()));
-            } else if (connection.revokeConsumers(queue -> !access.mayRead(
-                    queue.fullName().destination(), !queue.fullName().isTopic()))) {
+            } else if (connection.revokeConsumers(queue -> !access.mayConsume(queue))) {
                 // Released clients reconnect after this code, and are then told why their consumer is rejected.
                 connections.interrupt(
                         connection, ErrorCode.DESTINATION_DELETED, "a destination has moved to another shard");

@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 
 /**
@@ -179,13 +180,22 @@ public final class ShardMap {
 
     /** The set of shards that the rules give to a destination or, for a wildcard topic, to any topic that it matches. */
     public int shardsOf(String name, boolean isQueue) {
+        return shardsOf(name, isQueue, ShardRule::shards);
+    }
+
+    /** Like {@link #shardsOf}, as it was before the current move. */
+    public int initialShardsOf(String name, boolean isQueue) {
+        return shardsOf(name, isQueue, ShardRule::initialShards);
+    }
+
+    private int shardsOf(String name, boolean isQueue, ToIntFunction<ShardRule> shardsOfRule) {
         if (isQueue || !Wildcards.isPattern(name)) {
-            return ruleFor(name, isQueue).shards();
+            return shardsOfRule.applyAsInt(ruleFor(name, isQueue));
         }
         int unmatched = rules.stream().anyMatch(rule -> rule.covers(name)) ? 0 : ShardSets.of(0);
         return rules.stream()
                 .filter(rule -> rule.concerns(name, false))
-                .mapToInt(ShardRule::shards)
+                .mapToInt(shardsOfRule)
                 .reduce(unmatched, (set, other) -> set | other);
     }
 

@@ -39,6 +39,7 @@ public final class ShardRule {
     private final String targetSlots;
 
     private final int shards;
+    private final int initialShards;
     private final int finalShards;
     private final int sources;
     private final int targets;
@@ -51,17 +52,20 @@ public final class ShardRule {
         this.phase = phase;
         this.sourceSlots = sourceSlots;
         this.targetSlots = targetSlots;
+        int initialSet = 0;
         int finalSet = 0;
         int sourceSet = 0;
         int targetSet = 0;
         for (int slot = 0; slot < SLOTS; slot++) {
             int target = ShardSets.of(shardOf(targetSlots, slot));
+            initialSet |= ShardSets.of(shardOf(sourceSlots, slot));
             finalSet |= target;
             if (sourceSlots.charAt(slot) != targetSlots.charAt(slot)) {
                 sourceSet |= ShardSets.of(shardOf(sourceSlots, slot));
                 targetSet |= target;
             }
         }
+        this.initialShards = initialSet;
         this.finalShards = finalSet;
         this.sources = sourceSet;
         this.targets = targetSet;
@@ -136,6 +140,20 @@ public final class ShardRule {
     /** The {@linkplain ShardSets set} of shards that have slots, before or after the move. */
     public int shards() {
         return shards;
+    }
+
+    /** The set of shards that had slots before the move. */
+    public int initialShards() {
+        return initialShards;
+    }
+
+    /** The set of shards to which senders may still, or already, send in this phase; those of both sides while it is closed. */
+    public int acceptingShards() {
+        return switch (phase) {
+            case FENCED -> initialShards;
+            case CLOSED -> shards;
+            case ASSIGNED, NONE -> finalShards;
+        };
     }
 
     /** The set of shards that have slots once the move has ended. */

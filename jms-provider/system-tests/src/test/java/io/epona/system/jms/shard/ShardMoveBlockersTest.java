@@ -10,14 +10,11 @@ import io.epona.protocol.wire.HelloDecoder;
 import io.epona.system.proxy.FrameProxy;
 import io.epona.testing.production.Login;
 import jakarta.jms.JMSException;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** A move waits only for the connections and transactions that it concerns. */
 class ShardMoveBlockersTest extends ShardedJmsTest {
-    private static final MoveOptions BOUNDED = new MoveOptions(Duration.ofMillis(TIMEOUT_MS), false, line -> {});
-
     private void move(String destinations, int shard, MoveOptions options) throws JMSException {
         admin.shards().move(destinations, List.of(shard), false, options);
     }

@@ -266,20 +266,6 @@ class ShardMoveTest extends ShardedJmsTest {
                 "wildcard subscriber gets messages of the new shard");
     }
 
-    /** Lets no timeout but that of the last phase end the move. */
-    private void moveUntilAssigned(String destinations) throws JMSException {
-        while (true) {
-            try {
-                admin.shards().move(destinations, List.of(1), false, IMPATIENT);
-                return;
-            } catch (JMSException e) {
-                if (!e.getMessage().contains("connections")) {
-                    throw e;
-                }
-            }
-        }
-    }
-
     @Test
     void shouldWaitForATransactionThatHasSentToTheSource() throws Exception {
         Session session = connect(uri(0)).createSession(Session.SESSION_TRANSACTED);

@@ -15,7 +15,6 @@ import jakarta.jms.Queue;
 import jakarta.jms.XAConnection;
 import jakarta.jms.XASession;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
@@ -31,7 +30,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 class ShardXaMoveTest extends ShardedJmsTest {
     private static final Queue ORDERS = new EponaQueue("orders");
     private static final Queue LOCAL = new EponaQueue("local");
-    private static final MoveOptions BOUNDED = new MoveOptions(Duration.ofMillis(TIMEOUT_MS), false, line -> {});
 
     private Xid xid;
     private XAResource early;

@@ -42,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 abstract class ShardedJmsTest {
     static final long TIMEOUT_MS = 10_000;
     static final MoveOptions IMPATIENT = new MoveOptions(Duration.ofMillis(50), false, line -> {});
+    static final MoveOptions BOUNDED = new MoveOptions(Duration.ofMillis(TIMEOUT_MS), false, line -> {});
     static final int GROUPS = 16;
     static final String USER = Login.APPLICATION.user();
 
@@ -133,6 +134,20 @@ abstract class ShardedJmsTest {
 
     void place(String destinations, Integer... shards) throws JMSException {
         admin.shards().move(destinations, List.of(shards), false, MoveOptions.DEFAULT);
+    }
+
+    /** Moves to shard 1, and lets no timeout but that of the last phase end the move. */
+    void moveUntilAssigned(String destinations) throws JMSException {
+        while (true) {
+            try {
+                admin.shards().move(destinations, List.of(1), false, IMPATIENT);
+                return;
+            } catch (JMSException e) {
+                if (!e.getMessage().contains("connections")) {
+                    throw e;
+                }
+            }
+        }
     }
 
     /** A started connection that is closed after the test. */
