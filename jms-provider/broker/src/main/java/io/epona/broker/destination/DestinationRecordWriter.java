@@ -6,6 +6,7 @@ import io.epona.broker.settings.DestinationProperties;
 import io.epona.broker.storage.effect.DestinationOrigin;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournaledState;
+import io.epona.broker.storage.effect.RewriteBudget;
 import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
 import io.epona.shaded.org.agrona.collections.Long2LongHashMap;
 import java.util.ArrayDeque;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
 
 /**
  * Writes the journal records that create queues, topics and durable subscriptions, and rewrites them for checkpoints
@@ -29,12 +31,16 @@ final class DestinationRecordWriter implements JournaledState {
     private final Long2LongHashMap recordedAt = new Long2LongHashMap(-1);
 
     /** Records to rewrite because they lie before {@link #rewriteBefore}, where the journal will be truncated. */
-    private final Queue<Consumer<JournalEffectWriter>> rewrites = new ArrayDeque<>();
+    private final Queue<Rewrite> rewrites = new ArrayDeque<>();
 
     /** By number; without those that are declared. */
     private final Int2ObjectHashMap<DestinationOrigin> origins = new Int2ObjectHashMap<>();
 
     private long rewriteBefore;
+    private boolean areSubscriptionsListed;
+
+    /** @param write writes the records of a destination or subscription, and returns the position of the first */
+    private record Rewrite(int number, ToLongFunction<JournalEffectWriter> write) {}
 
     DestinationRecordWriter(
             DestinationPolicyResolver policies,
@@ -71,31 +77,37 @@ final class DestinationRecordWriter implements JournaledState {
     }
 
     void record(MessageQueue queue, JournalEffectWriter effects) {
-        effects.destinationCreated(queue.number(), true, queue.name(), origin(queue.number()));
-        recordedAt.put(queue.number(), effects.lastPosition());
-        writeProperties(queue.number(), queue.name(), false, effects);
+        recordedAt.put(queue.number(), write(queue, effects));
     }
 
     void record(Topic topic, JournalEffectWriter effects) {
-        effects.destinationCreated(topic.number(), false, topic.name(), origin(topic.number()));
-        recordedAt.put(topic.number(), effects.lastPosition());
-        writeProperties(topic.number(), topic.name(), true, effects);
+        recordedAt.put(topic.number(), write(topic, effects));
     }
 
     void record(DurableSubscription subscription, JournalEffectWriter effects) {
-        write(subscription, effects);
-        recordedAt.put(subscription.queue().number(), effects.lastPosition());
+        recordedAt.put(subscription.queue().number(), write(subscription, effects));
+    }
+
+    private long write(MessageQueue queue, JournalEffectWriter effects) {
+        return write(queue.number(), queue.name(), false, effects);
+    }
+
+    private long write(Topic topic, JournalEffectWriter effects) {
+        return write(topic.number(), topic.name(), true, effects);
     }
 
     /** Properties are written after their destination's creation record, which recovery must read first. */
-    private void writeProperties(int number, String name, boolean isTopic, JournalEffectWriter effects) {
+    private long write(int number, String name, boolean isTopic, JournalEffectWriter effects) {
+        effects.destinationCreated(number, !isTopic, name, origin(number));
+        long position = effects.lastPosition();
         DestinationProperties properties = policies.properties(name, isTopic);
         if (!properties.isEmpty()) {
             effects.propertiesSet(number, properties.values());
         }
+        return position;
     }
 
-    private static void write(DurableSubscription subscription, JournalEffectWriter effects) {
+    private static long write(DurableSubscription subscription, JournalEffectWriter effects) {
         SubscriptionKey key = subscription.key();
         SubscriptionDefinition definition = subscription.definition();
         effects.subscriptionCreated(new JournalEffectWriter.SubscriptionFields(
@@ -106,39 +118,49 @@ final class DestinationRecordWriter implements JournaledState {
                 key.clientId(),
                 key.name(),
                 SelectorTextParser.text(definition.selector())));
+        return effects.lastPosition();
     }
 
     /** The records of all queues, topics and subscriptions. A topic precedes its subscriptions. */
     @Override
     public List<Consumer<JournalEffectWriter>> checkpointSteps() {
         List<Consumer<JournalEffectWriter>> statements = new ArrayList<>();
-        queues.values()
-                .forEach(queue -> statements.add(effects -> {
-                    effects.destinationCreated(queue.number(), true, queue.name(), origin(queue.number()));
-                    writeProperties(queue.number(), queue.name(), false, effects);
-                }));
-        topics.all()
-                .forEach(topic -> statements.add(effects -> {
-                    effects.destinationCreated(topic.number(), false, topic.name(), origin(topic.number()));
-                    writeProperties(topic.number(), topic.name(), true, effects);
-                }));
+        queues.values().forEach(queue -> statements.add(effects -> write(queue, effects)));
+        topics.all().forEach(topic -> statements.add(effects -> write(topic, effects)));
         subscriptions.values().forEach(subscription -> statements.add(effects -> write(subscription, effects)));
         return statements;
     }
 
     /** Subscriptions are written after their topics, which recovery from this position must read first. */
     @Override
-    public boolean rewriteBefore(long position, JournalEffectWriter effects, int limit) {
+    public void rewriteBefore(long position, JournalEffectWriter effects, RewriteBudget budget) {
         if (position != rewriteBefore) {
             // Build the list once: there may be very many destinations, and each step would scan nearly all.
             rewriteBefore = position;
             rewrites.clear();
-            listRewrites(position);
+            areSubscriptionsListed = false;
+            listDestinations(position);
         }
-        for (int i = 0; i < limit && !rewrites.isEmpty(); i++) {
-            rewrites.poll().accept(effects);
+        // List the subscriptions only after the topics are written: there may be new ones by then.
+        if (rewriteListed(effects, budget) && !areSubscriptionsListed) {
+            areSubscriptionsListed = true;
+            listSubscriptions(position);
+            rewriteListed(effects, budget);
         }
-        return rewrites.isEmpty();
+    }
+
+    /** Returns whether none is left. A destination or subscription that was deleted in the meantime is left out. */
+    private boolean rewriteListed(JournalEffectWriter effects, RewriteBudget budget) {
+        for (Rewrite next = rewrites.peek(); next != null; next = rewrites.peek()) {
+            if (recordedAt.containsKey(next.number())) {
+                if (!budget.admits(next.write()::applyAsLong)) {
+                    return false;
+                }
+                recordedAt.put(next.number(), next.write().applyAsLong(effects));
+            }
+            rewrites.remove();
+        }
+        return true;
     }
 
     @Override
@@ -147,19 +169,17 @@ final class DestinationRecordWriter implements JournaledState {
         return 64L * recordedAt.size();
     }
 
-    private void listRewrites(long position) {
+    private void listDestinations(long position) {
         // Scan the position table, which is contiguous in memory, and not thousands of queue objects.
         recordedAt.forEachLong((number, recordedPosition) -> {
             MessageQueue queue = recordedPosition < position ? queuesByNumber.get((int) number) : null;
             if (queue != null && !queue.fullName().isTopic()) {
-                scheduleRewrite(queue.number(), effects -> record(queue, effects));
+                rewrites.add(new Rewrite(queue.number(), effects -> write(queue, effects)));
             }
         });
         topics.all().stream()
                 .filter(topic -> recordedAt.get(topic.number()) < position)
-                .forEach(topic -> scheduleRewrite(topic.number(), effects -> record(topic, effects)));
-        // List the subscriptions only after the topics are written: there may be new ones by then.
-        rewrites.add(effects -> listSubscriptions(position));
+                .forEach(topic -> rewrites.add(new Rewrite(topic.number(), effects -> write(topic, effects))));
     }
 
     private void listSubscriptions(long position) {
@@ -167,17 +187,8 @@ final class DestinationRecordWriter implements JournaledState {
             int number = subscription.queue().number();
             long from = Math.max(position, recordedAt.get(subscription.topic().number()));
             if (recordedAt.get(number) < from) {
-                scheduleRewrite(number, effects -> record(subscription, effects));
+                rewrites.add(new Rewrite(number, effects -> write(subscription, effects)));
             }
         }
-    }
-
-    /** A record is not rewritten if its destination or subscription is deleted in the meantime. */
-    private void scheduleRewrite(int number, Consumer<JournalEffectWriter> statement) {
-        rewrites.add(effects -> {
-            if (recordedAt.containsKey(number)) {
-                statement.accept(effects);
-            }
-        });
     }
 }

@@ -13,6 +13,7 @@ import io.epona.broker.session.outbound.ClientSocket;
 import io.epona.broker.storage.effect.ConnectionId;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournaledState;
+import io.epona.broker.storage.effect.RewriteBudget;
 import io.epona.broker.storage.memory.HeapBudget;
 import io.epona.broker.storage.memory.ReferenceCountCheck;
 import io.epona.broker.transaction.TransactionSendBuffer;
@@ -400,10 +401,9 @@ public final class ConnectionRegistry implements JournaledState {
     }
 
     @Override
-    public boolean rewriteBefore(long position, JournalEffectWriter effects, int limit) {
-        byId.values().forEach(connection -> connection.consumedQueues().recordAttachmentsAgain(position));
-        marks.recordAgain(position);
-        return true;
+    public void rewriteBefore(long position, JournalEffectWriter effects, RewriteBudget budget) {
+        byId.values().forEach(connection -> connection.consumedQueues().recordAttachmentsAgain(position, budget));
+        marks.recordAgain(position, budget);
     }
 
     @Override

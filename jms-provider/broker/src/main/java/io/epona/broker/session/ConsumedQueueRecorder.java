@@ -4,6 +4,7 @@ import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.storage.effect.ConnectionId;
 import io.epona.broker.storage.effect.JournalEffectWriter;
+import io.epona.broker.storage.effect.RewriteBudget;
 import io.epona.shaded.org.agrona.collections.Int2IntCounterMap;
 import io.epona.shaded.org.agrona.collections.Long2LongHashMap;
 import java.util.ArrayList;
@@ -118,9 +119,9 @@ public final class ConsumedQueueRecorder {
      * Rewrites the attachments that were recorded before the given position, because compaction drops that part of the
      * log next.
      */
-    void recordAttachmentsAgain(long position) {
+    void recordAttachmentsAgain(long position, RewriteBudget budget) {
         attachedQueues.replaceAll((queue, recordedAt) -> {
-            if (recordedAt >= position) {
+            if (recordedAt >= position || !budget.admits(to -> to.consumersAttached(id, queue.intValue()))) {
                 return recordedAt;
             }
             effects.consumersAttached(id, queue.intValue());

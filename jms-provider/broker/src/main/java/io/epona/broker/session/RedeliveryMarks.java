@@ -4,6 +4,7 @@ import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueConsumer;
 import io.epona.broker.storage.effect.ConnectionId;
 import io.epona.broker.storage.effect.JournalEffectWriter;
+import io.epona.broker.storage.effect.RewriteBudget;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -112,10 +113,10 @@ public final class RedeliveryMarks {
     }
 
     /** Rewrites the marks that were recorded before a position, because compaction drops that part of the log next. */
-    void recordAgain(long position) {
+    void recordAgain(long position, RewriteBudget budget) {
         positions.keySet().removeIf(MessageQueue::isDiscarded);
         positions.replaceAll((queue, recordedAt) -> {
-            if (recordedAt >= position) {
+            if (recordedAt >= position || !budget.admits(to -> write(queue, to))) {
                 return recordedAt;
             }
             write(queue, effects);

@@ -190,16 +190,6 @@ public final class XaBranchWork {
         return messages != null && messages.contains(messageNumber);
     }
 
-    /** The size of the largest in-memory send. */
-    public int longestSentLength() {
-        int longest = 0;
-        for (int i = 0; i < slots.size(); i++) {
-            longest =
-                    Math.max(longest, memory.message(slots.getLong(i), content).length());
-        }
-        return longest;
-    }
-
     /** Visits the in-memory sends. */
     public void forEachSent(SentVisitor visitor) {
         for (int i = 0; i < slots.size(); i++) {

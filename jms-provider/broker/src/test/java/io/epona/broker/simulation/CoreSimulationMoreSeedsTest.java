@@ -39,6 +39,11 @@ class CoreSimulationMoreSeedsTest {
     }
 
     @Test
+    void shouldWaitForRoomToRewriteDestinationsWithLongProperties() {
+        check.run(Seeds.fixed(524_313_243_468L));
+    }
+
+    @Test
     void shouldNotRetainHistoryThatAnEarlierLeaderHasDropped() {
         check.run(Seeds.fixed(717_525_729_670L));
     }

@@ -285,6 +285,20 @@ class FullDiskSimulationTest {
         disk.assertLedgerBalances();
     }
 
+    @ParameterizedTest(name = "{0} queues")
+    @ValueSource(ints = {300, 1_500})
+    void shouldReserveRoomToRewriteQueuesWithLongNames(int count) {
+        FullDiskScenario disk = new FullDiskScenario(Seeds.any(), 40);
+        disk.createQueues(count);
+        disk.restart();
+        disk.fill(List.of(FORGOTTEN), 5_000);
+
+        disk.purge(FORGOTTEN);
+
+        disk.assertAcceptsSends();
+        disk.assertLedgerBalances();
+    }
+
     @Test
     void shouldRejectNewQueuesBeforeTheyTakeTheRoomToCompact() {
         FullDiskScenario disk = new FullDiskScenario(Seeds.any(), 12);

@@ -5,6 +5,7 @@ import io.epona.broker.message.queue.QueueName;
 import io.epona.broker.storage.effect.EffectType;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournaledState;
+import io.epona.broker.storage.effect.RewriteBudget;
 import io.epona.broker.storage.effect.ShardMapRecordEncoder;
 import io.epona.protocol.Durability;
 import io.epona.protocol.shard.ShardMap;
@@ -75,11 +76,10 @@ public final class ShardMembership implements JournaledState {
     }
 
     @Override
-    public boolean rewriteBefore(long position, JournalEffectWriter effects, int limit) {
-        if (map != null && recordedAt < position) {
+    public void rewriteBefore(long position, JournalEffectWriter effects, RewriteBudget budget) {
+        if (map != null && recordedAt < position && budget.admits(this::write)) {
             write(effects);
             recordedAt = effects.lastPosition();
         }
-        return true;
     }
 }

@@ -7,6 +7,7 @@ import io.epona.broker.storage.effect.CronScheduleRecordEncoder;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournaledState;
 import io.epona.broker.storage.effect.RecordGroup;
+import io.epona.broker.storage.effect.RewriteBudget;
 import java.nio.charset.StandardCharsets;
 import java.time.ZoneId;
 import java.util.ArrayList;
@@ -21,8 +22,6 @@ import java.util.function.Consumer;
 public final class CronScheduleRegistry implements JournaledState {
     /** The approximate size of a record without body and properties. */
     private static final int RECORD_OVERHEAD = 256;
-    /** This many bytes count as one record against the limit of a compaction step. */
-    private static final int LENGTH_AS_ONE = 1024;
 
     private final TreeMap<String, CronSchedule> byName = new TreeMap<>();
     /** The position of each schedule's latest record, by name. */
@@ -152,19 +151,16 @@ public final class CronScheduleRegistry implements JournaledState {
     }
 
     @Override
-    public boolean rewriteBefore(long position, JournalEffectWriter effects, int limit) {
-        long left = limit;
+    public void rewriteBefore(long position, JournalEffectWriter effects, RewriteBudget budget) {
         for (CronSchedule schedule : byName.values()) {
-            if (recordedAt.get(schedule.name()) < position) {
-                long length = length(schedule);
-                if (left <= 0 || !effects.reserve().hasRoomToCopy(length)) {
-                    return false;
-                }
-                left -= 1 + length / LENGTH_AS_ONE;
-                new CronScheduleRecordEncoder(effects).created(fields(schedule));
+            if (recordedAt.get(schedule.name()) < position && budget.admits(to -> write(schedule, to))) {
+                write(schedule, effects);
                 recordedAt.put(schedule.name(), effects.lastPosition());
             }
         }
-        return true;
+    }
+
+    private static void write(CronSchedule schedule, JournalEffectWriter effects) {
+        new CronScheduleRecordEncoder(effects).created(fields(schedule));
     }
 }

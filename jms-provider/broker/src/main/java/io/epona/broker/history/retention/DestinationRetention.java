@@ -12,6 +12,7 @@ import io.epona.broker.storage.archive.MessageHistoryMetadata;
 import io.epona.broker.storage.archive.RetainedDestination;
 import io.epona.broker.storage.effect.EffectType;
 import io.epona.broker.storage.effect.JournalEffectWriter;
+import io.epona.broker.storage.effect.RewriteBudget;
 import io.epona.broker.storage.index.IndexedJournal;
 import io.epona.journal.Journal;
 import org.agrona.concurrent.EpochClock;
@@ -33,7 +34,7 @@ public final class DestinationRetention implements HistoryArchiver {
     private static final int RECORD_INTERVAL_SEGMENTS = 4;
 
     private static final int RECORD_INTERVAL_FACTOR = 64;
-    private static final int RECORD_LIMIT = 1_000;
+    private static final int RECORD_STEP_LENGTH = 256 * 1024;
 
     /** How long the totals are reused; a millisecond longer for each so many destinations. */
     private static final long TOTALS_MS = 100;
@@ -126,9 +127,10 @@ public final class DestinationRetention implements HistoryArchiver {
         if (archive.isEmpty() || journal.appendPosition() - recordedPosition < interval || journal.isFull()) {
             return false;
         }
-        boolean isDone = archive.rewriteBefore(journal.appendPosition() - interval / 2, effects, RECORD_LIMIT);
-        recordedPosition = isDone ? journal.appendPosition() : recordedPosition;
-        return !isDone;
+        RewriteBudget budget = new RewriteBudget(effects, RECORD_STEP_LENGTH);
+        archive.rewriteBefore(journal.appendPosition() - interval / 2, effects, budget);
+        recordedPosition = budget.hasRefused() ? recordedPosition : journal.appendPosition();
+        return budget.hasRefused() && !budget.isOutOfRoom();
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.epona.broker.storage.archive.RetainedDestination;
 import io.epona.broker.storage.effect.HistoryRunEncoder;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.index.IndexedJournal;
+import io.epona.broker.storage.reserve.DiskReserve;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalFailedException;
 import io.epona.logging.AsyncLogger;
@@ -28,6 +29,7 @@ final class SegmentArchivePass {
     private static final int PENDING_LIMIT = 256 * 1024;
 
     private final Journal journal;
+    private final DiskReserve reserve;
     private final HistoryArchive archive;
     private final RetentionPolicyTracker policies;
     private final HistoryRunWriter writer;
@@ -55,6 +57,7 @@ final class SegmentArchivePass {
             RetentionPolicyTracker policies,
             long last) {
         this.journal = indexedJournal.journal();
+        this.reserve = effects.reserve();
         this.archive = history.archive();
         this.policies = policies;
         this.writer = new HistoryRunWriter(history, effects, journal);
@@ -86,7 +89,7 @@ final class SegmentArchivePass {
      */
     boolean step(long appendLimit, long copiedLength, int scanLength) {
         writer.setCopiedLength(copiedLength);
-        while (journal.appendPosition() < appendLimit) {
+        while (mayAppend(appendLimit)) {
             Iterator<HistoryRun> runs = archive.runsBefore(segmentEnd).iterator();
             if (runs.hasNext()) {
                 writer.relocate(runs.next());
@@ -101,12 +104,17 @@ final class SegmentArchivePass {
         return false;
     }
 
+    /** A run that has no room is dropped, which takes a record too. */
+    private boolean mayAppend(long appendLimit) {
+        return journal.appendPosition() < appendLimit && reserve.hasRoomToCopy(0);
+    }
+
     /** @return whether the scan is at its end */
     private boolean scan(long appendLimit, int length) {
         isFlushing = false;
         try {
             scanner.refill(length);
-            while (!isFlushing && journal.appendPosition() < appendLimit && nextMessage()) {
+            while (!isFlushing && mayAppend(appendLimit) && nextMessage()) {
                 RetainedDestination destination = policies.destinationOf(scanner.message(), scanner.found());
                 if (destination != null && scanner.found() > destination.archivedUpTo()) {
                     add(

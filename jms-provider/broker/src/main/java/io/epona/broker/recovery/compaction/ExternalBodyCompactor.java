@@ -70,10 +70,11 @@ final class ExternalBodyCompactor {
         findInOldest();
         while (!pending.isEmpty() && journal.appendPosition() < appendLimit) {
             StoredBody body = pending.peek();
-            if (!isNeeded(body)) {
-                delete(pending.remove());
-            } else if (!hasRoomFor.test(body.length(0))) {
+            boolean isNeeded = isNeeded(body);
+            if (!hasRoomFor.test(isNeeded ? body.length(0) : 0)) {
                 return false;
+            } else if (!isNeeded) {
+                delete(pending.remove());
             } else if (!bodies.copyNext(body, segmentEnd)) {
                 pending.remove();
             }

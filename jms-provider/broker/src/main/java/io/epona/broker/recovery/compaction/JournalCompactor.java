@@ -13,6 +13,7 @@ import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.broker.storage.effect.JournalMessageRecord;
 import io.epona.broker.storage.effect.JournaledState;
 import io.epona.broker.storage.effect.PendingCorruptionReports;
+import io.epona.broker.storage.effect.RewriteBudget;
 import io.epona.broker.storage.effect.VerifyingJournalCursor;
 import io.epona.broker.storage.effect.VerifyingJournalCursor.StepResult;
 import io.epona.broker.storage.reserve.DiskReserve;
@@ -61,12 +62,6 @@ public final class JournalCompactor {
 
     /** How many bytes of the segment one step scans. */
     private static final int SCAN_LENGTH = 1024 * 1024;
-
-    /** How many items of state other than messages one step rewrites. */
-    private static final int REWRITE_LIMIT = 1_000;
-
-    /** The space that a step allows for each of them. */
-    private static final int ITEM_LENGTH = 2048;
 
     /** Compaction pauses while more than this many bytes are not yet durable. */
     private static final int BACKLOG_LIMIT = 4 * MAX_STEP_LENGTH;
@@ -203,8 +198,9 @@ public final class JournalCompactor {
             long writtenBefore = effects.writtenLength();
             boolean isDone = copyLiveMessages(before + limit)
                     && bodyCompactor.step(before + limit, this::hasRoomFor)
+                    && (logStart.isDropped(segmentEnd) || hasRoomFor(0))
                     && retention.archiveOldest(before + limit, copiedLength + journal.appendPosition() - before)
-                    && (logStart.isDropped(segmentEnd) || rewriteState());
+                    && (logStart.isDropped(segmentEnd) || rewriteState(limit));
             copiedLength += journal.appendPosition() - before;
             copiedRecordsLength += effects.writtenLength() - writtenBefore;
             if (event != null) {
@@ -406,18 +402,15 @@ public final class JournalCompactor {
     }
 
     /** @return whether all state recorded only in this segment has been rewritten */
-    private boolean rewriteState() {
+    private boolean rewriteState(int length) {
         long start = journal.appendPosition();
-        boolean isDone = true;
-        for (int i = 0; i < recorded.size() && isDone; i++) {
-            // It is not known how much of the state lies in this segment, so a low reserve is spent in small steps.
-            int limit = (int) Math.max(2, Math.min(REWRITE_LIMIT, journal.freeLength() / ITEM_LENGTH));
-            long before = journal.appendPosition();
-            isDone = hasRoomFor(0) && recorded.get(i).rewriteBefore(segmentEnd, effects, limit);
-            isOutOfRoom = !isDone && journal.appendPosition() == before;
+        RewriteBudget budget = new RewriteBudget(effects, length);
+        for (int i = 0; i < recorded.size() && !budget.hasRefused(); i++) {
+            recorded.get(i).rewriteBefore(segmentEnd, effects, budget);
         }
         compactedSize.add(start, journal.appendPosition());
-        return isDone;
+        isOutOfRoom = budget.isOutOfRoom();
+        return !budget.hasRefused() && hasRoomFor(0);
     }
 
     private void drop() {

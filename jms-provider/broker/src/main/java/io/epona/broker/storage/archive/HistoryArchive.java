@@ -4,6 +4,7 @@ import io.epona.broker.storage.effect.HistoryArchiveRecordEncoder;
 import io.epona.broker.storage.effect.HistoryArchiveRecordEncoder.RetainedFields;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournaledState;
+import io.epona.broker.storage.effect.RewriteBudget;
 import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
 import io.epona.shaded.org.agrona.collections.IntArrayList;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
@@ -239,17 +240,15 @@ public final class HistoryArchive implements JournaledState {
     }
 
     @Override
-    public boolean rewriteBefore(long position, JournalEffectWriter journalEffectWriter, int limit) {
-        int left = limit;
+    public void rewriteBefore(long position, JournalEffectWriter writer, RewriteBudget budget) {
         for (RetainedDestination destination : all()) {
             if (destination.recordedAt() < position) {
-                if (left-- == 0) {
-                    return false;
+                if (!budget.admits(to -> write(destination, to))) {
+                    return;
                 }
-                record(destination, journalEffectWriter);
+                record(destination, writer);
             }
         }
-        return true;
     }
 
     @Override

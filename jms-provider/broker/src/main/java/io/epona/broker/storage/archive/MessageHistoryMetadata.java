@@ -8,6 +8,7 @@ import io.epona.broker.storage.effect.EffectHandler;
 import io.epona.broker.storage.effect.HistoryRecordEncoder;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournaledState;
+import io.epona.broker.storage.effect.RewriteBudget;
 import io.epona.journal.Journal;
 import io.epona.shaded.org.agrona.collections.IntArrayList;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
@@ -293,8 +294,8 @@ public final class MessageHistoryMetadata implements JournaledState, EffectHandl
     }
 
     @Override
-    public boolean rewriteBefore(long position, JournalEffectWriter journalEffectWriter, int limit) {
-        return true;
+    public void rewriteBefore(long position, JournalEffectWriter effects, RewriteBudget budget) {
+        // The facts are needed only as long as their messages, which precede them.
     }
 
     @Override

@@ -14,6 +14,7 @@ import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.broker.storage.effect.JournalMessageRecord;
 import io.epona.broker.storage.effect.JournaledState;
+import io.epona.broker.storage.effect.RewriteBudget;
 import io.epona.journal.Journal;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.message.EncodedMessage;
@@ -291,9 +292,8 @@ public final class ExternalBodyStore implements JournaledState, EffectHandler.Bo
 
     /** Compaction has already copied or deleted each body. */
     @Override
-    public boolean rewriteBefore(long position, JournalEffectWriter writer, int limit) {
+    public void rewriteBefore(long position, JournalEffectWriter writer, RewriteBudget budget) {
         assert recordedBefore(position).isEmpty();
-        return true;
     }
 
     @Override

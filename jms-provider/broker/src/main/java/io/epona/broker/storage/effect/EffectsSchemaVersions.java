@@ -102,11 +102,10 @@ public final class EffectsSchemaVersions implements JournaledState {
     }
 
     @Override
-    public boolean rewriteBefore(long position, JournalEffectWriter effects, int limit) {
-        if (active > BASELINE && recordedAt < position) {
+    public void rewriteBefore(long position, JournalEffectWriter effects, RewriteBudget budget) {
+        if (active > BASELINE && recordedAt < position && budget.admits(this::write)) {
             write(effects);
             recordedAt = effects.lastPosition();
         }
-        return true;
     }
 }

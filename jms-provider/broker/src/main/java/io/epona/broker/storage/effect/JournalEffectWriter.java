@@ -166,9 +166,9 @@ public final class JournalEffectWriter {
         return journal.durablePosition();
     }
 
-    /** Directs effects to a checkpoint. */
-    public void open(CheckpointEffectSink checkpoint) {
-        sink.open(checkpoint);
+    /** Directs effects to something other than the journal, such as a checkpoint. */
+    public void open(EffectSink destination) {
+        sink.open(destination);
     }
 
     /** The producer of a message and its sequence number, 0 for none. */

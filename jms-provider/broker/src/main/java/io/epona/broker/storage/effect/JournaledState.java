@@ -13,14 +13,12 @@ public interface JournaledState {
     List<Consumer<JournalEffectWriter>> checkpointSteps();
 
     /**
-     * Rewrites the records of this state that lie before a position. If an item can be as large as a message, the call ends before
-     * one for which the {@linkplain JournalEffectWriter#reserve reserve} has no room.
+     * Rewrites the records of this state that lie before a position.
      *
      * @param effects writes to the journal
-     * @param limit the maximum number of items in this call
-     * @return whether the rewrite is complete
+     * @param budget must admit each item; the rewrite is complete if it has refused none
      */
-    boolean rewriteBefore(long position, JournalEffectWriter effects, int limit);
+    void rewriteBefore(long position, JournalEffectWriter effects, RewriteBudget budget);
 
     /** The approximate size of the rewritten records in the log; may be 0 if it is small. */
     default long recordedLength() {

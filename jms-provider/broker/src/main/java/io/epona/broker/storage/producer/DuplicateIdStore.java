@@ -3,11 +3,11 @@ package io.epona.broker.storage.producer;
 import io.epona.broker.effects.DuplicateIdsAddedDecoder;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournaledState;
+import io.epona.broker.storage.effect.RewriteBudget;
 import io.epona.broker.storage.memory.HeapBudget;
 import io.epona.logging.AsyncLogger;
 import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -21,9 +21,6 @@ import java.util.function.Consumer;
  */
 public final class DuplicateIdStore implements JournaledState {
     private static final AsyncLogger LOGGER = AsyncLogger.of(DuplicateIdStore.class);
-
-    /** A block of ids counts as this many items of a compaction step. */
-    private static final int BLOCK_COST = 16;
 
     /** A cut visits all windows, so it makes room for this fraction of the limit, up to {@link #MAX_ROOM} ids. */
     private static final int ROOM_PARTS = 64;
@@ -188,12 +185,8 @@ public final class DuplicateIdStore implements JournaledState {
     }
 
     @Override
-    public boolean rewriteBefore(long position, JournalEffectWriter effects, int limit) {
-        int left = Math.max(1, limit / BLOCK_COST);
-        for (Iterator<DuplicateWindow> each = windows.values().iterator(); each.hasNext() && left > 0; ) {
-            left -= each.next().rewriteBefore(position, effects, left);
-        }
-        return left > 0;
+    public void rewriteBefore(long position, JournalEffectWriter effects, RewriteBudget budget) {
+        windows.values().forEach(window -> window.rewriteBefore(position, effects, budget));
     }
 
     @Override

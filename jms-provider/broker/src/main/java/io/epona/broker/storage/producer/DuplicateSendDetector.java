@@ -3,6 +3,7 @@ package io.epona.broker.storage.producer;
 import io.epona.broker.effects.SequenceRejectedDecoder;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournaledState;
+import io.epona.broker.storage.effect.RewriteBudget;
 import io.epona.protocol.ErrorCode;
 import io.epona.shaded.org.agrona.collections.Long2ObjectHashMap;
 import java.util.ArrayList;
@@ -240,27 +241,27 @@ public final class DuplicateSendDetector implements JournaledState {
     @Override
     public List<Consumer<JournalEffectWriter>> checkpointSteps() {
         List<Consumer<JournalEffectWriter>> statements = new ArrayList<>();
-        byId.forEachLong((producerId, state) -> statements.add(journalEffectWriter -> {
-            recordRejections(producerId, state, journalEffectWriter);
-            journalEffectWriter.producerAdvanced(producerId, state.lastSequence);
-        }));
+        byId.forEachLong((producerId, state) -> statements.add(effects -> write(producerId, state, effects)));
         return statements;
     }
 
     @Override
-    public boolean rewriteBefore(long position, JournalEffectWriter effects, int limit) {
-        int[] left = {limit};
+    public void rewriteBefore(long position, JournalEffectWriter effects, RewriteBudget budget) {
         byId.forEachLong((producerId, state) -> {
             boolean isDue = state.position < position || state.rejectedPosition < position;
-            if (left[0] > 0 && isDue) {
-                state.rejectedPosition = recordRejections(producerId, state, effects);
+            if (isDue && budget.admits(to -> write(producerId, state, to))) {
+                state.rejectedPosition = write(producerId, state, effects);
                 state.firstUnrecorded = NOWHERE;
-                effects.producerAdvanced(producerId, state.lastSequence);
                 state.position = effects.lastPosition();
-                left[0]--;
             }
         });
-        return left[0] > 0;
+    }
+
+    /** @return the position of the first record of rejections */
+    private static long write(long producerId, ProducerState state, JournalEffectWriter effects) {
+        long rejectedPosition = recordRejections(producerId, state, effects);
+        effects.producerAdvanced(producerId, state.lastSequence);
+        return rejectedPosition;
     }
 
     /** @return the position of the first record written */

@@ -4,11 +4,11 @@ import io.epona.broker.effects.DuplicateIdsAddedDecoder;
 import io.epona.broker.storage.effect.DuplicateIdRecordEncoder;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.RecordGroup;
+import io.epona.broker.storage.effect.RewriteBudget;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -184,17 +184,14 @@ final class DuplicateWindow {
         return steps;
     }
 
-    /** Rewrites at most {@code limit} of the blocks that have records before a position, and returns how many. */
-    int rewriteBefore(long position, JournalEffectWriter effects, int limit) {
-        int count = 0;
-        for (Map.Entry<Long, Block> entry : blocks.entrySet()) {
-            Block block = entry.getValue();
-            if (block.position < position && count < limit) {
-                block.position = write(effects, block, Math.max(start, entry.getKey()));
-                count++;
+    /** Rewrites the blocks that have records before a position. */
+    void rewriteBefore(long position, JournalEffectWriter effects, RewriteBudget budget) {
+        blocks.forEach((first, block) -> {
+            long from = Math.max(start, first);
+            if (block.position < position && budget.admits(to -> write(to, block, from))) {
+                block.position = write(effects, block, from);
             }
-        }
-        return count;
+        });
     }
 
     long heapBytes() {

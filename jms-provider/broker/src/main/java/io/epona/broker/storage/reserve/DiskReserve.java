@@ -140,9 +140,10 @@ public final class DiskReserve {
         return fits(length + sparesLength()) && length + unwritten <= journal.usableSpace();
     }
 
-    /** Whether compaction can write a group of records of this total size, each of which it {@linkplain #hasRoomToCopy can copy}. */
-    public boolean hasRoomToCopyGroup(long length) {
-        return !journal.isFull() || fits(length);
+    /** Whether compaction can write several records in a row. Each segment that they fill may end in a gap. */
+    public boolean hasRoomToCopyRecords(long totalLength, long longestLength) {
+        long gapsLength = (totalLength - longestLength) / journal.segmentLength() * longestLength;
+        return hasRoomToCopy(longestLength) && (!journal.isFull() || fits(totalLength + gapsLength));
     }
 
     private boolean fits(long length) {

@@ -19,6 +19,7 @@ import io.epona.broker.storage.effect.JournalMessageRecord;
 import io.epona.broker.storage.effect.JournaledState;
 import io.epona.broker.storage.effect.LargeTransactionRecordEncoder;
 import io.epona.broker.storage.effect.LargeTransactionRecordEncoder.PendingFields;
+import io.epona.broker.storage.effect.RewriteBudget;
 import io.epona.broker.storage.memory.HeapBudget;
 import io.epona.broker.storage.memory.JournalReferenceCounts;
 import io.epona.broker.storage.memory.ReferenceCountCheck;
@@ -247,10 +248,10 @@ public final class LargeTransactionStore implements JournaledState {
         return shifts.get(number);
     }
 
-    /** A commit is not rewritten: compaction copies the transaction's messages individually, with their numbers. */
+    /** A commit is not rewritten. */
     @Override
-    public boolean rewriteBefore(long position, JournalEffectWriter journalEffectWriter, int limit) {
-        return true;
+    public void rewriteBefore(long position, JournalEffectWriter effects, RewriteBudget budget) {
+        // Compaction copies the transaction's messages individually, with their numbers.
     }
 
     /**

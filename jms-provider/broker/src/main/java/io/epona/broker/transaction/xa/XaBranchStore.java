@@ -8,11 +8,11 @@ import io.epona.broker.runtime.ObjectSizeEstimates;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournaledState;
 import io.epona.broker.storage.effect.RecordGroup;
+import io.epona.broker.storage.effect.RewriteBudget;
 import io.epona.broker.storage.effect.XaBranchRecordEncoder;
 import io.epona.broker.storage.memory.HeapBudget;
 import io.epona.broker.storage.memory.InMemoryMessageStore;
 import io.epona.broker.storage.memory.ReferenceCountCheck;
-import io.epona.broker.storage.reserve.DiskReserve;
 import io.epona.broker.transaction.XaBranchWork;
 import io.epona.broker.transaction.large.LargeTransaction;
 import io.epona.broker.transaction.large.LargeTransactionStore;
@@ -34,8 +34,6 @@ import org.agrona.concurrent.EpochClock;
 public final class XaBranchStore implements JournaledState {
     /** The approximate size of a branch's final record. */
     private static final int LAST_RECORD_LENGTH = 256;
-
-    private static final int LENGTH_AS_ONE = 1024;
 
     private final Map<BranchXid, XaBranch> byXid = new LinkedHashMap<>();
     /** The journaled branches, in position order. */
@@ -224,30 +222,28 @@ public final class XaBranchStore implements JournaledState {
         return statements;
     }
 
-    /** See {@link JournaledState#rewriteBefore}. A large branch counts several times against the limit. */
     @Override
-    public boolean rewriteBefore(long position, JournalEffectWriter effects, int limit) {
-        int left = limit;
+    public void rewriteBefore(long position, JournalEffectWriter effects, RewriteBudget budget) {
         XaBranch branch = firstBefore(position);
-        while (branch != null && left > 0 && hasRoomFor(branch, effects.reserve())) {
+        while (branch != null && budget.admits(writerOf(branch))) {
             recordPrepared(branch, effects);
-            left -= 1 + (int) (branch.recordedLength() / LENGTH_AS_ONE);
             branch = firstBefore(position);
         }
         long nowMs = nowMs();
         XaOutcomeTable.XaOutcomeEntry entry = outcomes.firstBefore(position, nowMs);
-        while (entry != null && left > 0) {
+        while (entry != null && budget.admits(writerOf(entry))) {
             write(entry, effects);
             outcomes.onRewritten(entry, effects.lastPosition());
-            left--;
             entry = outcomes.firstBefore(position, nowMs);
         }
-        return branch == null && entry == null;
     }
 
-    private static boolean hasRoomFor(XaBranch branch, DiskReserve reserve) {
-        return reserve.hasRoomToCopyGroup(branch.recordedLength())
-                && reserve.hasRoomToCopy(branch.work().longestSentLength());
+    private Consumer<JournalEffectWriter> writerOf(XaBranch branch) {
+        return effects -> writePrepared(branch, effects);
+    }
+
+    private static Consumer<JournalEffectWriter> writerOf(XaOutcomeTable.XaOutcomeEntry outcome) {
+        return effects -> write(outcome, effects);
     }
 
     private XaBranch firstBefore(long position) {

@@ -1,6 +1,7 @@
 package io.epona.broker.storage.effect;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.effects.MessageHeaderDecoder;
@@ -58,6 +59,7 @@ class CheckpointContentTest {
 
     private void write(Consumer<JournalEffectWriter> statements) throws Exception {
         try (SegmentJournal journal = open(view -> {})) {
+            effects.reserve().open(journal);
             CheckpointWriter writer = journal.beginCheckpoint();
             CheckpointEffectSink sink = new CheckpointEffectSink(writer);
             effects.open(sink);
@@ -206,7 +208,9 @@ class CheckpointContentTest {
         DuplicateSendDetector restored = new DuplicateSendDetector(1, CoreSettings.REJECTION_LIMIT);
 
         write(journalEffectWriter -> {
-            assertTrue(duplicateDetector.rewriteBefore(1_000, journalEffectWriter, 100));
+            RewriteBudget budget = new RewriteBudget(journalEffectWriter, 10_000);
+            duplicateDetector.rewriteBefore(1_000, journalEffectWriter, budget);
+            assertFalse(budget.hasRefused());
         });
 
         read((type, buffer, offset) -> apply(restored, type, buffer, offset));
