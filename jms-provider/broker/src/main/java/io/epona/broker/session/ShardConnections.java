@@ -2,6 +2,7 @@ package io.epona.broker.session;
 
 import io.epona.broker.destination.policy.ShardMembership;
 import io.epona.broker.session.outbound.BrokerFrameEncoder;
+import io.epona.broker.transaction.TransactionSendBuffer;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.shard.BranchResolution;
 import java.util.List;
@@ -56,10 +57,10 @@ public final class ShardConnections {
         return describe(connection -> connection.authorizer().shards().isBehind());
     }
 
-    /** Describes the connections with an open transaction that began to send when the last message had at most this number. */
-    public List<String> sendingSince(long messageNumber) {
-        return describe(connection -> connection.sessions().stream()
-                .anyMatch(session -> session.transaction().sendingAfter() <= messageNumber));
+    /** Describes the connections with an open transaction whose sends match. */
+    public List<String> sending(Predicate<TransactionSendBuffer> matches) {
+        return describe(
+                connection -> connection.sessions().stream().anyMatch(session -> matches.test(session.transaction())));
     }
 
     private List<String> describe(Predicate<BrokerConnection> isMeant) {

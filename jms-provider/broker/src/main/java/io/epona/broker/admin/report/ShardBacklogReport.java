@@ -1,5 +1,7 @@
 package io.epona.broker.admin.report;
 
+import io.epona.broker.destination.SendDestination;
+import io.epona.broker.destination.Topic;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueIterator;
 import io.epona.broker.message.queue.QueueName;
@@ -9,14 +11,18 @@ import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.runtime.report.Report;
 import io.epona.broker.runtime.report.ReportPageBuilder;
 import io.epona.broker.session.ShardConnections;
+import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
+import io.epona.broker.transaction.XaBranchWork;
+import io.epona.broker.transaction.large.LargeTransaction;
 import io.epona.broker.transaction.xa.XaBranch;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.message.EncodedMessage;
 import io.epona.protocol.report.ShardBacklogRow;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.ShardRule;
 
 /**
- * Reports what keeps a move from ending on this shard: the open transactions, and the queues of the moving rule, that have messages from
+ * Reports what keeps a move from ending on this shard: the open transactions and the queues that have messages of the moving rule from
  * before a message number. Without a number, it reports all that keeps the shard from being empty. One page, which may leave rows out.
  */
 public final class ShardBacklogReport implements Report<ShardBacklogRow> {
@@ -42,14 +48,18 @@ public final class ShardBacklogReport implements Report<ShardBacklogRow> {
             throw new RequestRejectedException(ErrorCode.ILLEGAL_STATE, "not a message number: about=" + about);
         }
         long last = about.isEmpty() ? ALL : Long.parseLong(about);
-        connections.sendingSince(last).forEach(connection -> add(page, "transaction", connection));
+        ShardMap map = state.destinations().shards().map();
+        ShardRule moving = last == ALL || map == null ? null : map.moving();
+        connections
+                .sending(sends -> sends.sendingAfter() <= last
+                        && (moving == null || sends.targets().stream().anyMatch(target -> concerns(moving, target))))
+                .forEach(connection -> add(page, "transaction", connection));
         for (XaBranch branch : state.branches().all()) {
-            if (branch.work().sendingAfter() <= last || last == ALL && branch.is(XaBranch.XaBranchState.PREPARED)) {
+            if (branch.work().sendingAfter() <= last && (moving == null || sendsTo(moving, branch.work()))
+                    || last == ALL && branch.is(XaBranch.XaBranchState.PREPARED)) {
                 add(page, "transaction", "xid=" + branch.xid());
             }
         }
-        ShardMap map = state.destinations().shards().map();
-        ShardRule moving = last == ALL || map == null ? null : map.moving();
         state.destinations()
                 .queuesAndSubscriptions()
                 .filter(queue -> queue.messageCount() > 0 && !page.isFull())
@@ -63,6 +73,38 @@ public final class ShardBacklogReport implements Report<ShardBacklogRow> {
             state.branches().outcomes().pinned().forEach(outcome -> add(page, "transaction", "xid=" + outcome.xid()));
             state.schedules().all().forEach(schedule -> add(page, "schedule", "name=" + schedule.name()));
         }
+    }
+
+    private static boolean concerns(ShardRule rule, SendDestination target) {
+        return rule.concerns(target.nameText(), target.isQueue());
+    }
+
+    /** The messages that a branch has consumed stay in their queues, and count as their backlog. */
+    private boolean sendsTo(ShardRule rule, XaBranchWork work) {
+        boolean[] isFound = {false};
+        work.forEachSent((message, send) -> isFound[0] = isFound[0]
+                || (send.sendDestination() == null ? concerns(rule, message) : concerns(rule, send.sendDestination())));
+        return isFound[0]
+                || work.spilledSends().stream()
+                        .flatMap(spilled -> spilled.transaction().parts().stream())
+                        .anyMatch(part -> concerns(rule, part));
+    }
+
+    /** A recovered message that cannot be read may be for any destination. */
+    private static boolean concerns(ShardRule rule, StoredMessage message) {
+        EncodedMessage encoded = new EncodedMessage();
+        return !encoded.wrap(message.buffer(), message.offset(), message.length())
+                || rule.concerns(encoded.text(EncodedMessage.MessagePart.DESTINATION), encoded.isForQueue());
+    }
+
+    /** So may recovered sends whose destination has been deleted, which the commit finds by name. */
+    private boolean concerns(ShardRule rule, LargeTransaction.DestinationSends part) {
+        if (part.sendDestination() != null) {
+            return concerns(rule, part.sendDestination());
+        }
+        MessageQueue queue = state.destinations().queueByNumber(part.destination());
+        Topic topic = state.destinations().topicByNumber(part.destination());
+        return queue != null ? rule.concerns(queue.name(), true) : topic == null || rule.concerns(topic.name(), false);
     }
 
     private static void add(ReportPageBuilder<ShardBacklogRow> page, String kind, String subject) {

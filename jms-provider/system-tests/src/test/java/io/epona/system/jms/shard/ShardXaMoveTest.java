@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.jms.admin.MoveOptions;
 import io.epona.jms.destination.EponaQueue;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.Protocol;
@@ -75,16 +74,11 @@ class ShardXaMoveTest extends ShardedJmsTest {
         connection.close();
 
         admin.shards().add(uri(2), BOUNDED);
-        admin.shards().move("queue://orders", List.of(1), false, forced());
+        admin.shards().move("queue://orders", List.of(1), false, BOUNDED);
         admin.shards().move("queue://orders", List.of(2), false, BOUNDED);
 
         resource.commit(xid, true);
         assertEquals(List.of(1L, 0L, 0L), backlogs());
-    }
-
-    /** An open transaction holds up any move away from its shard. */
-    private static MoveOptions forced() {
-        return new MoveOptions(BOUNDED.timeout(), true, line -> {});
     }
 
     @ParameterizedTest
