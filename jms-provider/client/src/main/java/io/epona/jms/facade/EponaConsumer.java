@@ -244,6 +244,7 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ConsumerWit
         try {
             long remainingNs = timeoutNs;
             boolean hasPolled = false;
+            consumer.awaitFirstTurn();
             while (!isClosing && !isReceiveOver) {
                 Received next = isPeeking ? peekNext(!hasPolled) : takeNext(!hasPolled);
                 if (next != null) {

@@ -18,6 +18,7 @@ import io.epona.jms.session.CloseDeadline;
 import io.epona.jms.session.ErrorCodeAndText;
 import io.epona.jms.session.FrameWriter;
 import io.epona.jms.session.LinkCall;
+import io.epona.jms.session.LinkState;
 import io.epona.jms.session.OutgoingFrame;
 import io.epona.jms.session.RequestsAwaitingResponse;
 import io.epona.jms.session.SessionLink;
@@ -212,6 +213,22 @@ public final class ClientSession implements SessionXaBranches.Owner {
             link.await(() -> openRequest.isComplete() || isDeferred.getAsBoolean(), link.responseWait("open session"));
             openRequest.throwIfRejected();
             return openRequest.isComplete();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Like {@link #awaitOpen}, but does not wait for a silent shard that the session does not {@linkplain SessionLink#setNeeded need}. */
+    public void awaitOpenUnlessSilent(BooleanSupplier isDeferred) throws JMSException {
+        String what = "open session";
+        lock.lock();
+        try {
+            // A new session is down until the event loop has added it to its link.
+            link.await(() -> link.state() != LinkState.DOWN || isDeferred.getAsBoolean(), link.responseWait(what));
+            link.await(
+                    () -> openRequest.isComplete() || isDeferred.getAsBoolean(),
+                    link.requestWait(LinkCall.SHARD_EXCHANGE, what));
+            openRequest.throwIfRejected();
         } finally {
             lock.unlock();
         }

@@ -4,6 +4,7 @@ import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.session.ClientPlatform;
 import io.epona.jms.session.ErrorCodeAndText;
 import io.epona.jms.session.FrameWriter;
+import io.epona.jms.session.SilenceClock;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.ConnectionEnding;
 import io.epona.protocol.DirectoryLoginRequest;
@@ -120,9 +121,9 @@ final class ConnectionLifecycle implements FrameReader.Owner {
         return failure;
     }
 
-    /** See {@link Heartbeats#unresponsiveNs}; any thread. */
-    long unresponsiveNs() {
-        return heartbeats.unresponsiveNs();
+    /** Any thread. */
+    SilenceClock silence() {
+        return heartbeats;
     }
 
     private void moveTo(ConnectionState next) {

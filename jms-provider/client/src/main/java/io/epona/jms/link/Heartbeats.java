@@ -2,6 +2,7 @@ package io.epona.jms.link;
 
 import io.epona.jms.session.ErrorCodeAndText;
 import io.epona.jms.session.FrameWriter;
+import io.epona.jms.session.SilenceClock;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.loop.ClientLoop;
 import io.epona.protocol.transport.FrameLink;
@@ -12,7 +13,7 @@ import java.util.concurrent.TimeUnit;
  * Sends heartbeats on an idle link, and closes a link on which the broker has gone silent. Event loop only, unless
  * stated.
  */
-final class Heartbeats {
+final class Heartbeats implements SilenceClock {
     private static final int SILENCE_LIMIT = 3;
 
     private final ClientLoop loop;
@@ -41,17 +42,24 @@ final class Heartbeats {
                 TimeUnit.MILLISECONDS);
     }
 
-    /**
-     * How long the socket has been silent although a response is due; to be called only while one is. All callers share the
-     * start, so that closing many sessions one after the other waits once. Any thread.
-     */
-    synchronized long unresponsiveNs() {
+    /** All callers share the start, so that closing many sessions one after the other waits once. Any thread. */
+    @Override
+    public synchronized long unresponsiveNs() {
         FrameLink current = link;
         long nowNs = loop.nowNs();
         if (current == null || current.lastReadNs() - waitingSinceNs >= 0) {
             waitingSinceNs = nowNs;
         }
         return nowNs - waitingSinceNs;
+    }
+
+    /** Any thread. */
+    @Override
+    public synchronized void onResponse() {
+        FrameLink current = link;
+        if (current != null) {
+            waitingSinceNs = current.lastReadNs();
+        }
     }
 
     void stop() {

@@ -186,7 +186,7 @@ public final class ResumableConnection implements XaSessionTransport {
                 number,
                 uri,
                 writer,
-                new SessionLink(lock, uri.option(UriOption.REQUEST_TIMEOUT_MS)),
+                new SessionLink(lock, uri.option(UriOption.REQUEST_TIMEOUT_MS), lifecycle.silence()),
                 sibling == null ? newProducerId() : sibling.producerId(),
                 isTransacted);
         ErrorCodeAndText failure = lifecycle.failure();
@@ -198,6 +198,10 @@ public final class ResumableConnection implements XaSessionTransport {
             session.events().onFailure(new ErrorCodeAndText(ErrorCode.CLOSED, "connection is closed"));
         }
         return session;
+    }
+
+    public ClientLoop loop() {
+        return loop;
     }
 
     /** See {@link FrameWriter#messageLimit}. */
@@ -307,7 +311,7 @@ public final class ResumableConnection implements XaSessionTransport {
 
     @Override
     public CloseDeadline closeDeadline() {
-        return CloseDeadline.of(loop, uri, lifecycle::unresponsiveNs);
+        return CloseDeadline.of(loop, uri, lifecycle.silence()::unresponsiveNs);
     }
 
     @Override

@@ -23,6 +23,7 @@ public final class SharedClientResources {
             .toList();
     private final BranchPlacements placements = new BranchPlacements();
     private final ResourceManagerIds resourceManagerIds = new ResourceManagerIds();
+    private final SilentShards silentShards = new SilentShards();
 
     public SharedClientResources(ClientPlatform platform) {
         this.platform = platform;
@@ -44,6 +45,10 @@ public final class SharedClientResources {
 
     public ResourceManagerIds resourceManagerIds() {
         return resourceManagerIds;
+    }
+
+    public SilentShards silentShards() {
+        return silentShards;
     }
 
     public BranchPlacements placements() {

@@ -58,8 +58,9 @@ public final class ConsumerLifecycle {
         ClientConsumer consumer = create(spec);
         LinkCall call = isDeferrable ? LinkCall.SHARD_EXCHANGE : LinkCall.EXCHANGE;
         try {
-            link.await(
-                    () -> (link.allows(call) || link.isSkipped(call)) && !requests.isSealed(), link.responseWait(what));
+            link.await(() -> link.allows(call), link.requestWait(call, what));
+            // The close that has sealed the session fails this wait.
+            link.await(() -> !requests.isSealed(), link.responseWait(what));
             begin(consumer);
             link.await(
                     () -> consumer.openRequest() != null

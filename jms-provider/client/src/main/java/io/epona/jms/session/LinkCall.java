@@ -39,6 +39,11 @@ public enum LinkCall {
         this.actions = List.of(actions);
     }
 
+    /** Whether its wait for a response ends early on a silent shard that the session does not {@linkplain SessionLink#setNeeded need}. */
+    boolean isOptional() {
+        return this == SHARD_EXCHANGE || this == POLL || this == CLOSE;
+    }
+
     LinkAction actionIn(LinkState state) {
         return actions.get(state.ordinal());
     }

@@ -13,8 +13,12 @@ import java.util.function.Supplier;
  * {@linkplain LinkCall kind of call}, whose table decides what happens. Guarded by the session lock.
  */
 public final class SessionLink {
+    /** How long an operation waits for a shard that does not respond, if it can do without that shard. */
+    public static final int SILENCE_MS = 1_000;
+
     private final SessionLock lock;
     private final int requestTimeoutMs;
+    private final SilenceClock silence;
 
     /** Volatile for {@link #state}. */
     private volatile LinkState state = LinkState.DOWN;
@@ -24,6 +28,7 @@ public final class SessionLink {
     private ErrorCodeAndText closure;
 
     private boolean isSharded;
+    private boolean isNeeded;
     private long socketChangedNs;
 
     /** When a large frame last made progress that this session's frames may be waiting for. */
@@ -49,7 +54,8 @@ public final class SessionLink {
         }
     }
 
-    public SessionLink(SessionLock lock, int requestTimeoutMs) {
+    public SessionLink(SessionLock lock, int requestTimeoutMs, SilenceClock silence) {
+        this.silence = silence;
         this.lock = lock;
         this.requestTimeoutMs = requestTimeoutMs;
         socketChangedNs = lock.nowNs();
@@ -78,6 +84,21 @@ public final class SessionLink {
     /** Notes that the session has other shards, with which it can continue while this one is unreachable. */
     public void setSharded() {
         isSharded = true;
+    }
+
+    /** Notes that the session sends to this shard, has received from it, or consumes a destination with slots on it. */
+    public void setNeeded() {
+        isNeeded = true;
+    }
+
+    /** The time until a wait for a response goes on without this shard, as if it were down; not positive once that has passed. */
+    private long untilSilentNs(LinkCall call) {
+        if (!isSharded || isNeeded || !call.isOptional() || !state.hasSocket()) {
+            return Long.MAX_VALUE;
+        }
+        // The wait must end before the request timeout fails it.
+        int limitMs = requestTimeoutMs == 0 ? SILENCE_MS : Math.min(SILENCE_MS, requestTimeoutMs / 2);
+        return TimeUnit.MILLISECONDS.toNanos(limitMs) - silence.unresponsiveNs();
     }
 
     /** Follows the link while it is lost and reopened. Does nothing once it has failed or was removed. */
@@ -178,7 +199,7 @@ public final class SessionLink {
         await(() -> allows(LinkCall.EXCHANGE), responseWait(what));
     }
 
-    /** Blocks until the condition holds, which the waiting thread evaluates with the lock held, or the table skips the call. */
+    /** Blocks until the condition holds, which the waiting thread evaluates with the lock held, or the call is skipped. */
     public void await(BooleanSupplier isDone, Wait wait) throws JMSException {
         await(isDone, wait, true);
     }
@@ -191,13 +212,19 @@ public final class SessionLink {
     private void await(BooleanSupplier isDone, Wait wait, boolean isInterruptible) throws JMSException {
         long startNs = lock.nowNs();
         boolean wasInterrupted = false;
+        boolean isClockRunning = false;
         try {
             while (!isDone.getAsBoolean() && !isSkipped(wait.call())) {
                 if (closure != null || action(wait.call()) == LinkAction.FAIL) {
                     throw failure(wait);
                 }
+                long untilSilentNs = untilSilentNs(wait.call());
+                if (untilSilentNs <= 0) {
+                    return;
+                }
+                isClockRunning |= untilSilentNs != Long.MAX_VALUE;
                 try {
-                    lock.awaitResponse(requireTime(startNs, wait));
+                    lock.awaitResponse(Math.min(untilSilentNs, requireTime(startNs, wait)));
                 } catch (InterruptedException e) {
                     wasInterrupted = true;
                     if (isInterruptible) {
@@ -207,6 +234,9 @@ public final class SessionLink {
                                 e);
                     }
                 }
+            }
+            if (isClockRunning) {
+                silence.onResponse();
             }
         } finally {
             if (wasInterrupted) {
@@ -257,10 +287,17 @@ public final class SessionLink {
      * @return false on a timeout, which the caller must report
      */
     public boolean awaitResponse(LinkCall call, BooleanSupplier isDone, CloseDeadline deadline) {
-        return lock.awaitUninterruptibly(
-                () -> isDone.getAsBoolean() || hasFailed() || isSkipped(call),
+        if (isDone.getAsBoolean()) {
+            return true;
+        }
+        boolean isInTime = lock.awaitUninterruptibly(
+                () -> isDone.getAsBoolean() || hasFailed() || isSkipped(call) || untilSilentNs(call) <= 0,
                 () -> deadline.extend(progressNs).remainingForResponseNs(state.hasSocket(), socketChangedNs),
-                lock::awaitResponse);
+                timeoutNs -> lock.awaitResponse(Math.min(timeoutNs, Math.max(1, untilSilentNs(call)))));
+        if (isSharded && isDone.getAsBoolean()) {
+            silence.onResponse();
+        }
+        return isInTime;
     }
 
     /**

@@ -9,11 +9,11 @@ import io.epona.jms.session.SessionLock;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.shard.ShardMap;
+import io.epona.protocol.shard.ShardSets;
 import jakarta.jms.JMSException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -36,7 +36,7 @@ public final class SessionShards {
         this.isTransacted = isTransacted;
         this.first = firstLink.addSession(isTransacted, null);
         this.lock = first.lock();
-        this.topology = new Topology(null, new TreeMap<>(Map.of(0, firstLink)));
+        this.topology = Topology.of(firstLink);
         this.links = List.of(firstLink);
         this.opened = List.of(first);
     }
@@ -152,6 +152,15 @@ public final class SessionShards {
     boolean hasSocket(int shard) {
         ResumableConnection link = topology.links().get(shard);
         return link != null && link.hasSocket();
+    }
+
+    /** Blocks until the connection has tried each shard of a set once. Lock not held. */
+    void awaitFirstAttempts(int set) {
+        topology.firstAttempts().forEach((shard, attempt) -> {
+            if (ShardSets.contains(set, shard)) {
+                attempt.await();
+            }
+        });
     }
 
     boolean isAnyConnected() {

@@ -16,13 +16,13 @@ import io.epona.protocol.shard.ShardMap;
 import jakarta.jms.JMSException;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -50,10 +50,9 @@ public final class ShardedConnection {
     /** Set under the monitor. */
     private volatile boolean isClosed;
 
-    /** The link to one shard. Event loop only, except for its number, its future and {@link #confirmAlone}. */
+    /** The link to one shard. Event loop only, except for its number, its first attempt and {@link #confirmAlone}. */
     private final class Link implements ShardListener {
-        private final CompletableFuture<Void> firstAttempt =
-                resources.platform().newFuture();
+        private final FirstAttempt firstAttempt = new FirstAttempt(resources);
         private ResumableConnection connection;
         private volatile int shard;
         /** In the map; null until the entry link has got one. */
@@ -87,6 +86,7 @@ public final class ShardedConnection {
                 apply(map);
             }
             announcedVersion = map.version();
+            resources.silentShards().remove(map.id(), ownShard);
             confirmMap();
         }
 
@@ -111,7 +111,7 @@ public final class ShardedConnection {
         @Override
         public void onAttemptEnded(boolean isConnected) {
             isOverdue &= !isConnected;
-            firstAttempt.complete(null);
+            firstAttempt.end();
             confirmMap();
         }
 
@@ -143,14 +143,14 @@ public final class ShardedConnection {
         this.resources = resources;
         this.onFailure = onFailure;
         entry = new Link();
-        entry.firstAttempt.complete(null);
+        entry.firstAttempt.end();
         links = List.of(entry);
         entry.connection =
                 ResumableConnection.connect(target, resources, isRouting() ? entry : ShardListener.NONE, onFailure);
-        topology = new Topology(null, new TreeMap<>(Map.of(0, entry.connection)));
+        topology = Topology.of(entry.connection);
     }
 
-    /** Connects and performs the handshake without a client id. The next call reports a later failure. Blocks. */
+    /** Connects without a client id, and blocks until each shard has been tried once. The next call reports a later failure. */
     public static ShardedConnection open(BrokerUriAndCredentials target, SharedClientResources resources)
             throws JMSException {
         return open(target, resources, false);
@@ -168,7 +168,7 @@ public final class ShardedConnection {
         ShardedConnection connection = new ShardedConnection(target, resources, failure -> {});
         connection.isAdministrative = isAdministrative;
         try {
-            connection.handshake("");
+            connection.handshake("", FirstAttempt::await);
             return connection;
         } finally {
             if (!connection.isReady) {
@@ -177,12 +177,19 @@ public final class ShardedConnection {
         }
     }
 
-    /** Like {@link ResumableConnection#handshake}, and waits until each further shard has been tried once. */
+    /**
+     * Like {@link ResumableConnection#handshake}, and waits until each further shard has been tried once. Only a client id makes it wait
+     * for a silent shard, on which another connection may have claimed that id.
+     */
     public void handshake(String newClientId) throws JMSException {
+        handshake(newClientId, newClientId.isEmpty() ? FirstAttempt::awaitUnlessSilent : FirstAttempt::await);
+    }
+
+    private void handshake(String newClientId, Consumer<FirstAttempt> wait) throws JMSException {
         if (!isReady) {
             clientId = newClientId;
             entry.connection.handshake(newClientId);
-            awaitFirstAttempts();
+            links.forEach(link -> wait.accept(link.firstAttempt));
             if (failure != null) {
                 throw failure.toException();
             }
@@ -196,7 +203,7 @@ public final class ShardedConnection {
 
     /** Blocks until each shard has been tried once, which the connect timeout bounds. */
     public void awaitFirstAttempts() {
-        links.forEach(link -> link.firstAttempt.join());
+        links.forEach(link -> link.firstAttempt.await());
     }
 
     /** Event loop. */
@@ -209,15 +216,18 @@ public final class ShardedConnection {
         for (ShardedSession session : sessions.toArray(new ShardedSession[0])) {
             hasLostWork |= !session.apply(() -> topology);
         }
-        links.stream()
-                .filter(link -> !former.contains(link))
-                .forEach(link -> link.connection.connectInBackground(clientId));
+        for (Link link : links) {
+            if (!former.contains(link)) {
+                link.firstAttempt.begin(link.connection.loop(), map.id(), link.shard);
+                link.connection.connectInBackground(clientId);
+            }
+        }
         if (hasLostWork) {
             fail(ShardedSession.LOST_WORK);
         }
         for (Link link : former) {
             if (!links.contains(link)) {
-                link.firstAttempt.complete(null);
+                link.firstAttempt.end();
                 link.connection.abandon();
             }
         }
@@ -230,6 +240,7 @@ public final class ShardedConnection {
         }
         List<Link> next = new ArrayList<>();
         SortedMap<Integer, ResumableConnection> connections = new TreeMap<>();
+        Map<Integer, FirstAttempt> firstAttempts = new HashMap<>();
         map.addresses().forEach((shard, address) -> {
             Link link = links.stream()
                     .filter(known -> known.shard == shard && address.equals(known.address))
@@ -237,9 +248,10 @@ public final class ShardedConnection {
                     .orElseGet(() -> newLink(shard, address));
             next.add(link);
             connections.put(shard, link.connection);
+            firstAttempts.put(shard, link.firstAttempt);
         });
         links = List.copyOf(next);
-        topology = new Topology(map, connections);
+        topology = new Topology(map, connections, firstAttempts);
         return true;
     }
 
@@ -295,7 +307,7 @@ public final class ShardedConnection {
         failure = reason;
         for (Link link : links) {
             link.connection.abort(reason);
-            link.firstAttempt.complete(null);
+            link.firstAttempt.end();
         }
     }
 
@@ -389,7 +401,7 @@ public final class ShardedConnection {
         for (Link link : links) {
             link.confirmAlone();
             how.accept(link.connection);
-            link.firstAttempt.complete(null);
+            link.firstAttempt.end();
         }
     }
 }

@@ -7,9 +7,11 @@ import io.epona.jms.receive.DeliveryRun;
 import io.epona.jms.receive.InboundDelivery;
 import io.epona.jms.receive.MessageArrivalListener;
 import io.epona.jms.receive.SessionReceiver;
+import io.epona.protocol.shard.ShardSets;
 import io.epona.protocol.text.StartPosition;
 import jakarta.jms.JMSException;
 import java.util.List;
+import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /** A consumer that is attached to every shard, and takes their messages in turn. Lock held, unless a method says otherwise. */
@@ -23,6 +25,8 @@ public final class ShardedConsumer {
     private ShardConsumer source;
     private int turn;
     private int runCount;
+    /** The consumer that the first receive waits for; null if there is none, or after that. */
+    private ShardConsumer firstTurn;
 
     ShardedConsumer(ConsumerDestinationSpec spec) {
         this.spec = spec;
@@ -31,6 +35,10 @@ public final class ShardedConsumer {
     /** The name of its queue or topic. Any thread. */
     public String destination() {
         return spec.destination();
+    }
+
+    ConsumerDestinationSpec spec() {
+        return spec;
     }
 
     /** The consumers on the shards. */
@@ -61,6 +69,33 @@ public final class ShardedConsumer {
         }
     }
 
+    /**
+     * Gives the first turn to a random shard, so that all are served even if each consumer takes only one message.
+     *
+     * @param slots the set of shards with slots of the destination
+     */
+    void chooseFirstTurn(int slots, RandomGenerator random) {
+        List<ShardConsumer> partitions = attached.stream()
+                .filter(each -> ShardSets.contains(slots, each.session().shard()))
+                .toList();
+        if (partitions.size() > 1) {
+            firstTurn = partitions.get(random.nextInt(partitions.size()));
+            turn = attached.indexOf(firstTurn);
+        } else {
+            // Any shard may have dead letters.
+            turn = random.nextInt(attached.size());
+        }
+    }
+
+    /** Before the first receive, polls the shard that has the turn. Otherwise the one that was attached first would always win. Blocks. */
+    public void awaitFirstTurn() throws JMSException {
+        ShardConsumer first = firstTurn;
+        firstTurn = null;
+        if (first != null && attached.contains(first) && first.peek() == null) {
+            poll(first, true, true);
+        }
+    }
+
     /** Sets the arrival listener; null removes it. */
     public void onArrival(MessageArrivalListener newListener) {
         listener = newListener;
@@ -78,7 +113,7 @@ public final class ShardedConsumer {
             source = attached.get(0);
             return source.next(mayFetch);
         }
-        if (source == null || !source.consumer().hasUnacknowledged() || runCount >= RUN_LENGTH) {
+        if (source != null && (!source.consumer().hasUnacknowledged() || runCount >= RUN_LENGTH)) {
             passTurn();
         }
         InboundDelivery delivery = take(false);
@@ -123,6 +158,7 @@ public final class ShardedConsumer {
 
     private void onTaken() {
         runCount++;
+        source.session().link().setNeeded();
         for (int i = 0; i < attached.size(); i++) {
             ShardConsumer other = attached.get(i);
             if (other != source) {
@@ -157,20 +193,23 @@ public final class ShardedConsumer {
         List<ShardConsumer> polled = attached;
         for (int i = 0; i < polled.size(); i++) {
             ShardConsumer each = polled.get((turn + i) % polled.size());
-            try {
-                if (polled.size() > 1) {
-                    each.session().receiving().surplus().fetchNow(each.consumer());
-                }
-                each.session().receiving().pollBroker(each.consumer(), hasNotWaited);
-            } catch (JMSException e) {
-                // A shard that was removed meanwhile has no messages, and its closed link is no failure of the
-                // consumer.
-                if (attached.contains(each)) {
-                    throw e;
-                }
-            }
+            poll(each, polled.size() > 1, hasNotWaited);
             if (polled.size() > 1 && attached.contains(each) && each.peek() != null) {
                 return;
+            }
+        }
+    }
+
+    private void poll(ShardConsumer polled, boolean hasOthers, boolean hasNotWaited) throws JMSException {
+        try {
+            if (hasOthers) {
+                polled.session().receiving().surplus().fetchNow(polled.consumer());
+            }
+            polled.session().receiving().pollBroker(polled.consumer(), hasNotWaited);
+        } catch (JMSException e) {
+            // A shard that was removed meanwhile has no messages, and its closed link is no failure of the consumer.
+            if (attached.contains(polled)) {
+                throw e;
             }
         }
     }

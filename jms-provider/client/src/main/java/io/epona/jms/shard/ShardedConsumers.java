@@ -18,6 +18,8 @@ import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.random.RandomGenerator;
 
 /**
  * Opens and closes a session's consumers, browsers and durable subscriptions on all shards. Any thread; methods block, and take the session
@@ -29,10 +31,13 @@ public final class ShardedConsumers {
     private final SessionShards shards;
     private final SessionLock lock;
     private final Set<ShardedConsumer> open = new LinkedHashSet<>();
+    /** Guarded by the lock. */
+    private final RandomGenerator random;
 
     ShardedConsumers(SessionShards shards) {
         this.shards = shards;
         this.lock = shards.lock();
+        this.random = new SplittableRandom(shards.first().producerId());
     }
 
     /** Attaches the open consumers to new shards, and detaches them from removed ones. Lock held. */
@@ -40,6 +45,7 @@ public final class ShardedConsumers {
         try {
             for (ShardedConsumer consumer : open) {
                 consumer.follow(shards);
+                consumer.attached().forEach(each -> noteIfNeeded(each.session(), consumer.spec()));
             }
         } catch (JMSException closed) {
             // A closed session follows nothing.
@@ -55,6 +61,11 @@ public final class ShardedConsumers {
     public ShardedConsumer open(ConsumerDestinationSpec spec, String clientId) throws JMSException {
         ShardedConsumer consumer = new ShardedConsumer(spec);
         boolean isOpen = false;
+        int slots = shardsWithSlots(spec);
+        // A subscription would miss messages on a shard that it skips. A partitioned queue keeps them, and has other shards.
+        if (spec.kind() != DestinationKind.QUEUE || Integer.bitCount(slots) == 1) {
+            shards.awaitFirstAttempts(slots);
+        }
         try {
             boolean isDeferrable = spec.options().isDurable() ? checkDurable(spec, clientId) : shards.isAnyConnected();
             for (ClientSession session = nextOrRegister(consumer, spec);
@@ -148,11 +159,25 @@ public final class ShardedConsumers {
                     .orElse(null);
             if (next == null) {
                 consumer.follow(shards);
+                consumer.chooseFirstTurn(shardsWithSlots(spec), random);
                 open.add(consumer);
             }
             return next;
         } finally {
             lock.unlock();
+        }
+    }
+
+    private int shardsWithSlots(ConsumerDestinationSpec spec) {
+        return shards.map() == null
+                ? ShardSets.of(0)
+                : shards.map().shardsOf(spec.destination(), spec.kind() == DestinationKind.QUEUE);
+    }
+
+    /** Lock held. */
+    private void noteIfNeeded(ClientSession session, ConsumerDestinationSpec spec) {
+        if (ShardSets.contains(shardsWithSlots(spec), session.shard())) {
+            session.link().setNeeded();
         }
     }
 
@@ -179,8 +204,8 @@ public final class ShardedConsumers {
             throws JMSException {
         lock.lock();
         try {
-            // A new session is not on its link yet, although that is established.
-            session.awaitOpen(() -> !shards.isConnected(session.shard()));
+            noteIfNeeded(session, spec);
+            session.awaitOpenUnlessSilent(() -> !shards.isConnected(session.shard()));
             consumer.attach(session, session.consumers().open(spec, isDeferrable));
         } catch (JMSException e) {
             if (!shards.isRemoved(session)) {

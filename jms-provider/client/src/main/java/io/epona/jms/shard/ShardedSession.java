@@ -83,9 +83,9 @@ public final class ShardedSession {
         }
     }
 
-    /** Blocks until shard 0 has opened the session, unless it is unreachable and there are others. */
+    /** Blocks until shard 0 has opened the session, unless it is unreachable or silent and there are others. */
     void awaitOpen() throws JMSException {
-        shards.first().awaitOpen(() -> shards.count() > 1 && !shards.isConnected(0) && !link().hasFailed());
+        shards.first().awaitOpenUnlessSilent(() -> shards.count() > 1 && !shards.isConnected(0) && !link().hasFailed());
     }
 
     /** Ends a session that could not be opened. */
@@ -149,6 +149,7 @@ public final class ShardedSession {
         transactions.beforeSend();
         while (true) {
             ClientSession session = router.route(destination, group);
+            session.link().setNeeded();
             ShardMap routedBy = shards.map();
             int limit = session.sender().messageLimit();
             if (message.plainLength() > limit) {

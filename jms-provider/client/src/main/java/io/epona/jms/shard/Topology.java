@@ -2,11 +2,18 @@ package io.epona.jms.shard;
 
 import io.epona.jms.link.ResumableConnection;
 import io.epona.protocol.shard.ShardMap;
+import java.util.Map;
 import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * A shard map with the links to its shards.
  *
  * @param map null for a broker without shards
  */
-record Topology(ShardMap map, SortedMap<Integer, ResumableConnection> links) {}
+record Topology(ShardMap map, SortedMap<Integer, ResumableConnection> links, Map<Integer, FirstAttempt> firstAttempts) {
+    /** The topology of a broker without shards, or of one whose map has yet to arrive. */
+    static Topology of(ResumableConnection link) {
+        return new Topology(null, new TreeMap<>(Map.of(0, link)), Map.of());
+    }
+}

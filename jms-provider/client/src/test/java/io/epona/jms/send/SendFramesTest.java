@@ -15,6 +15,7 @@ import io.epona.jms.session.EncodedMessageSlice;
 import io.epona.jms.session.ErrorCodeAndText;
 import io.epona.jms.session.FrameWriter;
 import io.epona.jms.session.LinkState;
+import io.epona.jms.session.NeverSilent;
 import io.epona.jms.session.SessionLink;
 import io.epona.jms.session.SessionLock;
 import io.epona.protocol.EponaUri;
@@ -44,7 +45,7 @@ class SendFramesTest {
     private final ClientEventLoop loop = EventLoops.newClientLoop("test-sends");
     private final FrameWriter writer = new FrameWriter(loop);
     private final SessionLock lock = new SessionLock(loop, ClientPlatform.SYSTEM);
-    private final SessionLink link = new SessionLink(lock, 0);
+    private final SessionLink link = new SessionLink(lock, 0, new NeverSilent());
     private final SendFlowControlWindow sends = new SendFlowControlWindow(
             1, EponaUri.parse("epona://localhost?transactionReplayBytes=100000"), writer, link);
     private final RecordingLink socket = new RecordingLink();

@@ -60,7 +60,7 @@ class SessionLinkTest {
     }
 
     private SessionLink linkIn(LinkState state) {
-        SessionLink link = new SessionLink(lock, 0);
+        SessionLink link = new SessionLink(lock, 0, new NeverSilent());
         switch (state) {
             case OVERDUE -> link.setOverdue("shard=1");
             case FAILED -> link.fail(FAILURE);

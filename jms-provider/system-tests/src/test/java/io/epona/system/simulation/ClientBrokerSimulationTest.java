@@ -79,6 +79,8 @@ class ClientBrokerSimulationTest {
             "shard drained",
             "move interrupted",
             "backup hold ended",
+            "bystander of a frozen shard",
+            "bystander of an absent shard",
             "resolved in doubt",
             "poison message dead-lettered",
             "stomp SEND confirmed by a later receipt",

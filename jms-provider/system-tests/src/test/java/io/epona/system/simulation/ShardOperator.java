@@ -68,6 +68,11 @@ final class ShardOperator {
         });
     }
 
+    /** Makes empty destinations whole on a shard. */
+    void place(String destinations, int shard) {
+        operate("place", shards -> shards.move(destinations, List.of(shard), false, MoveOptions.DEFAULT));
+    }
+
     /** The clients of gateways need these. */
     private boolean mustBeWhole(Target target) {
         return target == Target.JOBS || target == Target.SINK && scenario.has(Feature.LARGE_SENDERS);

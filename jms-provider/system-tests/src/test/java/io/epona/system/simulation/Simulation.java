@@ -262,6 +262,7 @@ final class Simulation implements AutoCloseable {
             drain(connection, undelivered);
         });
         shardOperator.checkEmpty();
+        new ShardOutage(workload, operator, brokers).run(shardOperator);
         brokers.forEach(broker -> broker.stop(SimulatedBroker.Stop.GRACEFUL));
         scheduler.run(0);
         gateways.resolvePending();

@@ -26,6 +26,10 @@ final class BackgroundCall {
                 () -> task.isDone() || thread.getState() == Thread.State.TIMED_WAITING, "call blocks or returns");
     }
 
+    boolean isDone() {
+        return task.isDone();
+    }
+
     /** Blocks until the call has returned, and throws its failure. */
     void join() throws Exception {
         task.get(ShardedJmsTest.TIMEOUT_MS, TimeUnit.MILLISECONDS);

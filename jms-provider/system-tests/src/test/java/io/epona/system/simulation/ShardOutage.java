@@ -1,0 +1,109 @@
+package io.epona.system.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.epona.jms.EponaConnectionFactory;
+import io.epona.system.simulation.world.Coroutine;
+import io.epona.system.simulation.world.SimulatedBroker;
+import io.epona.system.simulation.world.VirtualScheduler;
+import io.epona.testing.production.Login;
+import jakarta.jms.Connection;
+import jakarta.jms.JMSException;
+import jakarta.jms.MessageConsumer;
+import jakarta.jms.Queue;
+import jakarta.jms.Session;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/** Freezes or stops one shard, and checks on the virtual clock that an application on another hardly notices. */
+final class ShardOutage {
+    private static final long OUTAGE_NS = VirtualScheduler.ms(30_000);
+    /** For all rounds together: the client notices the silence once on an old connection, and once on a new one. */
+    private static final long DELAY_LIMIT_MS = 4_000;
+
+    private static final int ROUND_COUNT = 6;
+
+    private final Workload workload;
+    private final Scenario scenario;
+    private final ClientMachine machine;
+    private final List<SimulatedBroker> brokers;
+
+    ShardOutage(Workload workload, ClientMachine machine, List<SimulatedBroker> brokers) {
+        this.workload = workload;
+        this.scenario = workload.scenario;
+        this.machine = machine;
+        this.brokers = brokers;
+    }
+
+    /** Runs when the other applications and the faults have ended. It needs a scenario with faults, and room on the shards. */
+    void run(ShardOperator operator) {
+        if (!scenario.has(Feature.SHARDS)
+                || scenario.isHealthy()
+                || scenario.has(Feature.TINY_DISK)
+                || scenario.has(Feature.SMALL_HEAP)) {
+            return;
+        }
+        int healthy = workload.random.nextInt(2);
+        operator.place("queue://bystander", healthy);
+        EponaConnectionFactory factory = scenario.accounts()
+                .factory(
+                        scenario.uri(healthy, "&prefetchMessages=" + Scenario.oneOf(workload.random, List.of(0, 1, 9))),
+                        Login.APPLICATION)
+                .with(machine.runtime());
+        Coroutine thread = Coroutine.start(machine.process(), "bystander", () -> outlast(factory, 1 - healthy));
+        if (!workload.scheduler.runUntil(thread::isOver, 2 * OUTAGE_NS)) {
+            throw thread.stuck("call waits for a shard that it does not need");
+        }
+    }
+
+    private void outlast(EponaConnectionFactory factory, int failed) throws JMSException {
+        Connection old = factory.createConnection();
+        work(old, "before");
+        boolean isFrozen = workload.random.nextBoolean();
+        long startNs = workload.scheduler.nowNs();
+        workload.scheduler.after(0, () -> fail(brokers.get(failed), isFrozen));
+        for (int round = 0; round < ROUND_COUNT; round++) {
+            Connection connection = workload.random.nextBoolean() ? old : factory.createConnection();
+            work(connection, "round" + round);
+            if (connection != old) {
+                connection.close();
+            }
+        }
+        long elapsedMs = TimeUnit.NANOSECONDS.toMillis(workload.scheduler.nowNs() - startNs);
+        assertTrue(elapsedMs < DELAY_LIMIT_MS, "a failed shard has delayed another: elapsedMs=" + elapsedMs);
+        old.close();
+        workload.observer.count(isFrozen ? "bystander of a frozen shard" : "bystander of an absent shard", "");
+        Coroutine.delay(OUTAGE_NS);
+    }
+
+    private void fail(SimulatedBroker broker, boolean isFrozen) {
+        if (isFrozen) {
+            broker.pause(OUTAGE_NS);
+        } else {
+            broker.stop(SimulatedBroker.Stop.GRACEFUL);
+            workload.scheduler.after(OUTAGE_NS, broker::start);
+        }
+    }
+
+    private void work(Connection connection, String text) throws JMSException {
+        connection.start();
+        Session session = connection.createSession(Session.SESSION_TRANSACTED);
+        passThrough(session, session.createQueue("bystander"), text);
+        session.close();
+        connection.stop();
+    }
+
+    private static void passThrough(Session session, Queue queue, String text) throws JMSException {
+        session.createProducer(queue).send(session.createTextMessage(text));
+        session.commit();
+        MessageConsumer consumer = session.createConsumer(queue);
+        assertEquals(text, consumer.receive().getBody(String.class));
+        session.rollback();
+        assertEquals(text, consumer.receive().getBody(String.class));
+        session.commit();
+        assertNull(consumer.receiveNoWait());
+        consumer.close();
+    }
+}
