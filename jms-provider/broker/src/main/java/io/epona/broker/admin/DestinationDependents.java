@@ -14,6 +14,7 @@ import io.epona.broker.transaction.large.LargeTransaction;
 import io.epona.protocol.message.EncodedMessage;
 import io.epona.protocol.message.EncodedMessage.MessagePart;
 import io.epona.protocol.shard.ShardMap;
+import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.Set;
 
@@ -43,7 +44,8 @@ final class DestinationDependents {
         DestinationProperties properties = policies.properties(name, isTopic);
         return !properties.paused().isEmpty()
                 || !properties.routes().isEmpty()
-                || mayHaveHistory && policies.retention(name, isTopic).isAny()
+                || (mayHaveHistory || hasHistoryElsewhere(name, !isTopic))
+                        && policies.retention(name, isTopic).isAny()
                 || destinations.duplicateIds().idCount(number) > 0
                 || !isTopic && policies.isForDeadLetters(name)
                 || policies.routes().isTarget(name, !isTopic)
@@ -51,6 +53,12 @@ final class DestinationDependents {
                 || !isTopic && hidesTopic(name)
                 || mustMatchOtherShards(properties)
                 || awaited().contains(destination);
+    }
+
+    /** The deletion would forget the gap that a move has left, although the former shard still retains those messages. */
+    private boolean hasHistoryElsewhere(String name, boolean isQueue) {
+        return destinations.shards().map() != null
+                && state.history().gaps().lastMissing(isQueue, name.getBytes(StandardCharsets.UTF_8)) > 0;
     }
 
     /** Without the queue, a send that gives no kind would go to the topic, which may have no subscription. */

@@ -5,19 +5,23 @@ import io.epona.broker.destination.Topic;
 import io.epona.broker.destination.policy.RouteTable;
 import io.epona.broker.destination.policy.ShardMembership;
 import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.session.ShardConnections;
 import io.epona.broker.settings.DestinationProperties;
+import io.epona.broker.storage.archive.HistoryGaps;
 import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.shard.MovePhase;
 import io.epona.protocol.shard.ShardMap;
+import io.epona.protocol.shard.ShardRule;
 import io.epona.protocol.shard.ShardSets;
 
 /** Changes the shard map at an administrator's request. Event loop only. */
 public final class ShardMapHandler {
+    private final BrokerState state;
     private final DestinationRegistry destinations;
     private final ShardMembership shards;
     private final EffectsSchemaVersions versions;
@@ -25,11 +29,12 @@ public final class ShardMapHandler {
     private final boolean isDurable;
 
     public ShardMapHandler(
-            DestinationRegistry destinations,
+            BrokerState state,
             EffectsSchemaVersions versions,
             ShardConnections connections,
             boolean isDurable) {
-        this.destinations = destinations;
+        this.state = state;
+        this.destinations = state.destinations();
         this.shards = destinations.shards();
         this.versions = versions;
         this.connections = connections;
@@ -41,6 +46,9 @@ public final class ShardMapHandler {
         request.require(Permission.ADMINISTER, PermissionScope.BROKER);
         ShardMap map = request.get(() -> validate(shard, text));
         if (!map.equals(shards.map())) {
+            if (shards.map() != null && shards.map().moving() != null && map.moving() == null) {
+                recordHistoryGaps(shards.map().moving(), shard);
+            }
             destinations.setShardMap(shard, map);
             request.authorizer().audit("changed shard map", "shard", shard, "version", map.version());
             request.whenDurable(() -> {
@@ -49,6 +57,28 @@ public final class ShardMapHandler {
             });
         }
         request.doneWhenDurable();
+    }
+
+    /**
+     * History stays on a shard that leaves a rule, where no reader looks for it. A transaction may commit there until the move ends, so the
+     * gap reaches up to now. Its records precede that of the map, and so are durable with it.
+     */
+    private void recordHistoryGaps(ShardRule ended, int shard) {
+        if (ended.shards() == ended.finalShards() || !ShardSets.contains(ended.finalShards(), shard)) {
+            return;
+        }
+        HistoryGaps gaps = state.history().gaps();
+        long now = state.numbers().take();
+        for (MessageQueue queue : destinations.queues()) {
+            if (ended.concerns(queue.name(), true)) {
+                gaps.onLeftBehind(true, queue.name(), now);
+            }
+        }
+        for (Topic topic : destinations.topics()) {
+            if (!topic.isPattern() && ended.concerns(topic.name(), false)) {
+                gaps.onLeftBehind(false, topic.name(), now);
+            }
+        }
     }
 
     /** Why this broker cannot be a shard; empty if it can. */

@@ -314,8 +314,7 @@ final class CoreComponents {
                 access,
                 clock);
         ShardConnections shardConnections = shardConnections();
-        ShardMapHandler shardMaps =
-                new ShardMapHandler(state.destinations(), effects.versions(), shardConnections, isDurable);
+        ShardMapHandler shardMaps = new ShardMapHandler(state, effects.versions(), shardConnections, isDurable);
         reports.with(ReportType.SHARD, new ShardReport(state, shardMaps, shardConnections, access))
                 .with(ReportType.SHARD_BACKLOG, new ShardBacklogReport(state, shardConnections));
         return new AdminRequestDecoder(

@@ -7,7 +7,8 @@ import java.nio.charset.StandardCharsets;
 /**
  * Knows the last persistent message of each topic that the journal never got, because the topic had no retention and no
  * durable subscription took it. The history is incomplete up to there. An export also uses this for the messages that a
- * destination no longer retained, of which an imported journal has no other trace. Event loop only.
+ * destination no longer retained, of which an imported journal has no other trace, and a shard for those that a move has left on
+ * another. Event loop only.
  *
  * <p>The gap is journaled as the sequence of an internal producer, and only twice: as <em>open</em> with the first such
  * message, and as <em>closed</em> when the topic gets retention. After a restart an open gap therefore reaches up to the
@@ -77,6 +78,12 @@ public final class HistoryGaps {
         if (isOpen(producer)) {
             record(producer, duplicateDetector.lastSequence(producer) | CLOSED);
         }
+    }
+
+    /** Notes that a destination's messages up to a number may be on a shard that no longer serves it. */
+    public void onLeftBehind(boolean isQueue, String name, long number) {
+        long producer = producerOf(isQueue, name);
+        record(producer, 2 * number + (isOpen(producer) ? 0 : CLOSED));
     }
 
     private void record(long producer, long sequence) {

@@ -3,8 +3,14 @@ package io.epona.system.jms.shard;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import io.epona.broker.settings.DeliveryPolicy;
+import io.epona.broker.settings.DestinationSettings;
+import io.epona.broker.settings.NamePattern;
+import io.epona.broker.settings.Retention;
 import io.epona.jms.admin.DestinationInfo;
 import io.epona.jms.admin.EponaAdmin;
+import io.epona.jms.admin.Replay;
+import io.epona.protocol.ErrorCode;
 import io.epona.testing.Extended;
 import io.epona.testing.production.Login;
 import jakarta.jms.JMSException;
@@ -12,6 +18,7 @@ import jakarta.jms.MessageConsumer;
 import jakarta.jms.Queue;
 import jakarta.jms.Session;
 import jakarta.jms.TextMessage;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
@@ -26,6 +33,15 @@ class ShardIdleDeletionTest extends ShardedJmsTest {
     void placeQueues() throws JMSException {
         place("queue://orders", 0, 1);
         place("queue://remote", 1);
+    }
+
+    @Override
+    DestinationSettings destinations(int shard) {
+        return DestinationSettings.DEFAULT.with(new DestinationSettings.Rule(
+                NamePattern.of("retained"),
+                DeliveryPolicy.DEFAULT,
+                DestinationSettings.DEFAULT.limits("retained"),
+                new Retention(86_400_000, 0)));
     }
 
     /** Null if the shard has no part of the queue. */
@@ -63,6 +79,27 @@ class ShardIdleDeletionTest extends ShardedJmsTest {
         MessageConsumer consumer = session.createConsumer(remote);
         send(session, remote, null, "after");
         assertEquals(List.of("before", "after"), receive(consumer, 2));
+    }
+
+    @Test
+    void shouldKeepAQueueWhoseRetainedHistoryIsOnAFormerShard() throws Exception {
+        Instant past = Instant.now().minusSeconds(60);
+        Session session = connect(uri(0)).createSession();
+        Queue retained = session.createQueue("retained");
+        send(session, retained, null, "m");
+        try (MessageConsumer consumer = session.createConsumer(retained)) {
+            receive(consumer, 1);
+        }
+        place("queue://retained", 1);
+        admin.setQueueProperties("retained", false, SOON);
+
+        awaitSweep();
+
+        send(session, retained, null, "m");
+        assertFails(
+                ErrorCode.ILLEGAL_STATE,
+                "before the retained history",
+                () -> admin.replay(Replay.ofQueue("retained", past), count -> {}));
     }
 
     @Test

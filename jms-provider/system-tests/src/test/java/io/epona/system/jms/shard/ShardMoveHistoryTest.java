@@ -1,0 +1,75 @@
+package io.epona.system.jms.shard;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.epona.jms.admin.Replay;
+import io.epona.protocol.ErrorCode;
+import jakarta.jms.JMSException;
+import jakarta.jms.MessageConsumer;
+import jakarta.jms.Session;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** After a move, a reader of history gets all of its range, or is rejected. */
+class ShardMoveHistoryTest extends ShardedJmsTest {
+    private static final Map<String, String> RETAINED = Map.of("retentionMs", "86400000");
+    private static final String GAP = "before the retained history";
+
+    private final Instant past = Instant.now().minusSeconds(60);
+    private Session session;
+
+    @BeforeEach
+    void publish() throws JMSException {
+        admin.setTopicProperties("prices", true, RETAINED);
+        session = connect(uri(0)).createSession();
+        sendToGroups(session, session.createTopic("prices"), "before");
+    }
+
+    private MessageConsumer catchUp(Object from) throws JMSException {
+        return session.createConsumer(session.createTopic("prices?from=" + from));
+    }
+
+    @Test
+    void shouldReportTheHistoryOnAFormerShardAsAGap() throws Exception {
+        admin.setQueueProperties("audit", true, RETAINED);
+        session.createSharedDurableConsumer(session.createTopic("prices"), "reader")
+                .close();
+        place("topic://prices", 1);
+        place("queue://audit", 1);
+        stop(1);
+        restart(1);
+        send(session, session.createQueue("audit"), null, "waits for the reconnect");
+
+        assertFails(ErrorCode.ILLEGAL_STATE, GAP, () -> catchUp(past));
+        assertFails(ErrorCode.ILLEGAL_STATE, GAP, () -> admin.seek("", "reader", past.toString()));
+        assertFails(ErrorCode.ILLEGAL_STATE, GAP, () -> admin.replay(Replay.ofQueue("audit", past), count -> {}));
+        String error = assertThrows(
+                        JMSException.class, () -> admin.replay(Replay.ofTopic("prices", past, "audit"), count -> {}))
+                .getMessage();
+
+        Instant oldest = Instant.parse(error.replaceFirst(".* oldest=(\\S+).*", "$1"));
+        await(() -> Instant.now().isAfter(oldest.plusMillis(1)), "the gap is in the past");
+        send(session, session.createTopic("prices"), null, "after");
+        assertEquals(1, admin.replay(Replay.ofTopic("prices", oldest, "audit"), count -> {}));
+        assertEquals(List.of("after"), receive(catchUp("start"), 1));
+    }
+
+    @Test
+    void shouldKeepTheWholeHistoryUntilAShardLeavesTheRule() throws Exception {
+        place("topic://prices", 0, 1);
+        sendToGroups(session, session.createTopic("prices"), "after");
+        try (MessageConsumer consumer = catchUp(past)) {
+            List<String> texts = receive(consumer, 2 * GROUPS);
+            assertEquals(GROUPS, Collections.frequency(texts, "before"));
+        }
+
+        place("topic://prices", 0);
+
+        assertFails(ErrorCode.ILLEGAL_STATE, GAP, () -> catchUp(past));
+    }
+}
