@@ -1,24 +1,30 @@
 package io.epona.jms.link;
 
+import io.epona.jms.xa.XaBranchInfo;
+import io.epona.protocol.BranchXid;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.backup.BackupChunk;
 import io.epona.protocol.backup.BackupRange;
 import io.epona.protocol.backup.BackupSnapshot;
 import io.epona.protocol.report.ReportType;
 import io.epona.protocol.report.ShardRow;
+import io.epona.protocol.wire.BranchState;
 import jakarta.jms.JMSException;
+import java.util.List;
 import java.util.Optional;
 
 /** Sends the requests of a backup. Any thread; each method blocks until the broker responds, through a reconnect too. */
 public final class BackupRequestSender {
 
     private final ResumableConnection connection;
+    private final ClientSession session;
     private final AdminRequestSender requests;
 
     /** Opens a session, which ends with the connection. */
     public BackupRequestSender(ResumableConnection connection) throws JMSException {
         this.connection = connection;
-        this.requests = connection.openSession(false).administration();
+        this.session = connection.openSession(false);
+        this.requests = session.administration();
     }
 
     /** The broker's row of the report {@code shard}; empty if it is too old to be one. */
@@ -26,6 +32,15 @@ public final class BackupRequestSender {
         return connection.protocolVersion() < Protocol.SHARD_VERSION
                 ? Optional.empty()
                 : requests.firstRow(ReportType.SHARD, "");
+    }
+
+    /** The XA branches that are not completed, not even by an operator. */
+    public List<BranchXid> openBranches() throws JMSException {
+        return session.branches().list(true).stream()
+                .filter(branch -> branch.state() != BranchState.HEURISTICALLY_COMMITTED
+                        && branch.state() != BranchState.HEURISTICALLY_ROLLED_BACK)
+                .map(XaBranchInfo::xid)
+                .toList();
     }
 
     /**

@@ -3,6 +3,7 @@ package io.epona.server.backup;
 import io.epona.jms.link.BackupRequestSender;
 import io.epona.jms.link.BrokerUriAndCredentials;
 import io.epona.jms.link.ResumableConnection;
+import io.epona.protocol.BranchXid;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.backup.BackupChunk;
 import io.epona.protocol.backup.BackupRange;
@@ -11,6 +12,7 @@ import io.epona.protocol.shard.ShardMap;
 import io.epona.tools.backup.ShardBackupSource;
 import jakarta.jms.JMSException;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -64,6 +66,15 @@ final class RemoteBackupSource implements ShardBackupSource, AutoCloseable {
     @Override
     public BackupSnapshot beginHeld() throws IOException {
         return begin(true);
+    }
+
+    @Override
+    public List<BranchXid> openBranches() throws IOException {
+        try {
+            return requests.openBranches();
+        } catch (JMSException e) {
+            throw ofSnapshot(e);
+        }
     }
 
     @Override

@@ -2,25 +2,31 @@ package io.epona.server.backup;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.EponaBroker;
 import io.epona.harness.Ports;
 import io.epona.jms.EponaConnectionFactory;
+import io.epona.jms.EponaXAConnectionFactory;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.MoveOptions;
 import io.epona.jms.link.BrokerUriAndCredentials;
 import io.epona.jms.link.Credentials;
+import io.epona.protocol.BranchXid;
 import io.epona.protocol.EponaUri;
 import io.epona.server.cli.CliRun;
 import io.epona.server.shell.CliExitCode;
+import io.epona.testing.Extended;
 import io.epona.tools.backup.BackupSource.SnapshotLostException;
 import jakarta.jms.JMSContext;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.QueueBrowser;
+import jakarta.jms.XAJMSContext;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Enumeration;
@@ -37,6 +43,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import javax.transaction.xa.XAException;
+import javax.transaction.xa.XAResource;
+import javax.transaction.xa.Xid;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -121,6 +130,108 @@ class ShardedBackupTest {
                 .filter(line -> line.contains("\"body\":") && (withPrepared || !line.contains("\"branch\":")))
                 .map(line -> line.replaceAll(".*\"body\":\"(\\d+)\".*", "$1"))
                 .collect(Collectors.toSet());
+    }
+
+    @Test
+    void shouldRollBackABranchThatOnlySomeShardsHadPreparedWhenAllAreRestored() throws Exception {
+        transferOnce();
+        Xid partial = xid("partial");
+        try (XAJMSContext both = new EponaXAConnectionFactory(uri(0)).createXAContext();
+                XAJMSContext first = new EponaXAConnectionFactory(uri(0) + "?shardRouting=0").createXAContext();
+                XAJMSContext second = new EponaXAConnectionFactory(uri(1) + "?shardRouting=0").createXAContext()) {
+            prepareTransfer(both, "whole");
+            // The state between the two prepares of a client that routes
+            first.getXAResource().start(partial, XAResource.TMNOFLAGS);
+            assertNotNull(first.createConsumer(first.createQueue("debits")).receive(30_000));
+            first.createProducer().send(first.createQueue("debits"), "spilled".repeat(200_000));
+            first.getXAResource().end(partial, XAResource.TMSUCCESS);
+            first.getXAResource().prepare(partial);
+            second.getXAResource().start(partial, XAResource.TMNOFLAGS);
+            second.createProducer().send(second.createQueue("credits"), "partial");
+            second.getXAResource().end(partial, XAResource.TMSUCCESS);
+
+            succeed("backup", backup, "--url", uri(0));
+
+            second.getXAResource().rollback(partial);
+            first.getXAResource().rollback(partial);
+            both.getXAResource().rollback(xid("whole"));
+        }
+
+        start(0, restore(0, 0, "--alone"));
+        try (XAJMSContext alone = new EponaXAConnectionFactory(uri(0) + "?shardRouting=0").createXAContext()) {
+            assertEquals(Set.of(xid("whole"), partial), inDoubt(alone));
+        }
+        succeed("journal", "verify", restore(0, 1, "--with-all-shards"));
+        start(0, restored(0, 1));
+        start(1, restore(1, 1, "--with-all-shards"));
+        assertEquals(Set.of(xid("whole")), commitInDoubt());
+        assertEquals(Set.of("1", "whole"), browse("debits"));
+        assertEquals(Set.of("1", "whole"), browse("credits"));
+        succeed("backup", directory.resolve("next"), "--url", uri(0));
+    }
+
+    @Test
+    @Extended
+    void shouldRestoreOnlyWholeBranchesFromABackupTakenUnderXaLoad() throws Exception {
+        AtomicBoolean isStopped = new AtomicBoolean();
+        List<CompletableFuture<Void>> load = Stream.generate(() -> CompletableFuture.runAsync(
+                        () -> transferWithXaUntil(isStopped), task -> new Thread(task, "transfers").start()))
+                .limit(8)
+                .toList();
+        try {
+            await("transfers", () -> committed.size() > 20);
+            succeed("backup", backup, "--url", uri(0));
+        } finally {
+            isStopped.set(true);
+            load.forEach(CompletableFuture::join);
+        }
+
+        start(0, restore(0, 0, "--with-all-shards"));
+        start(1, restore(1, 0, "--with-all-shards"));
+        commitInDoubt();
+
+        assertEquals(browse("debits"), browse("credits"));
+    }
+
+    private void transferWithXaUntil(AtomicBoolean isStopped) {
+        try (XAJMSContext context = new EponaXAConnectionFactory(uri(0)).createXAContext()) {
+            while (!isStopped.get()) {
+                String id = Long.toString(lastId.incrementAndGet());
+                prepareTransfer(context, id);
+                context.getXAResource().commit(xid(id), false);
+                committed.add(id);
+            }
+        } catch (XAException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    private Xid xid(String id) {
+        return BranchXid.of(1, (directory.getFileName() + id).getBytes(StandardCharsets.UTF_8), new byte[0]);
+    }
+
+    private void prepareTransfer(XAJMSContext context, String id) throws XAException {
+        context.getXAResource().start(xid(id), XAResource.TMNOFLAGS);
+        context.createProducer().send(context.createQueue("debits"), id).send(context.createQueue("credits"), id);
+        context.getXAResource().end(xid(id), XAResource.TMSUCCESS);
+        context.getXAResource().prepare(xid(id));
+    }
+
+    private static Set<Xid> inDoubt(XAJMSContext context) throws XAException {
+        return Stream.of(context.getXAResource().recover(XAResource.TMSTARTRSCAN | XAResource.TMENDRSCAN))
+                .map(BranchXid::of)
+                .collect(Collectors.toSet());
+    }
+
+    /** Recovers like a transaction manager whose log has the commit of every branch, and returns these. */
+    private Set<Xid> commitInDoubt() throws XAException {
+        try (XAJMSContext context = new EponaXAConnectionFactory(uri(0)).createXAContext()) {
+            Set<Xid> found = inDoubt(context);
+            for (Xid xid : found) {
+                context.getXAResource().commit(xid, false);
+            }
+            return found;
+        }
     }
 
     @Test

@@ -20,6 +20,8 @@ import java.util.List;
 record BackupManifest(String origin, Instant time, List<BackupSegmentFile> files) {
     static final String FILE = DataDirectoryLayout.BACKUP_MANIFEST;
     static final String SHARDED_FORMAT = "epona-backup 2";
+    /** Like {@link #SHARDED_FORMAT}, with XA branches that a restore must roll back. */
+    static final String ROLLBACK_FORMAT = "epona-backup 3";
 
     private static final String FORMAT = "epona-backup 1";
     private static final String ORIGIN = "origin ";
@@ -89,7 +91,7 @@ record BackupManifest(String origin, Instant time, List<BackupSegmentFile> files
         List<String> lines = body.lines().toList();
         if (!text.equals(body + checksumLine(body)) || lines.size() <= HEAD_LINES) {
             throw new IOException("backup is damaged, " + FILE + " fails its checksum: directory=" + backup);
-        } else if (!List.of(FORMAT, SHARDED_FORMAT).contains(lines.get(0))) {
+        } else if (!List.of(FORMAT, SHARDED_FORMAT, ROLLBACK_FORMAT).contains(lines.get(0))) {
             throw new IOException(
                     "backup has an unknown format, use a newer release: directory=" + backup + " " + lines.get(0));
         }

@@ -4,11 +4,13 @@ import io.epona.journal.JournalOpenException;
 import io.epona.journal.ReadOnlyJournalInspector;
 import io.epona.journal.disk.StorageDirectory;
 import io.epona.journal.segment.SegmentHeader;
+import io.epona.protocol.BranchXid;
 import io.epona.tools.backup.BackupProgress.Phase;
 import io.epona.tools.inspect.OfflineConsistencyCheck;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.security.SecureRandom;
+import java.util.List;
 
 /** Verifies and restores a backup, which it neither locks nor modifies. Not thread-safe; blocks. */
 public final class BackupReader {
@@ -21,6 +23,9 @@ public final class BackupReader {
     interface ManifestSource {
         BackupManifest read() throws IOException;
     }
+
+    /** @param inDoubt the prepared XA branches that a transaction manager decides */
+    record Recovered(BackupSummary summary, List<BranchXid> inDoubt) {}
 
     BackupReader(StorageDirectory backup, BackupManifest manifest, BackupProgress progress) {
         this(backup, manifest, progress, () -> BackupManifest.read(backup));
@@ -53,7 +58,7 @@ public final class BackupReader {
             report(Phase.CHECKING_FILES, file);
             read(file, block -> {});
         }
-        return recover(view());
+        return recover(view()).summary();
     }
 
     /**
@@ -76,7 +81,7 @@ public final class BackupReader {
         }
         journal.sync();
         progress.onProgress(Phase.CHECKING_RECOVERY, 0, length());
-        return recover(journal);
+        return recover(journal).summary();
     }
 
     private void report(Phase phase, BackupSegmentFile next) {
@@ -108,7 +113,7 @@ public final class BackupReader {
     }
 
     /** Recovery checks every record's checksum. It takes damage in the last records for a torn tail, and ends early. */
-    BackupSummary recover(StorageDirectory journal) throws IOException {
+    Recovered recover(StorageDirectory journal) throws IOException {
         OfflineConsistencyCheck.Recovery recovery;
         try {
             recovery = OfflineConsistencyCheck.recover(ReadOnlyJournalInspector.open(journal), false);
@@ -123,7 +128,8 @@ public final class BackupReader {
             throw new IOException("a broker cannot recover from the copy: its last records are damaged: position="
                     + recovery.endPosition() + " expectedEnd=" + manifest.end());
         }
-        return new BackupSummary(
+        BackupSummary summary = new BackupSummary(
                 manifest.origin(), manifest.time(), recovery.messageCount(), length(), recovery.problems());
+        return new Recovered(summary, recovery.inDoubt());
     }
 }

@@ -42,13 +42,13 @@ public final class BackupWriter {
         BackupManifest previous = readPrevious();
         BackupDraftFile.deleteLeftover(backup);
         BackupManifest manifest = copy(previous);
-        BackupSummary summary = verify(manifest);
+        BackupSummary summary = verify(manifest).summary();
         manifest.write(backup);
         finish(manifest);
         return summary;
     }
 
-    BackupSummary verify(BackupManifest manifest) throws IOException {
+    BackupReader.Recovered verify(BackupManifest manifest) throws IOException {
         BackupReader reader = new BackupReader(backup, manifest, progress);
         try {
             return reader.recover(reader.view());

@@ -1,8 +1,9 @@
 package io.epona.tools.backup;
 
 import io.epona.journal.disk.FileSystemDirectory;
+import io.epona.protocol.BranchXid;
 import io.epona.protocol.backup.BackupRange;
-import io.epona.tools.offline.DeploymentIdRewriter;
+import io.epona.tools.offline.RestoredShardAmender;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -10,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -21,11 +23,16 @@ import java.util.TreeMap;
 public final class ShardedBackup {
     private static final String DIRECTORY = "shard-";
     private static final String SHARD = "shard ";
+    private static final String ROLLBACK = "rollback ";
 
     private final Path directory;
     private final SortedMap<Integer, BackupManifest> manifests;
+    /** By shard, the prepared XA branches that another shard had yet to prepare. */
+    private final Map<Integer, List<BranchXid>> rollbacks;
 
-    ShardedBackup(Path directory, SortedMap<Integer, BackupManifest> manifests) {
+    ShardedBackup(
+            Path directory, SortedMap<Integer, BackupManifest> manifests, Map<Integer, List<BranchXid>> rollbacks) {
+        this.rollbacks = rollbacks;
         this.directory = directory;
         this.manifests = manifests;
     }
@@ -40,7 +47,8 @@ public final class ShardedBackup {
     }
 
     private static boolean isSharded(List<String> lines) {
-        return lines.get(0).equals(BackupManifest.SHARDED_FORMAT);
+        return List.of(BackupManifest.SHARDED_FORMAT, BackupManifest.ROLLBACK_FORMAT)
+                .contains(lines.get(0));
     }
 
     /** @throws IOException if the directory has no complete backup of shards */
@@ -51,16 +59,21 @@ public final class ShardedBackup {
                     "directory has the backup of one broker, not of several shards: directory=" + directory);
         }
         SortedMap<Integer, List<String>> sections = new TreeMap<>();
+        Map<Integer, List<BranchXid>> rollbacks = new TreeMap<>();
         for (String line : lines.subList(1, lines.size())) {
             if (line.startsWith(SHARD)) {
                 sections.put(Integer.valueOf(line.substring(SHARD.length())), new ArrayList<>());
+            } else if (line.startsWith(ROLLBACK)) {
+                rollbacks
+                        .computeIfAbsent(sections.lastKey(), shard -> new ArrayList<>())
+                        .add(BranchXid.parse(line.substring(ROLLBACK.length())));
             } else {
                 sections.get(sections.lastKey()).add(line);
             }
         }
         SortedMap<Integer, BackupManifest> manifests = new TreeMap<>();
         sections.forEach((shard, section) -> manifests.put(shard, BackupManifest.parse(section)));
-        return new ShardedBackup(directory, manifests);
+        return new ShardedBackup(directory, manifests, rollbacks);
     }
 
     /** Whether this is the name of a shard's subdirectory. */
@@ -88,9 +101,17 @@ public final class ShardedBackup {
     }
 
     private String text() {
-        StringBuilder text = new StringBuilder(BackupManifest.SHARDED_FORMAT + "\n");
-        manifests.forEach((shard, manifest) -> text.append(SHARD + shard + "\n" + manifest.text()));
+        String format = rollbacks.isEmpty() ? BackupManifest.SHARDED_FORMAT : BackupManifest.ROLLBACK_FORMAT;
+        StringBuilder text = new StringBuilder(format + "\n");
+        manifests.forEach((shard, manifest) -> {
+            text.append(SHARD + shard + "\n" + manifest.text());
+            rollbacksOf(shard).forEach(xid -> text.append(ROLLBACK + xid + "\n"));
+        });
         return text.toString();
+    }
+
+    private List<BranchXid> rollbacksOf(int shard) {
+        return rollbacks.getOrDefault(shard, List.of());
     }
 
     /** Opens the part of one of the {@link #shards}. */
@@ -110,14 +131,16 @@ public final class ShardedBackup {
      * Like {@link DataDirectoryRestore#run}, for one of the {@link #shards}.
      *
      * @param isWithAll whether the other shards are restored from this backup too. The deployment then gets an id that depends only on
-     *     the backup, so that clients reject a mix with shards that were not
+     *     the backup, so that clients reject a mix with shards that were not. Branches that only some shards had prepared are rolled
+     *     back; a shard that is restored alone keeps them, since the others may have committed
      */
     public BackupSummary restore(int shard, Path data, boolean isWithAll, BackupProgress progress) throws IOException {
         byte[] digest = BackupRange.newDigest().digest(text().getBytes(StandardCharsets.ISO_8859_1));
         long id = ByteBuffer.wrap(digest).getLong() | 1;
         return DataDirectoryRestore.run(() -> reader(shard, progress), data, journal -> {
             if (isWithAll) {
-                DeploymentIdRewriter.run(journal, id);
+                RestoredShardAmender.run(
+                        journal, id, rollbacksOf(shard), manifest(shard).time().toEpochMilli());
             }
         });
     }

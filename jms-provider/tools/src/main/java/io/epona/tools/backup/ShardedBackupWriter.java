@@ -4,6 +4,7 @@ import io.epona.journal.disk.DurableFileOperations;
 import io.epona.journal.disk.FileSystemDirectory;
 import io.epona.journal.disk.StorageDirectory;
 import io.epona.logging.FileErrors;
+import io.epona.protocol.BranchXid;
 import io.epona.protocol.backup.BackupSnapshot;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.ShardSets;
@@ -11,7 +12,10 @@ import io.epona.tools.backup.BackupSource.SnapshotLostException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -22,6 +26,9 @@ import java.util.function.IntFunction;
 /**
  * Like {@link BackupWriter}, for all shards of a deployment. Their snapshots form a consistent cut, because each shard holds its output
  * until all have been taken. If one snapshot is lost, all are taken again. The caller locks the directory. Single use; blocks.
+ *
+ * <p>The cut may fall between the prepares of one XA branch on two shards. Its transaction manager cannot have decided to commit by then,
+ * so the manifest has the restore roll it back. Taking the snapshots again would not end under load.
  */
 public final class ShardedBackupWriter {
     private final Path directory;
@@ -29,6 +36,8 @@ public final class ShardedBackupWriter {
     private final Map<Integer, ? extends ShardBackupSource> sources;
     private final IntFunction<BackupProgress> progress;
     private final SortedMap<Integer, BackupWriter> writers = new TreeMap<>();
+    /** By shard, the XA branches that were open after its snapshot, while it held its output. */
+    private final Map<Integer, List<BranchXid>> openBranches = new ConcurrentHashMap<>();
 
     private interface ShardStep {
         void run(int shard) throws IOException;
@@ -63,33 +72,51 @@ public final class ShardedBackupWriter {
             BackupDraftFile.deleteLeftover(filesOf(shard));
             writers.put(shard, new BackupWriter(filesOf(shard), sources.get(shard), progress.apply(shard)));
         }
-        ShardedBackup backup = null;
-        for (int attempt = 1; backup == null; attempt++) {
+        SortedMap<Integer, BackupManifest> manifests = null;
+        for (int attempt = 1; manifests == null; attempt++) {
             try {
-                backup = copy(previous);
+                manifests = copy(previous);
             } catch (SnapshotLostException e) {
                 BackupWriter.onLost(e, attempt, warnings);
             }
         }
         SortedMap<Integer, BackupSummary> summaries = new TreeMap<>();
+        Map<Integer, List<BranchXid>> inDoubt = new TreeMap<>();
         // One at a time, since each needs the heap of a broker.
         for (int shard : writers.keySet()) {
             try {
-                summaries.put(shard, writers.get(shard).verify(backup.manifest(shard)));
+                BackupReader.Recovered recovered = writers.get(shard).verify(manifests.get(shard));
+                summaries.put(shard, recovered.summary());
+                inDoubt.put(shard, recovered.inDoubt());
             } catch (IOException e) {
                 throw ofShard(shard, e);
             }
             filesOf(shard).sync();
         }
-        backup.write();
+        new ShardedBackup(directory, manifests, partlyPrepared(inDoubt)).write();
         for (int shard = 0; shard < ShardMap.MAX_SHARDS; shard++) {
             if (writers.containsKey(shard)) {
-                writers.get(shard).finish(backup.manifest(shard));
+                writers.get(shard).finish(manifests.get(shard));
             } else {
                 deleteRemoved(shard);
             }
         }
         return summaries;
+    }
+
+    /** Of the branches in each snapshot, those that another shard had open, but not in its snapshot. Omits shards that have none. */
+    private Map<Integer, List<BranchXid>> partlyPrepared(Map<Integer, List<BranchXid>> inDoubt) {
+        Set<BranchXid> unprepared = new HashSet<>();
+        inDoubt.forEach((shard, prepared) -> {
+            Set<BranchXid> open = new HashSet<>(openBranches.get(shard));
+            prepared.forEach(open::remove);
+            unprepared.addAll(open);
+        });
+        Map<Integer, List<BranchXid>> partial = new TreeMap<>();
+        inDoubt.forEach((shard, prepared) -> partial.put(
+                shard, prepared.stream().filter(unprepared::contains).toList()));
+        partial.values().removeIf(List::isEmpty);
+        return partial;
     }
 
     private StorageDirectory filesOf(int shard) {
@@ -100,18 +127,21 @@ public final class ShardedBackupWriter {
         try {
             return Files.exists(directory.resolve(BackupManifest.FILE))
                     ? ShardedBackup.open(directory)
-                    : new ShardedBackup(directory, new TreeMap<>());
+                    : new ShardedBackup(directory, new TreeMap<>(), Map.of());
         } catch (IOException e) {
             throw BackupWriter.unusableManifest(e);
         }
     }
 
-    private ShardedBackup copy(ShardedBackup previous) throws IOException {
+    private SortedMap<Integer, BackupManifest> copy(ShardedBackup previous) throws IOException {
         Map<Integer, BackupSnapshot> snapshots = new ConcurrentHashMap<>();
         Map<Integer, BackupManifest> manifests = new ConcurrentHashMap<>();
         try {
             requireSameShards();
-            onAll(shard -> snapshots.put(shard, sources.get(shard).beginHeld()));
+            onAll(shard -> {
+                snapshots.put(shard, sources.get(shard).beginHeld());
+                openBranches.put(shard, sources.get(shard).openBranches());
+            });
             onAll(shard -> sources.get(shard).endHold(snapshots.get(shard).id()));
             requireSameShards();
             // Concurrently, because a snapshot expires while it is not read.
@@ -122,7 +152,7 @@ public final class ShardedBackupWriter {
         } finally {
             snapshots.forEach((shard, snapshot) -> sources.get(shard).end(snapshot.id()));
         }
-        return new ShardedBackup(directory, new TreeMap<>(manifests));
+        return new TreeMap<>(manifests);
     }
 
     /** Shard 0 has each version of the map first. A move may go on: the cut is a state that a crash of all shards could leave. */

@@ -4,12 +4,14 @@ import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.recovery.BrokerRecovery;
 import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.recovery.ConsistencyCheck;
+import io.epona.broker.transaction.xa.XaBranch;
 import io.epona.journal.JournalCorruptException;
 import io.epona.journal.JournalOpenException;
 import io.epona.journal.JournalRecordView;
 import io.epona.journal.JournalRecoveryHandler;
 import io.epona.journal.JournalSegment;
 import io.epona.journal.ReadOnlyJournalInspector;
+import io.epona.protocol.BranchXid;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -74,8 +76,9 @@ public record OfflineConsistencyCheck(boolean isConclusive, List<String> problem
      *
      * @param messageCount of all queues and durable subscriptions
      * @param problems the findings of the audit, which do not keep a broker from starting
+     * @param inDoubt the prepared XA branches that a transaction manager decides
      */
-    public record Recovery(long endPosition, long messageCount, List<String> problems) {}
+    public record Recovery(long endPosition, long messageCount, List<String> problems, List<BranchXid> inDoubt) {}
 
     /** Recovers a journal that is not in use, once. Blocks, and throws what a starting broker would. */
     public static Recovery recover(ReadOnlyJournalInspector inspection, boolean usesCheckpoint)
@@ -106,7 +109,11 @@ public record OfflineConsistencyCheck(boolean isConclusive, List<String> problem
         for (MessageQueue queue : state.destinations().durableQueues()) {
             messageCount += queue.messageCount();
         }
-        return new Recovery(endPosition, messageCount, problems);
+        List<BranchXid> inDoubt = state.branches().all().stream()
+                .filter(branch -> branch.shards() == 0)
+                .map(XaBranch::xid)
+                .toList();
+        return new Recovery(endPosition, messageCount, problems, inDoubt);
     }
 
     /** Recovers from the whole log, ignoring the checkpoint. */

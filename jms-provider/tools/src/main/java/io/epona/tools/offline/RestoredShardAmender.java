@@ -1,27 +1,32 @@
 package io.epona.tools.offline;
 
 import io.epona.broker.destination.policy.ShardMembership;
+import io.epona.broker.effects.BranchOutcome;
 import io.epona.broker.effects.MessageHeaderDecoder;
 import io.epona.broker.effects.ShardMapSetDecoder;
 import io.epona.broker.storage.effect.EffectType;
 import io.epona.broker.storage.effect.JournalEffectWriter;
+import io.epona.broker.storage.effect.XaBranchRecordEncoder;
 import io.epona.journal.JournalConfig;
 import io.epona.journal.JournalOpenException;
 import io.epona.journal.JournalRecordView;
+import io.epona.protocol.BranchXid;
 import io.epona.protocol.Durability;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Collection;
 
-/** Makes a stopped shard one of another deployment, by appending its map with a new id. */
-public final class DeploymentIdRewriter {
-    private DeploymentIdRewriter() {}
+/** Appends to the journal of a shard that is restored with all others: its map with a new deployment id, and rollbacks. */
+public final class RestoredShardAmender {
+    private RestoredShardAmender() {}
 
     /**
      * Blocks until the change is durable.
      *
      * @param directory the directory of the segments
+     * @param rollbacks prepared XA branches to roll back
      */
-    public static void run(Path directory, long id) throws IOException {
+    public static void run(Path directory, long id, Collection<BranchXid> rollbacks, long completedMs) throws IOException {
         ShardMembership shards = new ShardMembership();
         try (BlockingJournalWriter writer = BlockingJournalWriter.open(
                 JournalConfig.builder(directory).build(), view -> restoreMap(view, shards))) {
@@ -31,6 +36,8 @@ public final class DeploymentIdRewriter {
             JournalEffectWriter effects = new JournalEffectWriter(Durability.FSYNC);
             effects.open(writer.journal());
             effects.versions().activate(ShardMembership.EFFECTS_VERSION, effects);
+            rollbacks.forEach(
+                    xid -> new XaBranchRecordEncoder(effects).completed(xid, BranchOutcome.ROLLED_BACK, completedMs, 0));
             shards.set(shards.shard(), shards.map().withId(id), effects);
             writer.sync();
         } catch (JournalOpenException e) {
