@@ -5,7 +5,7 @@ public final class Protocol {
     /** The bytes {@code EPNA} at the start of the first frame's body. */
     public static final int MAGIC = 0x414E5045;
     /** The highest protocol version that this build speaks. */
-    public static final int VERSION = 22;
+    public static final int VERSION = 23;
 
     /** The lowest one: that of the first release. */
     public static final int MIN_VERSION = 7;
@@ -53,6 +53,9 @@ public final class Protocol {
 
     /** The first version in which the broker heeds the {@code ImportedMessageFlag}. */
     public static final int IMPORT_VERSION = 21;
+
+    /** The first version in which a shard other than 0 accepts messages for its temporary destinations. */
+    public static final int TEMPORARY_SHARD_VERSION = 23;
 
     /** The maximum number of connections that share a socket. */
     public static final int MAX_LINKS = 1_000;

@@ -179,6 +179,8 @@ public final class QueueBrowseHandler {
                 bytes += Math.max(length, message.length());
             }
         }
-        responses.frames().browseResponse(socket, request.request(), request.session(), iterator, last);
+        boolean isConfined = request.subscription() == null
+                && connection.authorizer().shards().isConfined(request.queue());
+        responses.frames().browseResponse(socket, request.request(), request.session(), iterator, last, isConfined);
     }
 }

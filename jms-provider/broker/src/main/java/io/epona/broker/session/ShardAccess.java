@@ -145,16 +145,25 @@ public final class ShardAccess {
         }
     }
 
-    /** The shards that the client would have to read from. Dead letters and check requests stay on the shard where they arise. */
+    /** The shards that the client would have to read from. */
     private int servingShards(String name, boolean isQueue, boolean isBacklog) {
         ShardMap map = shards.map();
         if (isRouting || map == null) {
             return ShardSets.of(shards.shard());
-        } else if (isQueue
-                && (policies.isForDeadLetters(name) || name.startsWith(TransactionStatusCheckProtocol.queueOf("")))) {
+        } else if (isQueue && isOnEveryShard(name)) {
             return map.shards();
         }
         return isBacklog ? map.initialShardsOf(name, isQueue) : map.shardsOf(name, isQueue);
+    }
+
+    /** Whether this is a shard, and a queue's messages arise only on the shards that have its slots. */
+    boolean isConfined(String queue) {
+        return shards.map() != null && !isOnEveryShard(queue);
+    }
+
+    /** Dead letters and check requests stay on the shard where they arise. */
+    private boolean isOnEveryShard(String queue) {
+        return policies.isForDeadLetters(queue) || queue.startsWith(TransactionStatusCheckProtocol.queueOf(""));
     }
 
     /** The code is one that released clients know. */

@@ -63,6 +63,11 @@ public final class ShardConnections {
                 connection -> connection.sessions().stream().anyMatch(session -> matches.test(session.transaction())));
     }
 
+    /** Describes the connections that own temporary destinations. */
+    public List<String> withTemporaries() {
+        return describe(connection -> !connection.temporaries().isEmpty());
+    }
+
     private List<String> describe(Predicate<BrokerConnection> isMeant) {
         return connections.from(0).stream()
                 .filter(isMeant)

@@ -69,7 +69,7 @@ public sealed class EponaConnection implements QueueConnection, TopicConnection,
                 .allowing(System.getProperty(OBJECT_CLASSES_PROPERTY));
         this.foreignSyntax = group.foreignSyntaxCheck(uri);
         this.link = new ShardedConnection(target, group.client(), exceptionDispatcher::add);
-        this.temporaries = new TemporaryDestinationFactory(link::temporaryNames);
+        this.temporaries = new TemporaryDestinationFactory(link);
         group.threads().enter();
     }
 

@@ -5,36 +5,35 @@ import io.epona.jms.destination.EponaTemporaryQueue;
 import io.epona.jms.destination.EponaTemporaryTopic;
 import io.epona.jms.destination.TemporaryOwner;
 import io.epona.jms.errors.JmsExceptionFactory;
-import io.epona.jms.link.TemporaryDestinationRegistry;
+import io.epona.jms.shard.ShardedConnection;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.wire.DestinationKind;
 import jakarta.jms.JMSException;
-import java.util.function.Supplier;
 
 /** Creates and deletes the temporary queues and topics of a connection. Any thread. */
 final class TemporaryDestinationFactory implements TemporaryOwner {
-    private final Supplier<TemporaryDestinationRegistry> temporaryDestinations;
+    private final ShardedConnection connection;
 
-    TemporaryDestinationFactory(Supplier<TemporaryDestinationRegistry> temporaryDestinations) {
-        this.temporaryDestinations = temporaryDestinations;
+    TemporaryDestinationFactory(ShardedConnection connection) {
+        this.connection = connection;
     }
 
     EponaTemporaryQueue createQueue() throws JMSException {
-        return new EponaTemporaryQueue(temporaryDestinations.get().create(DestinationKind.QUEUE), this);
+        return new EponaTemporaryQueue(connection.temporaryNames().create(DestinationKind.QUEUE), this);
     }
 
     EponaTemporaryTopic createTopic() throws JMSException {
-        return new EponaTemporaryTopic(temporaryDestinations.get().create(DestinationKind.TOPIC), this);
+        return new EponaTemporaryTopic(connection.temporaryNames().create(DestinationKind.TOPIC), this);
     }
 
     @Override
     public void delete(EponaDestination temporary) throws JMSException {
-        temporaryDestinations.get().delete(kind(temporary), temporary.name());
+        connection.temporaryNamesOf(temporary.name()).delete(kind(temporary), temporary.name());
     }
 
     @Override
     public boolean isAlive(EponaDestination temporary) {
-        return temporaryDestinations.get().contains(kind(temporary), temporary.name());
+        return connection.temporaryNamesOf(temporary.name()).contains(kind(temporary), temporary.name());
     }
 
     /**
@@ -45,7 +44,7 @@ final class TemporaryDestinationFactory implements TemporaryOwner {
         return new TemporaryOwner() {
             @Override
             public void delete(EponaDestination temporary) throws JMSException {
-                if (!temporaryDestinations.get().isOwn(temporary.name())) {
+                if (!connection.temporaryNamesOf(temporary.name()).isOwn(temporary.name())) {
                     throw JmsExceptionFactory.of(
                             ErrorCode.INVALID_DESTINATION,
                             "temporary destination belongs to another connection: name=" + temporary.name());

@@ -112,7 +112,7 @@ public final class ClientSession implements SessionXaBranches.Owner {
                 requests);
         transactions = new TransactionParticipant(link, this, sends, transaction, requests, receiving, isTransacted);
         sender = new SessionSender(uri, writer, link, this, transport, sends, branches, transactions);
-        browsing = new BrowseRequestSender(sessionNumber, uri, lock, requests);
+        browsing = new BrowseRequestSender(sessionNumber, uri, link, requests);
         administration = new AdminRequestSender(lock, requests, transport);
         loader = new ServerSessionLoader(writer, link, transport, requests, receiving, flow);
         openRequest = requests.addFrameless(() -> {});

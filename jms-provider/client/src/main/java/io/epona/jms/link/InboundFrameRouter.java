@@ -273,7 +273,8 @@ final class InboundFrameRouter {
                             frame.lastMessage(),
                             frame.priority(),
                             frame.afterMessage(),
-                            frame.complete() != 0);
+                            frame.complete() != 0,
+                            frame.confined() == 1);
             afterResponse.run();
         }
     }

@@ -40,7 +40,7 @@ public final class ResumableConnection implements XaSessionTransport {
     private final FrameWriter writer;
     private final FrameRoutingTable routingTable = new FrameRoutingTable();
     private final TemporaryDestinationRegistry temporaryNames =
-            new TemporaryDestinationRegistry(() -> openSession(false));
+            new TemporaryDestinationRegistry(() -> openSession(false), this::shard);
     private final ConnectionLifecycle lifecycle;
     private final ShardListener shards;
     private final Consumer<JMSException> onFailure;

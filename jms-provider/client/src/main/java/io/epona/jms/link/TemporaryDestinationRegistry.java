@@ -5,7 +5,7 @@ import io.epona.jms.session.ErrorCodeAndText;
 import io.epona.jms.session.FrameWriter;
 import io.epona.jms.session.RequestsAwaitingResponse;
 import io.epona.protocol.ErrorCode;
-import io.epona.protocol.Protocol;
+import io.epona.protocol.shard.TemporaryNames;
 import io.epona.protocol.wire.DestinationKind;
 import jakarta.jms.JMSException;
 import java.util.Set;
@@ -13,6 +13,7 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.IntSupplier;
 
 /**
  * Creates, deletes and tracks the temporary destinations of a connection. They outlive the application's sessions, so
@@ -23,8 +24,9 @@ public final class TemporaryDestinationRegistry {
     private static final int NO_REQUEST = 0;
 
     private final Opener opener;
-    /** The prefix of all names. It is not the connection id, which other clients must not learn. */
-    private final String prefix = Protocol.TEMPORARY_PREFIX + UUID.randomUUID() + ".";
+    private final IntSupplier shard;
+    /** Makes the names unique. It is not the connection id, which other clients must not learn. */
+    private final UUID owner = UUID.randomUUID();
 
     private final AtomicLong lastNumber = new AtomicLong();
     private final Set<Name> names = ConcurrentHashMap.newKeySet();
@@ -36,8 +38,13 @@ public final class TemporaryDestinationRegistry {
         ClientSession open() throws JMSException;
     }
 
-    TemporaryDestinationRegistry(Opener opener) {
+    TemporaryDestinationRegistry(Opener opener, IntSupplier shard) {
         this.opener = opener;
+        this.shard = shard;
+    }
+
+    private String prefix() {
+        return TemporaryNames.prefix(shard.getAsInt()) + owner + ".";
     }
 
     private record Name(DestinationKind kind, String text) {}
@@ -48,7 +55,7 @@ public final class TemporaryDestinationRegistry {
      * @throws jakarta.jms.ResourceAllocationException if the connection has too many
      */
     public String create(DestinationKind kind) throws JMSException {
-        Name name = new Name(kind, prefix + lastNumber.incrementAndGet());
+        Name name = new Name(kind, prefix() + lastNumber.incrementAndGet());
         names.add(name);
         boolean isCreated = false;
         try {
@@ -87,7 +94,7 @@ public final class TemporaryDestinationRegistry {
 
     /** Whether the name is one of this connection's, deleted or not. */
     public boolean isOwn(String text) {
-        return text.startsWith(prefix);
+        return text.startsWith(prefix());
     }
 
     /** Whether the destination was created and has not been deleted. */

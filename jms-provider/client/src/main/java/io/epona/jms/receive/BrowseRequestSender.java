@@ -1,7 +1,9 @@
 package io.epona.jms.receive;
 
 import io.epona.jms.errors.JmsExceptionFactory;
+import io.epona.jms.session.LinkCall;
 import io.epona.jms.session.RequestsAwaitingResponse;
+import io.epona.jms.session.SessionLink;
 import io.epona.jms.session.SessionLock;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.ErrorCode;
@@ -17,15 +19,17 @@ import java.util.Map;
 public final class BrowseRequestSender {
     private final int sessionNumber;
     private final EponaUri uri;
+    private final SessionLink link;
     private final SessionLock lock;
     private final RequestsAwaitingResponse requests;
     /** The snapshots that await a response, by request number. */
     private final Map<Integer, BrowserSnapshot> awaited = new HashMap<>();
 
-    public BrowseRequestSender(int sessionNumber, EponaUri uri, SessionLock lock, RequestsAwaitingResponse requests) {
+    public BrowseRequestSender(int sessionNumber, EponaUri uri, SessionLink link, RequestsAwaitingResponse requests) {
         this.sessionNumber = sessionNumber;
         this.uri = uri;
-        this.lock = lock;
+        this.link = link;
+        this.lock = link.lock();
         this.requests = requests;
     }
 
@@ -43,6 +47,12 @@ public final class BrowseRequestSender {
         BrowserSnapshot snapshot = new BrowserSnapshot(null, queue, selector);
         fetch(snapshot, batchCount());
         return snapshot;
+    }
+
+    /** Like {@link #snapshot}, but returns null if this is a shard that becomes unreachable or is silent. */
+    public BrowserSnapshot snapshotIfReachable(String queue, String selector) throws JMSException {
+        BrowserSnapshot snapshot = new BrowserSnapshot(null, queue, selector);
+        return fetch(snapshot, batchCount(), LinkCall.SHARD_EXCHANGE) ? snapshot : null;
     }
 
     /** Like {@link #snapshot}, for a durable subscription. */
@@ -83,6 +93,11 @@ public final class BrowseRequestSender {
     }
 
     private void fetch(BrowserSnapshot snapshot, int messages) throws JMSException {
+        fetch(snapshot, messages, LinkCall.EXCHANGE);
+    }
+
+    /** Returns false if the call was skipped. */
+    private boolean fetch(BrowserSnapshot snapshot, int messages, LinkCall call) throws JMSException {
         lock.lock();
         try {
             int bytes = Math.max(1, uri.option(UriOption.PREFETCH_BYTES));
@@ -96,8 +111,9 @@ public final class BrowseRequestSender {
                     },
                     () -> {});
             try {
-                requests.await(request, "browse destination=" + snapshot.name());
+                link.await(request::isComplete, link.requestWait(call, "browse destination=" + snapshot.name()));
                 request.throwIfRejected();
+                return request.isComplete();
             } finally {
                 awaited.remove(request.number());
             }
@@ -120,12 +136,13 @@ public final class BrowseRequestSender {
         }
     }
 
-    public void onBatchEnd(int request, long lastMessage, int priority, long afterMessage, boolean isComplete) {
+    public void onBatchEnd(
+            int request, long lastMessage, int priority, long afterMessage, boolean isComplete, boolean isConfined) {
         lock.lock();
         try {
             BrowserSnapshot snapshot = awaited.remove(request);
             if (snapshot != null) {
-                snapshot.onResponse(lastMessage, priority, afterMessage, isComplete);
+                snapshot.onResponse(lastMessage, priority, afterMessage, isComplete, isConfined);
             }
             requests.complete(request, null);
         } finally {

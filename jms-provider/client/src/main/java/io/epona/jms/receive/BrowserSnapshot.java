@@ -22,6 +22,7 @@ public final class BrowserSnapshot {
     private long afterMessage;
     private int priority = HIGHEST_PRIORITY;
     private boolean isComplete;
+    private boolean isConfined;
 
     /** @param clientId of the subscription, empty if it has none; null for a queue */
     BrowserSnapshot(String clientId, String name, String selector) {
@@ -66,13 +67,19 @@ public final class BrowserSnapshot {
     }
 
     /** Completes a batch and advances the cursor. */
-    void onResponse(long newLastMessage, int newPriority, long newAfterMessage, boolean isLast) {
+    void onResponse(long newLastMessage, int newPriority, long newAfterMessage, boolean isLast, boolean isOnlyOnSlots) {
         waiting.addAll(arriving.values());
         arriving.clear();
         lastMessage = newLastMessage;
         priority = newPriority;
         afterMessage = newAfterMessage;
         isComplete = isLast;
+        isConfined = isOnlyOnSlots;
+    }
+
+    /** Whether the shard has said that the queue's messages arise only where it has slots, unlike dead letters. */
+    public boolean isConfined() {
+        return isConfined;
     }
 
     /** Whether everything was fetched. */

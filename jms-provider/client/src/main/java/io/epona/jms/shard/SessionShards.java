@@ -75,7 +75,17 @@ public final class SessionShards {
 
     /** Like {@link #all}, for the shards that may have messages of a destination. */
     List<ClientSession> of(String destination) throws JMSException {
-        return destination.startsWith(Protocol.TEMPORARY_PREFIX) ? List.of(first) : all();
+        return destination.startsWith(Protocol.TEMPORARY_PREFIX) ? List.of(homeOf(destination, true)) : all();
+    }
+
+    /** Like {@link #on}, for a destination's home shard. */
+    ClientSession homeOf(String destination, boolean isQueue) throws JMSException {
+        lock.lock();
+        try {
+            return on(topology.homeOf(destination, isQueue));
+        } finally {
+            lock.unlock();
+        }
     }
 
     /** The part on a shard; null if it has not been opened. */

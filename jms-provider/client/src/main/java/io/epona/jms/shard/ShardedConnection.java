@@ -10,6 +10,7 @@ import io.epona.jms.session.ErrorCodeAndText;
 import io.epona.jms.xa.ResourceManagerIds;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.Protocol;
 import io.epona.protocol.UriOption;
 import io.epona.protocol.shard.BranchResolution;
 import io.epona.protocol.shard.ShardMap;
@@ -347,9 +348,25 @@ public final class ShardedConnection {
         return links.stream().anyMatch(link -> link.connection.isConnected());
     }
 
-    /** The temporary destinations, which are on shard 0. The handshake must be complete. */
+    /** The registry for a new temporary destination: that of shard 0, or of the next shard while that is unreachable. The handshake must be complete. */
     public TemporaryDestinationRegistry temporaryNames() {
-        return topology.links().get(0).temporaryNames();
+        SortedMap<Integer, ResumableConnection> current = topology.links();
+        return current.values().stream()
+                .filter(link -> link.isConnected() && (link.shard() == 0 || mayHaveTemporaries(link)))
+                .findFirst()
+                .orElse(current.get(0))
+                .temporaryNames();
+    }
+
+    private boolean mayHaveTemporaries(ResumableConnection link) {
+        return target.uri().option(UriOption.TEMPORARY_FAILOVER) == 1
+                && link.protocolVersion() >= Protocol.TEMPORARY_SHARD_VERSION;
+    }
+
+    /** The registry of the shard that has a temporary destination. */
+    public TemporaryDestinationRegistry temporaryNamesOf(String name) {
+        Topology current = topology;
+        return current.links().get(current.homeOf(name, true)).temporaryNames();
     }
 
     /** Whether both share a runtime and a broker or deployment. The result never changes. The handshakes must be complete. */

@@ -2,6 +2,7 @@ package io.epona.jms.shard;
 
 import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.link.ClientSession;
+import io.epona.jms.receive.BrowserSnapshot;
 import io.epona.jms.receive.ConsumerDestinationSpec;
 import io.epona.jms.receive.ConsumerLifecycle;
 import io.epona.jms.receive.SubscriptionOptions;
@@ -16,6 +17,7 @@ import io.epona.protocol.wire.DestinationKind;
 import jakarta.jms.JMSException;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -82,18 +84,17 @@ public final class ShardedConsumers {
         }
     }
 
-    /** Returns whether all shards have the subscription. If not, rejects what one of them would, before another creates or replaces it. */
+    /** Returns whether the topic's shards have the subscription. If not, rejects what any shard would, before another creates or replaces it. */
     private boolean checkDurable(ConsumerDestinationSpec spec, String clientId) throws JMSException {
         if (shards.of(spec.destination()).size() == 1) {
             return false;
         }
+        if (isOnItsShards(spec, clientId)) {
+            return true;
+        }
         SubscriptionRow known =
                 find(shards.first(), clientId, spec.subscription()).orElse(null);
-        if (known != null
-                && known.topic().equals(spec.destination())
-                && known.selector().equals(spec.selector())
-                && known.isShared() == spec.options().isShared()
-                && known.isNoLocal() == spec.options().isNoLocal()) {
+        if (known != null && matches(known, spec)) {
             return true;
         }
         if (known == null) {
@@ -103,10 +104,35 @@ public final class ShardedConsumers {
         } else if (known.isShared() == spec.options().isShared()) {
             checkIdle(clientId, spec.subscription());
         }
-        ConsumerLifecycle home = homeOf(spec.destination(), false).consumers();
+        ConsumerLifecycle home = shards.homeOf(spec.destination(), false).consumers();
         home.close(home.open(new ConsumerDestinationSpec(
                 spec.kind(), spec.destination(), "", spec.selector(), SubscriptionOptions.PLAIN)));
         return false;
+    }
+
+    /** Asks the shards of a topic that is not on shard 0, if all are reachable. A move copies subscriptions to a shard that lacks them. */
+    private boolean isOnItsShards(ConsumerDestinationSpec spec, String clientId) throws JMSException {
+        List<Integer> holders = ShardSets.list(shardsWithSlots(spec));
+        if (holders.contains(0) || !holders.stream().allMatch(shards::isConnected)) {
+            return false;
+        }
+        for (int shard : holders) {
+            ClientSession session = shards.on(shard);
+            if (session == null
+                    || find(session, clientId, spec.subscription())
+                            .filter(row -> matches(row, spec))
+                            .isEmpty()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static boolean matches(SubscriptionRow known, ConsumerDestinationSpec spec) {
+        return known.topic().equals(spec.destination())
+                && known.selector().equals(spec.selector())
+                && known.isShared() == spec.options().isShared()
+                && known.isNoLocal() == spec.options().isNoLocal();
     }
 
     private static Optional<SubscriptionRow> find(ClientSession session, String clientId, String subscription)
@@ -129,17 +155,6 @@ public final class ShardedConsumers {
                         "subscription has a consumer or messages in flight: subscription=" + subscription + " shard="
                                 + session.shard());
             }
-        }
-    }
-
-    private ClientSession homeOf(String destination, boolean isQueue) throws JMSException {
-        lock.lock();
-        try {
-            return shards.map() == null
-                    ? shards.first()
-                    : shards.on(shards.map().ruleFor(destination, isQueue).home());
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -169,9 +184,11 @@ public final class ShardedConsumers {
     }
 
     private int shardsWithSlots(ConsumerDestinationSpec spec) {
-        return shards.map() == null
-                ? ShardSets.of(0)
-                : shards.map().shardsOf(spec.destination(), spec.kind() == DestinationKind.QUEUE);
+        return shardsWithSlots(spec.destination(), spec.kind() == DestinationKind.QUEUE);
+    }
+
+    private int shardsWithSlots(String destination, boolean isQueue) {
+        return shards.map() == null ? ShardSets.of(0) : shards.map().shardsOf(destination, isQueue);
     }
 
     /** Lock held. */
@@ -263,15 +280,35 @@ public final class ShardedConsumers {
 
     /** Asks the queue's home shard to validate a browser's queue and selector. */
     public void checkBrowser(String queue, String selector) throws JMSException {
-        homeOf(queue, true).browsing().check(queue, selector);
+        shards.homeOf(queue, true).browsing().check(queue, selector);
     }
 
-    /** Takes a snapshot of a queue on each shard. It needs all of them, since one without slots may have dead letters. */
+    /**
+     * Takes a snapshot of a queue on each shard. It needs those with slots, and all for a dead-letter queue. The others are asked if they are
+     * reachable, since a forced move may have left messages there.
+     */
     public ShardedBrowser browse(String queue, String selector) throws JMSException {
         ShardedBrowser browser = new ShardedBrowser();
+        ClientSession home = shards.homeOf(queue, true);
+        BrowserSnapshot atHome = home.browsing().snapshot(queue, selector);
+        int slots = shardsWithSlots(queue, true);
         for (ClientSession session : shards.of(queue)) {
-            browser.add(session, session.browsing().snapshot(queue, selector));
+            if (session == home) {
+                browser.add(home, atHome);
+            } else if (!atHome.isConfined() || ShardSets.contains(slots, session.shard())) {
+                browser.add(session, session.browsing().snapshot(queue, selector));
+            } else {
+                snapshotIfReachable(session, queue, selector).ifPresent(snapshot -> browser.add(session, snapshot));
+            }
         }
         return browser;
+    }
+
+    private Optional<BrowserSnapshot> snapshotIfReachable(ClientSession session, String queue, String selector)
+            throws JMSException {
+        session.awaitOpenUnlessSilent(() -> !shards.isConnected(session.shard()));
+        return shards.isConnected(session.shard())
+                ? Optional.ofNullable(session.browsing().snapshotIfReachable(queue, selector))
+                : Optional.empty();
     }
 }

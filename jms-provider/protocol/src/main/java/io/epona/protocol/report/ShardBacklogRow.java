@@ -5,6 +5,6 @@ import io.epona.protocol.row.Row;
 /**
  * Something that keeps a move from ending on a shard.
  *
- * @param kind {@code transaction}, {@code backlog} or {@code schedule}
+ * @param kind {@code transaction}, {@code backlog}, {@code schedule} or {@code temporary}
  */
 public record ShardBacklogRow(String kind, String subject) implements Row {}

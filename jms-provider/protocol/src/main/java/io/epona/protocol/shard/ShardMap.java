@@ -159,7 +159,7 @@ public final class ShardMap {
         return rules.stream().mapToInt(ShardRule::shards).reduce(ShardSets.of(0), (set, other) -> set | other);
     }
 
-    /** The rule that places a destination; one with shard 0 alone if none matches. For a wildcard topic, see {@link #shardsOf}. */
+    /** The rule that places a destination; if none matches, one with shard 0, or a temporary one's own, alone. For a wildcard topic, see {@link #shardsOf}. */
     public ShardRule ruleFor(String name, boolean isQueue) {
         Map<String, ShardRule> cache = isQueue ? queueRules : topicRules;
         ShardRule found = cache.get(name);
@@ -167,7 +167,7 @@ public final class ShardMap {
             found = rules.stream()
                     .filter(rule -> rule.concerns(name, isQueue))
                     .findFirst()
-                    .orElse(ShardRule.UNMATCHED);
+                    .orElseGet(() -> ShardRule.unmatchedOn(TemporaryNames.shardOf(name, shards())));
             if (cache.size() >= CACHE_LIMIT) {
                 cache.clear();
             }

@@ -26,8 +26,11 @@ public final class ShardRule {
     private static final int FIELD_COUNT = 5;
     private static final long PRODUCER_FACTOR = 0x9E3779B97F4A7C15L;
 
-    /** Places the destinations that no rule matches. */
-    static final ShardRule UNMATCHED = onFirstShard(QUEUE + Wildcards.ANY_WORDS);
+    /** By shard; see {@link #unmatchedOn}. */
+    private static final List<ShardRule> UNMATCHED = IntStream.range(0, RADIX)
+            .mapToObj(shard -> Integer.toString(shard, RADIX).repeat(SLOTS))
+            .map(slots -> new ShardRule(QUEUE + Wildcards.ANY_WORDS, false, MovePhase.NONE, slots, slots))
+            .toList();
 
     private final String destinations;
     private final String[] words;
@@ -72,6 +75,11 @@ public final class ShardRule {
         this.shards = finalShards | sources;
     }
 
+    /** Places a destination that no rule matches. */
+    static ShardRule unmatchedOn(int shard) {
+        return UNMATCHED.get(shard);
+    }
+
     private static int shardOf(String slots, int slot) {
         return Character.digit(slots.charAt(slot), RADIX);
     }
@@ -97,7 +105,7 @@ public final class ShardRule {
         if (problem != null) {
             throw new IllegalArgumentException("pattern " + problem);
         } else if (pattern.startsWith(Protocol.TEMPORARY_PREFIX)) {
-            throw new IllegalArgumentException("temporary destinations are always on shard 0: pattern=" + pattern);
+            throw new IllegalArgumentException("temporary destinations cannot be moved: pattern=" + pattern);
         }
         return destinations;
     }

@@ -14,6 +14,9 @@ import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Queue;
 import jakarta.jms.Session;
+import jakarta.jms.Topic;
+import java.util.Collections;
+import java.util.Enumeration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -47,6 +50,7 @@ final class ShardOutage {
         }
         int healthy = workload.random.nextInt(2);
         operator.place("queue://bystander", healthy);
+        operator.place("topic://bystanders", healthy);
         EponaConnectionFactory factory = scenario.accounts()
                 .factory(
                         scenario.uri(healthy, "&prefetchMessages=" + Scenario.oneOf(workload.random, List.of(0, 1, 9))),
@@ -68,6 +72,7 @@ final class ShardOutage {
             Connection connection = workload.random.nextBoolean() ? old : factory.createConnection();
             work(connection, "round" + round);
             if (connection != old) {
+                useTemporaryQueue(connection);
                 connection.close();
             }
         }
@@ -91,14 +96,33 @@ final class ShardOutage {
         connection.start();
         Session session = connection.createSession(Session.SESSION_TRANSACTED);
         passThrough(session, session.createQueue("bystander"), text);
+        Topic topic = session.createTopic("bystanders");
+        MessageConsumer subscriber = session.createSharedDurableConsumer(topic, "bystander");
+        session.createProducer(topic).send(session.createTextMessage(text));
+        session.commit();
+        receiveOnly(session, subscriber, text);
         session.close();
         connection.stop();
+    }
+
+    /** An old connection would ask a frozen shard 0, until it has missed its heartbeats. */
+    private static void useTemporaryQueue(Connection connection) throws JMSException {
+        connection.start();
+        Session session = connection.createSession(Session.SESSION_TRANSACTED);
+        passThrough(session, session.createTemporaryQueue(), "reply");
     }
 
     private static void passThrough(Session session, Queue queue, String text) throws JMSException {
         session.createProducer(queue).send(session.createTextMessage(text));
         session.commit();
-        MessageConsumer consumer = session.createConsumer(queue);
+        assertEquals(
+                1,
+                Collections.list((Enumeration<?>) session.createBrowser(queue).getEnumeration())
+                        .size());
+        receiveOnly(session, session.createConsumer(queue), text);
+    }
+
+    private static void receiveOnly(Session session, MessageConsumer consumer, String text) throws JMSException {
         assertEquals(text, consumer.receive().getBody(String.class));
         session.rollback();
         assertEquals(text, consumer.receive().getBody(String.class));

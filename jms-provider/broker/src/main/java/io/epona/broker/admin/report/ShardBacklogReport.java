@@ -72,6 +72,9 @@ public final class ShardBacklogReport implements Report<ShardBacklogRow> {
         if (last == ALL) {
             state.branches().outcomes().pinned().forEach(outcome -> add(page, "transaction", "xid=" + outcome.xid()));
             state.schedules().all().forEach(schedule -> add(page, "schedule", "name=" + schedule.name()));
+            if (map != null && state.destinations().shards().shard() != 0) {
+                connections.withTemporaries().forEach(connection -> add(page, "temporary", connection));
+            }
         }
     }
 

@@ -297,7 +297,7 @@ public final class BrokerFrameEncoder {
 
     /** Ends a browse response with the cursor for the next request. */
     public void browseResponse(
-            ClientSocket socket, long request, int session, QueueIterator iterator, long lastMessage) {
+            ClientSocket socket, long request, int session, QueueIterator iterator, long lastMessage, boolean isConfined) {
         MutableDirectBuffer buffer = socket.begin(HEADER + BrowseResponseEncoder.BLOCK_LENGTH);
         browseResponse
                 .wrapAndApplyHeader(buffer, socket.offset(), header)
@@ -306,7 +306,8 @@ public final class BrokerFrameEncoder {
                 .complete((short) (iterator.isAtEnd() ? 1 : 0))
                 .priority((short) Math.max(0, iterator.priority()))
                 .lastMessage(lastMessage)
-                .afterMessage(iterator.number());
+                .afterMessage(iterator.number())
+                .confined((short) (isConfined ? 1 : 0));
         socket.end(HEADER + browseResponse.encodedLength());
     }
 

@@ -128,13 +128,17 @@ class ShardOutageTest extends ShardedJmsTest {
 
     @Test
     void shouldNotBrowseAPartOfAQueue() throws Exception {
+        place("queue://partitioned", 0, 1);
+        admin.setQueueProperties("remote", true, Map.of("deadLetterQueue", "dead"));
         Session session = connect(uri(0) + SHORT_OUTAGE).createSession();
         stop(1);
 
-        assertFails(
-                ErrorCode.OUTCOME_UNKNOWN,
-                "shard=1",
-                () -> session.createBrowser(LOCAL).getEnumeration());
+        for (String queue : List.of("partitioned", "dead")) {
+            assertFails(
+                    ErrorCode.OUTCOME_UNKNOWN,
+                    "shard=1",
+                    () -> session.createBrowser(new EponaQueue(queue)).getEnumeration());
+        }
     }
 
     @Test
