@@ -15,6 +15,7 @@ import io.epona.shaded.org.agrona.collections.IntArrayList;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongPredicate;
 import org.agrona.concurrent.EpochClock;
 
 /** Copies queued messages to the end of the log, and points their queue entries at the copies. Event loop only. */
@@ -124,6 +125,11 @@ public final class MessageRelocator {
         }
     }
 
+    /** At most what the message that {@link #find} has just found takes with its queues, together with the pending run. */
+    public long lengthToCopy(StoredMessage message) {
+        return message.length() + (long) (Integer.BYTES + QUEUE_LENGTH) * targets.size() + runLength();
+    }
+
     /** The size of the messages that wait for {@link #endRun}. */
     public int runLength() {
         return messageBatchRecordBuilder.length();
@@ -132,13 +138,19 @@ public final class MessageRelocator {
     /**
      * Relocates the queued messages of a batch. Runs of them stay batches: with a record each, the copies of a segment might
      * not fit into the reserve of a full disk.
+     *
+     * @param hasRoomFor whether the disk has space for a copy of this size
+     * @return false if messages are left for lack of space
      */
-    public void relocateBatch(JournalMessageRecord batch, long position) {
+    public boolean relocateBatch(JournalMessageRecord batch, long position, LongPredicate hasRoomFor) {
         endRun();
         do {
             StoredMessage message = batch.stored();
             boolean isQueued = find(batch.number(), message, position);
-            if (isQueued && !targets.isEmpty() && isCopiedAsSent(message, RECORD_LENGTH)) {
+            if (isQueued && !hasRoomFor.test(lengthToCopy(message))) {
+                endRun();
+                return false;
+            } else if (isQueued && !targets.isEmpty() && isCopiedAsSent(message, RECORD_LENGTH)) {
                 addToRun(batch.number(), message);
             } else if (isQueued) {
                 long number = batch.number();
@@ -148,6 +160,7 @@ public final class MessageRelocator {
             }
         } while (batch.next());
         endRun();
+        return true;
     }
 
     private void addToRun(long number, StoredMessage message) {

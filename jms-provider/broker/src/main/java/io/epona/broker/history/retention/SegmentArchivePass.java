@@ -106,7 +106,11 @@ final class SegmentArchivePass {
 
     /** A run that has no room is dropped, which takes a record too. */
     private boolean mayAppend(long appendLimit) {
-        return journal.appendPosition() < appendLimit && reserve.hasRoomToCopy(0);
+        return journal.appendPosition() < appendLimit && (reserve.hasRoomToCopy(0) || !hasRunToWrite());
+    }
+
+    private boolean hasRunToWrite() {
+        return !pending.isEmpty() || archive.runsBefore(segmentEnd).iterator().hasNext();
     }
 
     /** @return whether the scan is at its end */

@@ -20,6 +20,9 @@ import org.agrona.concurrent.EpochClock;
 
 /** Copies the external bodies in the oldest segment that are still needed, and deletes the others. Event loop only. */
 final class ExternalBodyCompactor {
+    /** At most what the deletion of a body journals for each message that has it. */
+    private static final long DELETION_LENGTH = 192;
+
     private final Journal journal;
     private final JournalEffectWriter effects;
     private final ExternalBodyStore bodies;
@@ -71,7 +74,7 @@ final class ExternalBodyCompactor {
         while (!pending.isEmpty() && journal.appendPosition() < appendLimit) {
             StoredBody body = pending.peek();
             boolean isNeeded = isNeeded(body);
-            if (!hasRoomFor.test(isNeeded ? body.length(0) : 0)) {
+            if (!hasRoomFor.test(isNeeded ? body.length(0) : DELETION_LENGTH * body.references().size())) {
                 return false;
             } else if (!isNeeded) {
                 delete(pending.remove());

@@ -63,6 +63,9 @@ public final class JournalCompactor {
     /** How many bytes of the segment one step scans. */
     private static final int SCAN_LENGTH = 1024 * 1024;
 
+    /** How many bytes of state other than messages one step rewrites. */
+    private static final int REWRITE_LENGTH = 256 * 1024;
+
     /** Compaction pauses while more than this many bytes are not yet durable. */
     private static final int BACKLOG_LIMIT = 4 * MAX_STEP_LENGTH;
 
@@ -198,9 +201,9 @@ public final class JournalCompactor {
             long writtenBefore = effects.writtenLength();
             boolean isDone = copyLiveMessages(before + limit)
                     && bodyCompactor.step(before + limit, this::hasRoomFor)
-                    && (logStart.isDropped(segmentEnd) || hasRoomFor(0))
+                    && (logStart.isDropped(segmentEnd) || hasRoomFor(history.archive().maxTruncationLength()))
                     && retention.archiveOldest(before + limit, copiedLength + journal.appendPosition() - before)
-                    && (logStart.isDropped(segmentEnd) || rewriteState(limit));
+                    && (logStart.isDropped(segmentEnd) || rewriteState());
             copiedLength += journal.appendPosition() - before;
             copiedRecordsLength += effects.writtenLength() - writtenBefore;
             if (event != null) {
@@ -366,11 +369,8 @@ public final class JournalCompactor {
     /** @return false if the disk has no space for the copy */
     private boolean relocate(JournalMessageRecord stored) {
         if (stored.isBatch()) {
-            boolean hasRoom = hasRoomFor(cursor.position() - cursor.start() + relocator.runLength());
-            if (hasRoom) {
-                relocator.relocateBatch(stored, cursor.start());
-            }
-            return hasRoom;
+            return hasRoomFor(cursor.position() - cursor.start() + relocator.runLength())
+                    && relocator.relocateBatch(stored, cursor.start(), this::hasRoomFor);
         }
         StoredMessage message = stored.stored();
         long number = stored.number();
@@ -391,7 +391,7 @@ public final class JournalCompactor {
         }
         if (!relocator.find(number, message, cursor.start())) {
             return true;
-        } else if (!hasRoomFor(stored.length() + relocator.runLength())) {
+        } else if (!hasRoomFor(relocator.lengthToCopy(message))) {
             return false;
         } else if (stored.transaction() != 0 && !stored.isSpilled()) {
             relocator.relocateCommitted(number, message, stored.destination());
@@ -402,9 +402,9 @@ public final class JournalCompactor {
     }
 
     /** @return whether all state recorded only in this segment has been rewritten */
-    private boolean rewriteState(int length) {
+    private boolean rewriteState() {
         long start = journal.appendPosition();
-        RewriteBudget budget = new RewriteBudget(effects, length);
+        RewriteBudget budget = new RewriteBudget(effects, REWRITE_LENGTH);
         for (int i = 0; i < recorded.size() && !budget.hasRefused(); i++) {
             recorded.get(i).rewriteBefore(segmentEnd, effects, budget);
         }

@@ -126,6 +126,11 @@ public final class HistoryArchive implements JournaledState {
         new HistoryArchiveRecordEncoder(effects).truncated(destinations, starts);
     }
 
+    /** What it takes to journal a new start for every destination. */
+    public long maxTruncationLength() {
+        return (long) (Integer.BYTES + Long.BYTES) * byNumber.size();
+    }
+
     /** Drops the history of one destination up to a message number, and journals that. */
     public void truncate(RetainedDestination destination, long start) {
         truncate(new IntArrayList(new int[] {destination.number()}, 1, 0), new LongArrayList(new long[] {start}, 1, 0));

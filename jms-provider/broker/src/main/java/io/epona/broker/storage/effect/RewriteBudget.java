@@ -4,6 +4,8 @@ import io.epona.broker.storage.reserve.DiskReserve;
 import io.epona.buffer.NioBuffer;
 import io.epona.journal.segment.JournalRecordFormat;
 import io.epona.protocol.Durability;
+import io.epona.shaded.org.agrona.collections.LongArrayList;
+import java.util.Arrays;
 import java.util.function.Consumer;
 import org.agrona.MutableDirectBuffer;
 
@@ -38,11 +40,11 @@ public final class RewriteBudget {
     public boolean admits(Consumer<JournalEffectWriter> item) {
         hasRefused |= leftLength <= 0;
         if (!hasRefused) {
-            measured.totalLength = 0;
-            measured.longestLength = 0;
+            measured.lengths.clear();
             item.accept(measuringWriter);
-            leftLength -= measured.totalLength;
-            isOutOfRoom = !reserve.hasRoomToCopyRecords(measured.totalLength, measured.longestLength);
+            long[] lengths = measured.lengths.toLongArray();
+            leftLength -= Arrays.stream(lengths).sum();
+            isOutOfRoom = !reserve.hasRoomToCopy(lengths);
             hasRefused = isOutOfRoom;
         }
         return !hasRefused;
@@ -63,14 +65,11 @@ public final class RewriteBudget {
         private static final int INITIAL_LENGTH = 256;
 
         private final NioBuffer buffer = NioBuffer.growable(INITIAL_LENGTH);
-        private long totalLength;
-        private long longestLength;
+        private final LongArrayList lengths = new LongArrayList();
 
         @Override
         public MutableDirectBuffer claim(int type, int version, int length) {
-            long recordLength = JournalRecordFormat.recordLength(length);
-            totalLength += recordLength;
-            longestLength = Math.max(longestLength, recordLength);
+            lengths.addLong(JournalRecordFormat.recordLength(length));
             buffer.checkLimit(length);
             return buffer;
         }

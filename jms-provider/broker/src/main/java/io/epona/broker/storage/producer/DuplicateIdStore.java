@@ -8,6 +8,7 @@ import io.epona.broker.storage.memory.HeapBudget;
 import io.epona.logging.AsyncLogger;
 import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -186,7 +187,9 @@ public final class DuplicateIdStore implements JournaledState {
 
     @Override
     public void rewriteBefore(long position, JournalEffectWriter effects, RewriteBudget budget) {
-        windows.values().forEach(window -> window.rewriteBefore(position, effects, budget));
+        for (Iterator<DuplicateWindow> each = windows.values().iterator(); each.hasNext() && !budget.hasRefused(); ) {
+            each.next().rewriteBefore(position, effects, budget);
+        }
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.epona.journal.JournalSegment;
 import io.epona.journal.segment.DiskFullSegmentReserve;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.ErrorCode;
+import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -140,17 +141,25 @@ public final class DiskReserve {
         return fits(length + sparesLength()) && length + unwritten <= journal.usableSpace();
     }
 
-    /** Whether compaction can write several records in a row. Each segment that they fill may end in a gap. */
-    public boolean hasRoomToCopyRecords(long totalLength, long longestLength) {
-        long gapsLength = (totalLength - longestLength) / journal.segmentLength() * longestLength;
-        return hasRoomToCopy(longestLength) && (!journal.isFull() || fits(totalLength + gapsLength));
+    /** Whether compaction can write records of these sizes in a row. */
+    public boolean hasRoomToCopy(long[] lengths) {
+        return hasRoomToCopy(Arrays.stream(lengths).max().orElse(0)) && (!journal.isFull() || fits(lengths));
     }
 
-    private boolean fits(long length) {
+    /** A record that does not fit into the rest of a segment wastes that rest. */
+    private boolean fits(long... lengths) {
         JournalSegment newest = journal.segment(journal.appendPosition());
         long rest = newest.basePosition() + newest.length() - journal.appendPosition();
-        long wasted = length + COPY_MARGIN <= rest ? 0 : rest;
-        return wasted + length + COPY_MARGIN <= journal.freeLength();
+        long needed = COPY_MARGIN;
+        for (long length : lengths) {
+            if (length + COPY_MARGIN > rest) {
+                needed += rest;
+                rest = Math.max(length, journal.segmentLength());
+            }
+            needed += length;
+            rest -= length;
+        }
+        return needed <= journal.freeLength();
     }
 
     /** Whether compaction can start on a segment with so much to copy. A copy that stops halfway would only take space. */
