@@ -45,6 +45,7 @@ public final class BrokerBuilder {
     private Limits limits = Limits.defaults();
     private Budgets budgets;
     private long queueCache;
+    private boolean isShardRequired;
     private int resumeGraceMs = CoreSettings.DEFAULT_GRACE_MS;
     private int busyPollUs;
     private Path users;
@@ -190,7 +191,7 @@ public final class BrokerBuilder {
         ListenerConfig.Gateways gateways = new ListenerConfig.Gateways(
                 new TreeMap<>(gatewayPorts), Map.copyOf(idleTimeoutsMs), gatewayKeepAliveMs, stompOrigins);
         return new BrokerConfig(
-                new BrokerConfig.Storage(directory, isInMemory, durability, scrubRate, journalSettings),
+                new BrokerConfig.Storage(directory, isInMemory, isShardRequired, durability, scrubRate, journalSettings),
                 new ListenerConfig(host, port, usesTcp, tls, tlsPort, vmName, gateways),
                 new BrokerConfig.Access(users, rights, isAnonymousAllowed, directoryLogins),
                 destinations,
@@ -244,6 +245,15 @@ public final class BrokerBuilder {
             throw new IllegalArgumentException("queue cache must not be negative: bytes=" + bytes);
         }
         queueCache = bytes;
+        return this;
+    }
+
+    /**
+     * Sets whether the broker rejects sends until it is a shard. A shard that has lost its data directory then cannot be taken for a broker
+     * without shards. The default is false.
+     */
+    public BrokerBuilder shardRequired(boolean isRequired) {
+        isShardRequired = isRequired;
         return this;
     }
 

@@ -42,6 +42,7 @@ record BrokerConfig(
     record Storage(
             Path directory,
             boolean isInMemory,
+            boolean isShardRequired,
             Durability durability,
             long scrubRate,
             UnaryOperator<JournalConfig.Builder> journalSettings) {}
@@ -135,6 +136,9 @@ record BrokerConfig(
     }
 
     private void checkDurations() throws BrokerStartException {
+        if (storage.isShardRequired() && storage.isInMemory()) {
+            throw new IllegalArgumentException("a shard needs a data directory: shardRequired=true");
+        }
         if (resumeGraceMs < 0) {
             throw BrokerStartException.invalidSetting(
                     "resume grace must not be negative: resumeGraceMs=" + resumeGraceMs);

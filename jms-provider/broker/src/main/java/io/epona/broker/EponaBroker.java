@@ -204,7 +204,7 @@ public final class EponaBroker implements AutoCloseable {
                         ? QueueMemorySettings.UNPAGED
                         : QueueMemorySettings.of(
                                 config.queueCache(), shares.core().heap(), pageFile),
-                Protocol.MAX_FRAME_LENGTH);
+                Protocol.MAX_FRAME_LENGTH).withShardRequired(config.storage().isShardRequired());
     }
 
     /** A single broker would deliver messages that the cluster delivers too, and make this replica diverge. */

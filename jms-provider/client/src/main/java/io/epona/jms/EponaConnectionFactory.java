@@ -8,6 +8,7 @@ import io.epona.jms.facade.MessagingDomain;
 import io.epona.jms.facade.UncheckedJmsCalls;
 import io.epona.jms.link.BrokerUriAndCredentials;
 import io.epona.jms.link.Credentials;
+import io.epona.jms.link.DeploymentMemory;
 import io.epona.jms.message.DeserializationFilter;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.ErrorCode;
@@ -60,6 +61,9 @@ public final class EponaConnectionFactory extends ConnectionFactoryBean
 
     private transient volatile SSLContext sslContext;
 
+    /** For the current URI; null until it is needed. Guarded by the monitor. */
+    private transient DeploymentMemory memory;
+
     /** Null for the process-wide runtime. */
     private final transient EponaRuntime runtime;
 
@@ -97,6 +101,7 @@ public final class EponaConnectionFactory extends ConnectionFactoryBean
         password = original.password;
         credentials = original.credentials;
         sslContext = original.sslContext;
+        memory = original.memory();
     }
 
     /**
@@ -113,8 +118,9 @@ public final class EponaConnectionFactory extends ConnectionFactoryBean
     }
 
     @Override
-    public void setUrl(String url) {
+    public synchronized void setUrl(String url) {
         parse(url);
+        memory = url.equals(uri) ? memory : null;
         uri = url;
     }
 
@@ -184,10 +190,18 @@ public final class EponaConnectionFactory extends ConnectionFactoryBean
         return runtime == null ? ConnectionGroup.SHARED : runtime.connections();
     }
 
-    private BrokerUriAndCredentials target(Credentials ofUser) throws JMSException {
+    private synchronized DeploymentMemory memory() {
+        if (memory == null) {
+            memory = new DeploymentMemory();
+        }
+        return memory;
+    }
+
+    private synchronized BrokerUriAndCredentials target(Credentials ofUser) throws JMSException {
         EponaUri parsed = parse(uri);
         try {
-            return new BrokerUriAndCredentials(parsed.withClientId(clientId).withSslContext(sslContext), ofUser);
+            return new BrokerUriAndCredentials(
+                    parsed.withClientId(clientId).withSslContext(sslContext), ofUser, memory());
         } catch (IllegalArgumentException e) {
             throw JmsExceptionFactory.of(ErrorCode.INVALID_URI, e.getMessage());
         }

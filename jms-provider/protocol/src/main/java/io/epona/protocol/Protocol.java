@@ -57,6 +57,9 @@ public final class Protocol {
     /** The first version in which a shard other than 0 accepts messages for its temporary destinations. */
     public static final int TEMPORARY_SHARD_VERSION = 23;
 
+    /** The first version in which a shard may get another address, and a new broker may take the place of shard 0. */
+    public static final int READDRESS_VERSION = 23;
+
     /** The maximum number of connections that share a socket. */
     public static final int MAX_LINKS = 1_000;
     /** Length of the length field in front of each frame. */

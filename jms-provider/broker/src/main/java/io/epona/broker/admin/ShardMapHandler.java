@@ -45,15 +45,16 @@ public final class ShardMapHandler {
     public void set(AdminRequest request, int shard, String text) throws RequestRejectedException {
         request.require(Permission.ADMINISTER, PermissionScope.BROKER);
         ShardMap map = request.get(() -> validate(shard, text));
-        if (!map.equals(shards.map())) {
-            if (shards.map() != null && shards.map().moving() != null && map.moving() == null) {
-                recordHistoryGaps(shards.map().moving(), shard);
+        ShardMap previous = shards.map();
+        if (!map.equals(previous)) {
+            if (previous != null && previous.moving() != null && map.moving() == null) {
+                recordHistoryGaps(previous.moving(), shard);
             }
             destinations.setShardMap(shard, map);
             request.authorizer().audit("changed shard map", "shard", shard, "version", map.version());
             request.whenDurable(() -> {
                 shards.onDurable(map);
-                connections.announce();
+                connections.announce(previous);
             });
         }
         request.doneWhenDurable();
@@ -102,9 +103,9 @@ public final class ShardMapHandler {
         if (!whyUnfit().isEmpty()) {
             throw new RequestRejectedException(ErrorCode.ILLEGAL_STATE, whyUnfit());
         } else if (current == null
-                && (shard == 0
-                        ? map.version() > 1
-                        : !map.addresses().containsKey(shard) || ShardSets.contains(map.shardsWithSlots(), shard))) {
+                && shard != 0
+                && (!map.addresses().containsKey(shard) || ShardSets.contains(map.shardsWithSlots(), shard))) {
+            // Only the first add and a replacement give a map to shard 0 without checking that it has one.
             throw wrongShard(
                     "broker has lost the data of this shard, restore all shards or replace this one: shard=" + shard);
         } else if (current != null && (current.id() != map.id() || shards.shard() != shard)) {

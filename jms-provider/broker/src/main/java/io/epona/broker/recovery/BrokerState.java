@@ -81,6 +81,7 @@ public record BrokerState(
                 policies,
                 sendDestinations,
                 isAutoCreated);
+        destinations.shards().setRequired(settings.isShardRequired());
         destinations.duplicateIds().setLimit(settings.duplicateIdLimit());
         DuplicateSendDetector duplicateDetector =
                 new DuplicateSendDetector(settings.xa().producerRetentionMs(), settings.rejectionLimit());

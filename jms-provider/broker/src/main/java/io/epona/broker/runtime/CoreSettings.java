@@ -25,6 +25,7 @@ import io.epona.protocol.Protocol;
  * @param queueMemory how the entries of queues are stored and paged
  * @param wholeFrameLimit a message that is sent in a longer frame gets an external body; only tests lower it
  * @param duplicateIdLimit how many duplicate ids all destinations remember together
+ * @param isShardRequired whether sends are rejected while the broker is not a shard
  */
 public record CoreSettings(
         Limits limits,
@@ -39,7 +40,8 @@ public record CoreSettings(
         int rejectionLimit,
         QueueMemorySettings queueMemory,
         int wholeFrameLimit,
-        int duplicateIdLimit) {
+        int duplicateIdLimit,
+        boolean isShardRequired) {
 
     /** The maximum heartbeat interval, whatever a client requests. */
     public static final int MAX_HEARTBEAT_MS = 600_000;
@@ -85,7 +87,8 @@ public record CoreSettings(
                 rejectionLimit,
                 queueMemory,
                 wholeFrameLimit,
-                (int) Math.min(Integer.MAX_VALUE, heapBudget / 4 / ObjectSizeEstimates.DUPLICATE_ID));
+                (int) Math.min(Integer.MAX_VALUE, heapBudget / 4 / ObjectSizeEstimates.DUPLICATE_ID),
+                false);
     }
 
     /** Creates settings for a single broker without a heap budget or paging. */
@@ -114,15 +117,20 @@ public record CoreSettings(
 
     /** Returns a copy that stores the entries of queues in another way. */
     public CoreSettings with(QueueMemorySettings newQueueMemory) {
-        return with(newQueueMemory, duplicateIdLimit);
+        return with(newQueueMemory, duplicateIdLimit, isShardRequired);
     }
 
     /** Returns a copy that remembers another number of duplicate ids. */
     public CoreSettings withDuplicateIdLimit(int ids) {
-        return with(queueMemory, ids);
+        return with(queueMemory, ids, isShardRequired);
     }
 
-    private CoreSettings with(QueueMemorySettings newQueueMemory, int newDuplicateIdLimit) {
+    /** Returns a copy that does or does not accept sends before the broker is a shard. */
+    public CoreSettings withShardRequired(boolean isRequired) {
+        return with(queueMemory, duplicateIdLimit, isRequired);
+    }
+
+    private CoreSettings with(QueueMemorySettings newQueueMemory, int newDuplicateIdLimit, boolean isRequired) {
         return new CoreSettings(
                 limits,
                 resumeGraceMs,
@@ -136,7 +144,8 @@ public record CoreSettings(
                 rejectionLimit,
                 newQueueMemory,
                 wholeFrameLimit,
-                newDuplicateIdLimit);
+                newDuplicateIdLimit,
+                isRequired);
     }
 
     /**

@@ -9,6 +9,7 @@ import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.runtime.ProtocolViolationException;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.Protocol;
 import io.epona.protocol.TransactionStatusCheckProtocol;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.ShardRule;
@@ -23,6 +24,10 @@ import io.epona.protocol.shard.ShardSets;
  * there. It sends to the new shard once the slots are assigned. Event loop only.
  */
 public final class ShardAccess {
+    /** The reason for ending a connection that {@link #cannotFollow}. */
+    public static final String CANNOT_FOLLOW =
+            "a shard's address may have changed, which this client is too old to follow: connect again";
+
     private final ShardMembership shards;
     private final DestinationPolicyResolver policies;
     private boolean isRouting;
@@ -76,6 +81,25 @@ public final class ShardAccess {
         }
     }
 
+    /**
+     * Whether a client must not learn the current map. An older one takes a shard with a new address for a new shard, and restarts its
+     * sessions' sequences there, so that its sends would be confirmed and discarded as duplicates.
+     *
+     * @param version of the map that the client has
+     */
+    public static boolean cannotFollow(ShardMembership shards, int protocolVersion, long version) {
+        return protocolVersion < Protocol.READDRESS_VERSION && version < shards.addressesSince();
+    }
+
+    /** Rejects any send while the broker {@linkplain ShardMembership#isMissing lacks the map} that says where it belongs. */
+    void checkJoined() throws RequestRejectedException {
+        if (shards.isMissing()) {
+            throw new RequestRejectedException(
+                    ErrorCode.WRONG_SHARD,
+                    "broker has lost its data or has not joined yet, run epona shards replace or add: setting=shardRequired");
+        }
+    }
+
     /** The rule of a message's destination; null if the broker is no shard. A malformed message is rejected elsewhere. */
     ShardRule ruleFor(SentMessage message) {
         return shards.map() == null || !message.isWellFormed()
@@ -109,6 +133,7 @@ public final class ShardAccess {
 
     /** Rejects a destination for which this shard accepts no message. For a client that routes, that depends on the message. */
     void checkSend(String name, boolean isQueue) throws RequestRejectedException {
+        checkJoined();
         if (!isRouting && shards.map() != null) {
             int owners = shards.map().ruleFor(name, isQueue).acceptingShards();
             if (owners != ShardSets.of(shards.shard())) {

@@ -5,6 +5,7 @@ import io.epona.broker.session.outbound.BrokerFrameEncoder;
 import io.epona.broker.transaction.TransactionSendBuffer;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.shard.BranchResolution;
+import io.epona.protocol.shard.ShardMap;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -24,11 +25,17 @@ public final class ShardConnections {
         this.frames = frames;
     }
 
-    /** Sends the map to clients that route. Others learn by an error what they may no longer use. */
-    public void announce() {
+    /**
+     * Sends the map to clients that route. Others learn by an error what they may no longer use.
+     *
+     * @param previous the map before it; null for none
+     */
+    public void announce(ShardMap previous) {
         for (BrokerConnection connection : List.copyOf(connections.from(0))) {
             ShardAccess access = connection.authorizer().shards();
-            if (access.isRouting()) {
+            if (access.isRouting() && previous != null && ShardAccess.cannotFollow(shards, connection.protocolVersion(), previous.version())) {
+                connections.interrupt(connection, ErrorCode.CLOSED_BY_ADMINISTRATOR, ShardAccess.CANNOT_FOLLOW);
+            } else if (access.isRouting()) {
                 connection.write(socket -> frames.shardMapChanged(socket, shards.shard(), shards.durableMap()));
             } else if (connection.revokeConsumers(queue -> !access.mayConsume(queue))) {
                 // Released clients reconnect after this code, and are then told why their consumer is rejected.

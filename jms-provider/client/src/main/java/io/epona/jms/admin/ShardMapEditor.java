@@ -2,7 +2,6 @@ package io.epona.jms.admin;
 
 import io.epona.jms.destination.EponaDestination;
 import io.epona.jms.errors.JmsExceptionFactory;
-import io.epona.jms.link.ResumableConnection;
 import io.epona.jms.session.SessionLink;
 import io.epona.jms.session.SessionLock;
 import io.epona.jms.shard.ShardedConnection;
@@ -79,12 +78,8 @@ final class ShardMapEditor {
 
     /** Sets the map of a broker to which the connection has no link. */
     void setDirectly(int shard, String address, ShardMap map) throws JMSException {
-        ResumableConnection link = connection.connectTo(address);
-        try {
-            link.handshake("");
-            new AdminSession(link.openSession(false)).call(BrokerRequests.setShardMap(shard, map));
-        } finally {
-            link.close();
+        try (DirectLinks links = new DirectLinks(connection)) {
+            links.at(address).call(BrokerRequests.setShardMap(shard, map));
         }
     }
 

@@ -18,6 +18,7 @@ import java.util.List;
  * @param lastMessage the number of its last message
  * @param behind how many connections have yet to apply the map
  * @param firstBehind describes one of them
+ * @param accessHash of its users, roles and permissions; 0 if it is too old to report that
  */
 record ShardState(
         int shard,
@@ -27,7 +28,8 @@ record ShardState(
         long messages,
         long inDoubt,
         long behind,
-        String firstBehind) {
+        String firstBehind,
+        long accessHash) {
     static ShardState read(AdminSession broker) throws JMSException {
         broker.require(MinVersion.of(Protocol.SHARD_VERSION));
         ShardRow row =
@@ -41,7 +43,8 @@ record ShardState(
                 row.messages(),
                 row.inDoubt(),
                 row.behind(),
-                row.firstBehind());
+                row.firstBehind(),
+                row.accessHash());
     }
 
     /**
@@ -59,6 +62,29 @@ record ShardState(
                 .map(ReportType.SHARD_BACKLOG::read)
                 .map(row -> row.kind() + " " + row.subject())
                 .toList();
+    }
+
+    /** Rejects a broker that cannot become a shard beside an existing one. */
+    static void requireJoinable(AdminSession joiner, String address, ShardState member) throws JMSException {
+        ShardState state = read(joiner);
+        state.requireFit(address);
+        List<String> content = backlog(joiner, "");
+        if (state.map() != null || !content.isEmpty()) {
+            throw JmsExceptionFactory.of(
+                    ErrorCode.ILLEGAL_STATE,
+                    "a new shard needs a new data directory: address=" + address
+                            + (state.map() == null ? " has=\"" + content.get(0) + '"' : " isShard=" + state.shard()));
+        } else if (state.accessHash != member.accessHash && state.accessHash != 0 && member.accessHash != 0) {
+            throw JmsExceptionFactory.of(
+                    ErrorCode.ILLEGAL_STATE,
+                    "broker has other users, roles or permissions, give all shards the same files: address=" + address
+                            + " comparedWith=" + member.shard);
+        }
+    }
+
+    /** Whether the broker is a shard of the deployment with this map. */
+    boolean isOf(ShardMap deployment) {
+        return map != null && map.id() == deployment.id();
     }
 
     void requireFit(String address) throws JMSException {

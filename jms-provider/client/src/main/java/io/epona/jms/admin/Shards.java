@@ -1,7 +1,6 @@
 package io.epona.jms.admin;
 
 import io.epona.jms.errors.JmsExceptionFactory;
-import io.epona.jms.link.ResumableConnection;
 import io.epona.jms.shard.ShardedConnection;
 import io.epona.jms.shard.ShardedSession;
 import io.epona.protocol.EponaUri;
@@ -20,6 +19,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
@@ -103,19 +103,15 @@ public final class Shards {
     }
 
     /**
-     * Adds a broker or cluster without messages as a shard, and copies the definitions to it. It has no slots until a {@link #move}. If
-     * there are no shards yet, the broker that this connection's URI names becomes shard 0, under that address.
+     * Adds a broker or cluster without messages as a shard, and copies the definitions to it. It must have the users, roles and permissions
+     * of shard 0, and has no slots until a {@link #move}. If there are no shards yet, the broker that this connection's URI names becomes
+     * shard 0, under that address.
      *
      * @param address the URI under which all clients reach it, without options
      * @return its number; that of an existing shard if it has this address
      */
     public int add(String address, MoveOptions options) throws JMSException {
-        boolean isTcp = ShardMapEditor.valid(() -> EponaUri.parse(address).address()) != null;
-        if (!isTcp || address.contains("?") || shards.map() == null && connection.address() == null) {
-            throw JmsExceptionFactory.of(ErrorCode.INVALID_URI, "a shard's address must be a TCP URI without options");
-        }
-        // The console has no TLS of its own, so the stored address must say whether the port needs it.
-        String canonical = connection.effectiveAddress(address);
+        String canonical = canonical(address);
         ShardMapEditor editor = new ShardMapEditor(connection, shards, session.link(), options);
         ShardState first = ShardState.read(shards.on(0));
         ShardMap current = first.map() == null ? ShardMap.first(connection.newId(), connection.address()) : first.map();
@@ -128,28 +124,24 @@ public final class Shards {
             throw JmsExceptionFactory.of(
                     ErrorCode.ILLEGAL_STATE, "this is the address of shard 0: address=" + canonical);
         }
-        ResumableConnection link = connection.connectTo(canonical);
-        try {
-            link.handshake("");
-            AdminSession joiner = new AdminSession(link.openSession(false));
+        try (DirectLinks links = new DirectLinks(connection)) {
+            AdminSession joiner = links.at(canonical);
             if (shard < 0) {
                 first.requireFit(current.addresses().get(0));
-                shard = join(editor, current, first.map() == null, joiner, canonical);
+                shard = join(editor, current, first, joiner, canonical);
             } else {
                 joiner.call(BrokerRequests.setShardMap(shard, current));
             }
-        } finally {
-            link.close();
         }
         editor.resume();
         return shard;
     }
 
-    private int join(ShardMapEditor editor, ShardMap known, boolean isFirst, AdminSession joiner, String address)
+    private int join(ShardMapEditor editor, ShardMap known, ShardState first, AdminSession joiner, String address)
             throws JMSException {
         ShardMapEditor.valid(() -> known.withShard(address));
-        requireEmpty(joiner, address);
-        if (isFirst) {
+        ShardState.requireJoinable(joiner, address, first);
+        if (first.map() == null) {
             shards.on(0).call(BrokerRequests.setShardMap(0, known));
             // One broker under two addresses would be shard 0 and lack shard 1 for good.
             if (ShardState.read(joiner).map() != null) {
@@ -165,48 +157,45 @@ public final class Shards {
         return current.nextShard();
     }
 
-    private static void requireEmpty(AdminSession joiner, String address) throws JMSException {
-        ShardState state = ShardState.read(joiner);
-        state.requireFit(address);
-        List<String> content = ShardState.backlog(joiner, "");
-        if (state.map() != null || !content.isEmpty()) {
-            throw JmsExceptionFactory.of(
-                    ErrorCode.ILLEGAL_STATE,
-                    "a new shard needs a new data directory: address=" + address
-                            + (state.map() == null ? " has=\"" + content.get(0) + '"' : " isShard=" + state.shard()));
-        }
-    }
-
     /**
-     * Accepts that a shard other than 0 has lost its data, and makes the new broker or cluster at its address that shard. This
-     * loses the shard's messages, and its part of every unfinished transaction. It does not finish an interrupted move.
+     * Accepts that a shard has lost its data, and makes the new broker or cluster at its address that shard. This loses the shard's
+     * messages, and its part of every unfinished transaction. It does not finish an interrupted move. To replace shard 0, this
+     * connection must have reached another shard, and a broker must respond at every address.
      */
     public void replace(int shard, MoveOptions options) throws JMSException {
-        ShardMap map = ShardState.read(shards.on(0)).map();
-        if (map == null || shard == 0 || !map.addresses().containsKey(shard)) {
-            throw JmsExceptionFactory.of(
-                    ErrorCode.ILLEGAL_STATE,
-                    (shard == 0 ? "shard 0 cannot be replaced" : "no such shard") + ": shard=" + shard);
-        }
-        ResumableConnection link = connection.connectTo(map.addresses().get(shard));
-        try {
-            link.handshake("");
-            AdminSession joiner = new AdminSession(link.openSession(false));
-            if (!map.blankPredecessor().equals(ShardState.read(joiner).map())) {
-                requireEmpty(joiner, map.addresses().get(shard));
-                new DefinitionCopier(List.of(shards.on(0)), (name, isQueue) -> true).copyTo(List.of(joiner));
-                joiner.call(BrokerRequests.setShardMap(shard, map.blankPredecessor()));
-            }
-            joiner.call(BrokerRequests.setShardMap(shard, map));
-        } finally {
-            link.close();
+        try (DirectLinks links = new DirectLinks(connection)) {
+            new ShardRepair(connection, shards, links).replace(shard);
         }
         new ShardMapEditor(connection, shards, session.link(), options)
                 .await(
                         "shard " + shard + " is not reachable yet",
-                        () -> isReachable(shard)
-                                ? List.of()
-                                : List.of(map.addresses().get(shard)));
+                        () -> isReachable(shard) ? List.of() : List.of(addresses().get(shard)));
+    }
+
+    /**
+     * Gives shards that keep their data new addresses, at which they are already running. Connected clients follow. Every other shard
+     * must respond at its address in the map. It does not finish an interrupted move.
+     *
+     * @param addresses by shard, the URI under which all clients reach it, without options
+     * @throws JMSException with code {@code EPONA-1019} if the broker at an address is not that shard; nothing has changed then
+     */
+    public void readdress(Map<Integer, String> addresses) throws JMSException {
+        SortedMap<Integer, String> changed = new TreeMap<>();
+        for (Map.Entry<Integer, String> each : addresses.entrySet()) {
+            changed.put(each.getKey(), canonical(each.getValue()));
+        }
+        try (DirectLinks links = new DirectLinks(connection)) {
+            new ShardRepair(connection, shards, links).readdress(changed);
+        }
+    }
+
+    /** The console has no TLS of its own, so the stored address must say whether the port needs it. */
+    private String canonical(String address) throws JMSException {
+        boolean isTcp = ShardMapEditor.valid(() -> EponaUri.parse(address).address()) != null;
+        if (!isTcp || address.contains("?") || shards.map() == null && connection.address() == null) {
+            throw JmsExceptionFactory.of(ErrorCode.INVALID_URI, "a shard's address must be a TCP URI without options");
+        }
+        return connection.effectiveAddress(address);
     }
 
     /**

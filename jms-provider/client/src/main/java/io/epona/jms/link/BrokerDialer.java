@@ -33,7 +33,6 @@ import javax.net.ssl.SSLException;
  * only.
  */
 final class BrokerDialer {
-    private final EponaUri uri;
     private final EventLoop loop;
     private final ClientPlatform platform;
     private final SharedClientSocketPool sockets;
@@ -42,8 +41,12 @@ final class BrokerDialer {
     private final Function<FrameLink, FrameListener> onConnected;
     private final Consumer<ErrorCodeAndText> onRoundFailed;
     private final int timeoutMs;
-    private final BrokerAddressRotation brokerAddressRotation;
     private final Set<String> reasons = new LinkedHashSet<>();
+    private EponaUri uri;
+    private BrokerAddressRotation brokerAddressRotation;
+    /** The URI for the next round; null unless it has changed. */
+    private EponaUri nextUri;
+
     /** The error code for this round: that of a rejection, which retrying may not fix, if there was one. */
     private ErrorCode code = ErrorCode.CONNECT_FAILED;
 
@@ -96,6 +99,13 @@ final class BrokerDialer {
         this.brokerAddressRotation = new BrokerAddressRotation(uri.hosts());
     }
 
+    /** Dials other hosts from the next round on. A broker in this JVM stays where it is. */
+    void readdress(EponaUri next) {
+        if (uri.vmName() == null) {
+            nextUri = next;
+        }
+    }
+
     void startRound() {
         allowRound();
         next();
@@ -109,6 +119,11 @@ final class BrokerDialer {
 
     /** Treats the existing link as the current attempt; if it fails, a full round follows. */
     void allowRound() {
+        if (nextUri != null) {
+            uri = nextUri;
+            nextUri = null;
+            brokerAddressRotation = new BrokerAddressRotation(uri.hosts());
+        }
         reasons.clear();
         code = ErrorCode.CONNECT_FAILED;
         isRejected = false;
@@ -198,6 +213,7 @@ final class BrokerDialer {
                 reasons.add(target + " (" + reason.text() + ")");
                 boolean isRejection = reason.code() == ErrorCode.TLS_FAILED
                         || reason.code() == ErrorCode.TOO_MANY_CONNECTIONS
+                        || reason.code() == ErrorCode.WRONG_SHARD
                         || reason.code() == ErrorCode.DIRECTORY_UNAVAILABLE;
                 code = isRejection ? reason.code() : code;
                 isRejected |= isRejection && !isDrop;

@@ -15,6 +15,7 @@ import io.epona.protocol.Protocol;
 import io.epona.protocol.UriOption;
 import io.epona.protocol.UriText;
 import io.epona.protocol.loop.ClientLoop;
+import io.epona.protocol.shard.ShardSets;
 import io.epona.protocol.transport.FrameLink;
 import io.epona.protocol.transport.FrameListener;
 import io.epona.protocol.transport.FrameSessions;
@@ -28,9 +29,12 @@ import java.util.random.RandomGenerator;
 /** The state machine of a connection: connect, handshake, reconnect and resume, failure and close. Event loop only. */
 final class ConnectionLifecycle implements FrameReader.Owner {
     private static final AsyncLogger LOG = AsyncLogger.of(ConnectionLifecycle.class);
+    private static final ErrorCodeAndText NO_LONGER_A_SHARD = new ErrorCodeAndText(
+            ErrorCode.WRONG_SHARD, "broker was a shard and has lost its data, restore it or run epona shards replace");
 
     private final EponaUri uri;
     private final Credentials credentials;
+    private final DeploymentMemory memory;
     private final ClientLoop loop;
     private final ClientPlatform platform;
     private final FrameWriter writer;
@@ -58,6 +62,9 @@ final class ConnectionLifecycle implements FrameReader.Owner {
     private long firstDeadlineNs;
 
     private boolean isHandshakeRequested;
+    /** Read before the hello: the first shard may be added while a welcome is in transit. */
+    private boolean expectsShard;
+
     private boolean hasBeenLost;
     private volatile ErrorCodeAndText failure;
     /** Why a shard has been unreachable for longer than the resume timeout; usually null. */
@@ -82,13 +89,14 @@ final class ConnectionLifecycle implements FrameReader.Owner {
         identity = ConnectionIdentity.of(uri, random);
         initialBackoff = new ReconnectBackoff(random);
         this.credentials = target.credentials();
+        this.memory = target.memory();
         this.loop = lease.loop();
 
         this.writer = writer;
         this.routingTable = routingTable;
         this.temporaryNames = temporaryNames;
         this.onFailure = onFailure;
-        router = new InboundFrameRouter(routingTable, shards, this::checkResumed, () -> waiting.complete(null));
+        router = new InboundFrameRouter(routingTable, shards, this::checkResumed, this::onMap);
         dialer = new BrokerDialer(uri, lease, this::onConnected, this::onRoundFailed);
         reconnects = new ReconnectScheduler(uri, loop, new ReconnectBackoff(random), dialer, this::onResumeTimeout);
         heartbeats = new Heartbeats(loop, writer);
@@ -146,6 +154,11 @@ final class ConnectionLifecycle implements FrameReader.Owner {
             moveTo(ConnectionState.LOST);
             reconnects.onLost("not connected yet");
         }
+    }
+
+    /** See {@link BrokerDialer#readdress}. */
+    void readdress(EponaUri next) {
+        dialer.readdress(next);
     }
 
     private void startDialing() {
@@ -231,6 +244,7 @@ final class ConnectionLifecycle implements FrameReader.Owner {
         if (state == ConnectionState.DIALING || state == ConnectionState.IDLE) {
             moveTo(ConnectionState.GREETING);
         }
+        expectsShard = !isResumed && memory.hasShards();
         reader.writeNow(ConnectionFrameEncoder.hello(identity, isResumed, uri.option(UriOption.HEARTBEAT_MS), shards));
     }
 
@@ -245,6 +259,9 @@ final class ConnectionLifecycle implements FrameReader.Owner {
                     ErrorCode.UNSUPPORTED_VERSION,
                     "unsupported broker protocol version: version=" + welcome.protocolVersion() + " known=" + minVersion
                             + "-" + Protocol.VERSION));
+            return;
+        } else if (expectsShard && welcome.sharded() != 1) {
+            from.end(NO_LONGER_A_SHARD);
             return;
         }
         dialer.onSucceeded();
@@ -277,6 +294,11 @@ final class ConnectionLifecycle implements FrameReader.Owner {
             routingTable.sessions().forEach(session -> session.events().onLink(isSameRun));
             checkResumed();
         }
+    }
+
+    private void onMap() {
+        memory.onShardFound();
+        waiting.complete(null);
     }
 
     @Override
@@ -408,7 +430,7 @@ final class ConnectionLifecycle implements FrameReader.Owner {
     private void onLostAgain(boolean wasWelcomed, ErrorCodeAndText reason) {
         // The token file may be late in being renewed.
         boolean awaitsToken = reason.code() == ErrorCode.AUTHENTICATION_FAILED && usesTokenFile();
-        if (isFinal(reason) && !awaitsToken) {
+        if (isFinal(reason) && !awaitsToken && (wasWelcomed || !awaitsUser(reason.code()))) {
             fail(reason);
         } else if (wasWelcomed) {
             shards.onAttemptEnded(false);
@@ -417,6 +439,17 @@ final class ConnectionLifecycle implements FrameReader.Owner {
         } else {
             dialer.fail(reason);
         }
+    }
+
+    /**
+     * A shard without destinations that rejects the login counts as down, until it has the same users as the others. A directory's password
+     * is not tried again, since that could lock the account.
+     */
+    private boolean awaitsUser(ErrorCode code) {
+        return (code == ErrorCode.AUTHENTICATION_FAILED || code == ErrorCode.AUTHENTICATION_REQUIRED)
+                && mechanism() != LoginMechanism.LDAP
+                && shards.map() != null
+                && !ShardSets.contains(shards.map().shardsWithSlots(), shards.shard());
     }
 
     private void onRoundFailed(ErrorCodeAndText reason) {

@@ -224,6 +224,11 @@ public final class ResumableConnection implements XaSessionTransport {
         writer.write(new OutgoingFrame(BranchResolution.MAX_LENGTH, resolution::encode));
     }
 
+    /** Reconnects to the hosts of another URI from now on, which lead to the same broker. An established link stays. Event loop. */
+    public void readdress(EponaUri next) {
+        lifecycle.readdress(next);
+    }
+
     /** Fails the connection without reporting it. Event loop. */
     public void abort(ErrorCodeAndText reason) {
         lifecycle.abort(reason);

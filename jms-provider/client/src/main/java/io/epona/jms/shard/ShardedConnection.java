@@ -12,6 +12,7 @@ import io.epona.protocol.EponaUri;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.UriOption;
+import io.epona.protocol.loop.EventLoops;
 import io.epona.protocol.shard.BranchResolution;
 import io.epona.protocol.shard.ShardMap;
 import jakarta.jms.JMSException;
@@ -60,6 +61,8 @@ public final class ShardedConnection {
         private String address;
 
         private boolean isOverdue;
+        /** A map that waits for this link's own announcements, see {@link #followAddresses}; usually null. */
+        private ShardMap deferred;
         /** Of the last map that this shard has announced; 0 for none. */
         private volatile long announcedVersion;
 
@@ -83,10 +86,10 @@ public final class ShardedConnection {
                 shard = ownShard;
                 address = map.addresses().get(ownShard);
             }
+            announcedVersion = map.version();
             if (map() == null || map.version() > map().version()) {
                 apply(map);
             }
-            announcedVersion = map.version();
             resources.silentShards().remove(map.id(), ownShard);
             confirmMap();
         }
@@ -112,8 +115,20 @@ public final class ShardedConnection {
         @Override
         public void onAttemptEnded(boolean isConnected) {
             isOverdue &= !isConnected;
+            if (!isConnected && deferred != null) {
+                // The link is in the middle of a state change, and must not be failed from here.
+                EventLoops.execute(connection.loop(), this::applyDeferred);
+            }
             firstAttempt.end();
             confirmMap();
+        }
+
+        private void applyDeferred() {
+            ShardMap waiting = deferred;
+            deferred = null;
+            if (waiting != null && failure == null && !isClosed && waiting.version() > map().version()) {
+                apply(waiting);
+            }
         }
 
         @Override
@@ -210,7 +225,7 @@ public final class ShardedConnection {
     /** Event loop. */
     private void apply(ShardMap map) {
         List<Link> former = links;
-        if (!replaceLinks(map)) {
+        if (!followAddresses(map) || !replaceLinks(map)) {
             return;
         }
         boolean hasLostWork = false;
@@ -230,8 +245,40 @@ public final class ShardedConnection {
             if (!links.contains(link)) {
                 link.firstAttempt.end();
                 link.connection.abandon();
+                link.applyDeferred();
             }
         }
+    }
+
+    /**
+     * Keeps the link of a shard that has a new address, so that its sessions resume there. After missed versions, the shard may instead
+     * have been removed and its number reused. Resuming could then duplicate sends, and a new link to the same broker would have its
+     * sends taken for duplicates. The shard itself will announce those versions; if its link is lost, the connection fails.
+     *
+     * @return whether the map can be applied
+     */
+    private boolean followAddresses(ShardMap next) {
+        for (Link link : links) {
+            String address = next.addresses().get(link.shard);
+            if (address == null || address.equals(link.address)) {
+                continue;
+            }
+            boolean isSameShard =
+                    link.shard == 0 || next.version() == map().version() + 1 || next.version() == link.announcedVersion;
+            if (isSameShard || link.connection.brokerRunId() == 0) {
+                link.address = address;
+                link.connection.readdress(targetAt(address).uri());
+            } else if (link.connection.hasSocket()) {
+                link.deferred = next;
+                return false;
+            } else {
+                fail(new ErrorCodeAndText(
+                        ErrorCode.WRONG_SHARD,
+                        "connection has missed the change of a shard's address, connect again: shard=" + link.shard));
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Returns false if the connection has ended. */

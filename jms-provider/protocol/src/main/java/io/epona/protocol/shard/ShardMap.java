@@ -211,6 +211,12 @@ public final class ShardMap {
         return ShardSets.lowest(~shards());
     }
 
+    /** Whether a shard of both maps has another address in this one. */
+    public boolean readdresses(ShardMap other) {
+        return addresses.entrySet().stream()
+                .anyMatch(each -> !each.getValue().equals(other.addresses.getOrDefault(each.getKey(), each.getValue())));
+    }
+
     /** The same version as the map of another deployment. */
     public ShardMap withId(long newId) {
         return new ShardMap(newId, version, addresses, rules);
@@ -225,6 +231,14 @@ public final class ShardMap {
     public ShardMap withShard(String address) {
         SortedMap<Integer, String> changed = new TreeMap<>(addresses);
         changed.put(nextShard(), address);
+        return new ShardMap(id, version + 1, changed, rules);
+    }
+
+    /** The next version, in which these shards have these addresses. */
+    public ShardMap withAddresses(Map<Integer, String> replacements) {
+        require(addresses.keySet().containsAll(replacements.keySet()), "no such shard: shards=" + addresses.keySet());
+        SortedMap<Integer, String> changed = new TreeMap<>(addresses);
+        changed.putAll(replacements);
         return new ShardMap(id, version + 1, changed, rules);
     }
 

@@ -30,6 +30,7 @@ public final class BrokerConfigurer {
                 .port(configuration.integer(ConfigKey.PORT))
                 .durability(Durability.named(configuration.text(ConfigKey.DURABILITY))
                         .orElseThrow())
+                .shardRequired(configuration.flag(ConfigKey.SHARD_REQUIRED))
                 .resumeGraceMs(configuration.integer(ConfigKey.RESUME_GRACE_MS))
                 .busyPollUs(configuration.integer(ConfigKey.BUSY_POLL_US))
                 .limits(limits(configuration))

@@ -239,6 +239,12 @@ public enum ConfigKey {
             "whether HTTPS clients present [certificates](../operations/tls.md#client-certificates-for-https)"),
     /** Trusted CAs for client certificates. */
     TLS_TRUST("tls.trust", "", ConfigValueRule.path(), "truststore: the CAs that may issue client certificates"),
+    /** Serve only as a shard. */
+    SHARD_REQUIRED(
+            "shardRequired",
+            "false",
+            ConfigValueRule.flag(),
+            "reject sends until the broker is a shard, also after it has [lost its data](../operations/shards.md#when-a-shard-has-lost-its-data)"),
     /** Resume grace period. */
     RESUME_GRACE_MS(
             "resumeGraceMs",

@@ -45,6 +45,8 @@ public record ShardOverview(ShardStatus status, List<HealthFinding> findings) {
             BrokerReports.list(admin.shards(), shard.number(), ReportType.SHARD)
                     .forEach(row -> accessHashes.put(shard.number(), row.accessHash()));
         }
+        // An older shard does not report the hash.
+        accessHashes.values().removeIf(hash -> hash == 0);
         accessHashes.forEach((shard, hash) -> {
             if (!hash.equals(accessHashes.get(accessHashes.firstKey()))) {
                 findings.add(finding(

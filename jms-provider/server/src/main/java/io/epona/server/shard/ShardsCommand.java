@@ -12,6 +12,7 @@ import picocli.CommandLine.Command;
             ShardsMoveCommand.class,
             ShardsDrainCommand.class,
             ShardsReplaceCommand.class,
+            ShardsReaddressCommand.class,
             ShardsResumeCommand.class
         })
 public final class ShardsCommand {}

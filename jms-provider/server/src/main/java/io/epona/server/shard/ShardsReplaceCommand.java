@@ -18,7 +18,8 @@ import picocli.CommandLine.Parameters;
         name = "replace",
         description = {
             "Give up the data of a shard, and let the new broker or cluster at its address take its place.",
-            "Its messages are lost, and so is its part of every unfinished transaction."
+            "Its messages are lost, and so is its part of every unfinished transaction.",
+            "To replace shard 0, name another shard with --url."
         })
 final class ShardsReplaceCommand implements Callable<Integer> {
     @Parameters(paramLabel = "SHARD", description = "Its number.")

@@ -119,8 +119,18 @@ class ShardCommandsTest {
         assertLine(err(2, "shards resume --timeout -1"), "timeout must be");
 
         assertLine(err(1, "shards replace 1"), "needs a new data directory.*isShard=1");
-        assertLine(err(1, "shards replace 0"), "shard 0 cannot be replaced");
+        assertLine(err(1, "shards replace 0"), "needs a new data directory.*isShard=0");
         assertLine(err(1, "shards replace 9"), "no such shard");
+
+        assertLine(err(1, "shards readdress 1 " + shards.uri(4)), "EPONA-1019.*another deployment");
+        assertLine(err(1, "shards readdress 1 " + shards.uri(0)), "EPONA-1019.*broker is shard 0");
+        assertLine(err(1, "shards readdress 1 " + shards.start(null).broker().uri()), "EPONA-1019.*not a shard");
+        assertLine(err(1, "shards readdress 1 " + stopped), "EPONA-1020.*no broker could");
+        assertLine(err(1, "shards readdress 1 " + shards.uri(1) + "?heartbeatMs=1000"), "without options");
+        assertLine(err(1, "shards readdress 9 " + shards.uri(1)), "no such shard");
+        assertLine(err(2, "shards readdress 1"), "must be pairs");
+        assertLine(err(2, "shards readdress 1 a 1 b"), "must be pairs");
+        assertEquals(List.of("{\"readdressed\":[1]}"), out(0, "shards readdress --json 1 " + shards.uri(1)));
         assertEquals(before, out(0, "shards status --json"));
     }
 
@@ -180,12 +190,15 @@ class ShardCommandsTest {
         for (String file : List.of("users0", "users1")) {
             HttpBrokerFixture.addUser(directory.resolve(file), "ops", "admin");
         }
-        HttpBrokerFixture.addUser(directory.resolve("users0"), "alice", "admin");
         shards.start(directory.resolve("users0"));
         shards.start(directory.resolve("users1"));
         String as = " --password-file " + Files.writeString(directory.resolve("password"), HttpBrokerFixture.PASSWORD)
                 + " --user ";
         out(0, "shards add " + shards.uri(1) + as + "ops");
+        out(0, "shards move queue://orders --to 1" + as + "ops");
+
+        HttpBrokerFixture.addUser(directory.resolve("users0"), "alice", "admin");
+        out(0, "reload" + as + "ops");
 
         assertLine(out(4, "shards status" + as + "ops"), "^! shard 1 has other users");
         assertLine(err(1, "destinations list" + as + "alice"), "shard=1");

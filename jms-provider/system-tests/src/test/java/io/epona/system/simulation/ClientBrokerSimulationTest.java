@@ -76,6 +76,8 @@ class ClientBrokerSimulationTest {
             "xa recovery",
             "shard added",
             "slots moved",
+            "shard replaced",
+            "shard readdressed",
             "shard drained",
             "move interrupted",
             "backup hold ended",

@@ -33,7 +33,7 @@ enum Feature {
     CLUSTER,
     /** Two shards with partitioned and whole destinations, and messages with groups. Each fault of a broker hits one. */
     SHARDS,
-    /** An operator adds a third shard, moves slots and drains it, and is interrupted. Only with shards. */
+    /** An operator replaces and readdresses shards, adds a third, moves slots and drains it, and is interrupted. Only with shards. */
     SHARD_MOVES,
     SHARED_SOCKETS,
     /** The link of the consumers' machine is always slow. Only in a scenario without faults. */

@@ -13,6 +13,7 @@ import io.epona.jms.link.ShardListener;
 import io.epona.jms.link.SharedClientResources;
 import io.epona.protocol.EponaUri;
 import io.epona.system.simulation.world.Coroutine;
+import io.epona.system.simulation.world.SimulatedBroker;
 import io.epona.system.simulation.world.VirtualScheduler;
 import io.epona.testing.production.Login;
 import jakarta.jms.JMSException;
@@ -20,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 
@@ -40,6 +42,7 @@ final class ShardOperator {
     private final Scenario scenario;
     private final ClientMachine machine;
     private Coroutine changes;
+    private int entryShard;
 
     private interface Step {
         void run(Shards shards) throws JMSException;
@@ -73,6 +76,18 @@ final class ShardOperator {
         operate("place", shards -> shards.move(destinations, List.of(shard), false, MoveOptions.DEFAULT));
     }
 
+    /** Sometimes has the applications run on a replaced shard. Later, the history checker would miss the messages that it has lost. */
+    void replaceOne(List<SimulatedBroker> brokers) {
+        if (scenario.has(Feature.SHARD_MOVES) && workload.random.nextBoolean()) {
+            int lost = workload.random.nextInt(2);
+            brokers.get(lost).loseData();
+            entryShard = 1 - lost;
+            operate("replace shard", shards -> shards.replace(lost, MoveOptions.DEFAULT));
+            workload.observer.count("shard replaced", "shard=" + lost);
+            entryShard = 0;
+        }
+    }
+
     /** The clients of gateways need these. */
     private boolean mustBeWhole(Target target) {
         return target == Target.JOBS || target == Target.SINK && scenario.has(Feature.LARGE_SENDERS);
@@ -91,6 +106,9 @@ final class ShardOperator {
                 List<Integer> targets = Scenario.oneOf(workload.random, LATER_PLACEMENTS);
                 repeat("slots moved", shards -> shards.move(queue, targets, false, options()));
                 holdForBackup(workload.random.nextInt(THIRD + 1));
+                if (workload.random.nextInt(3) == 0) {
+                    readdress(workload.random.nextInt(2));
+                }
             }
             if (workload.random.nextBoolean()) {
                 repeat("shard drained", shards -> {
@@ -101,6 +119,12 @@ final class ShardOperator {
                 });
             }
         });
+    }
+
+    /** The simulated network tells brokers apart by port, so any loopback address leads to the shard. */
+    private void readdress(int shard) {
+        String address = scenario.address(shard).replace("127.0.0.1", "127.0.0." + (2 + workload.random.nextInt(9)));
+        repeat("shard readdressed", shards -> shards.readdress(Map.of(shard, address)));
     }
 
     /** Has a shard withhold its output as for a backup. It is a fault if that is too slow or dies. */
@@ -158,7 +182,7 @@ final class ShardOperator {
     private void run(Step step) throws JMSException {
         // Not closed in a finally block: that would also run when the run ends.
         EponaAdmin admin = SimulatedAdmins.connect(
-                scenario.uri(0, ""), scenario.accounts().credentials(Login.OPERATOR), machine.newPlatform());
+                scenario.uri(entryShard, ""), scenario.accounts().credentials(Login.OPERATOR), machine.newPlatform());
         try {
             step.run(admin.shards());
         } catch (JMSException e) {

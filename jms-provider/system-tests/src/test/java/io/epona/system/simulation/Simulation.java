@@ -102,6 +102,7 @@ final class Simulation implements AutoCloseable {
         try {
             brokers.forEach(SimulatedBroker::start);
             shardOperator.setUp();
+            shardOperator.replaceOne(brokers);
             operate("setup", this::setUp);
             startApplications();
             FaultInjector faults = new FaultInjector(workload, network, brokers, machines);

@@ -267,6 +267,9 @@ public final class ClientSocketHandler {
         HandshakeDecoder.Routing routing = hello.routing();
         if (routing != null && routing.mapId() != 0) {
             ShardAccess.requireShard(shards, routing.mapId(), routing.shard(), routing.mapVersion());
+            if (ShardAccess.cannotFollow(shards, hello.protocolVersion(), routing.mapVersion())) {
+                throw new ProtocolViolationException(ErrorCode.CLOSED_BY_ADMINISTRATOR, ShardAccess.CANNOT_FOLLOW);
+            }
         }
 
         int version = Math.min(Protocol.VERSION, hello.protocolVersion());
@@ -310,7 +313,7 @@ public final class ClientSocketHandler {
         ShardMembership shards = sendDestinations.shards();
         boolean hasMap = isRouting && shards.durableMap() != null;
         boolean checksSends =
-                access.hasPermissionRules() || sendDestinations.mayReject() || !isRouting && shards.map() != null;
+                access.hasPermissionRules() || sendDestinations.mayReject() || shards.isMissing() || !isRouting && shards.map() != null;
         frames.welcome(
                 socket,
                 new BrokerFrameEncoder.WelcomeFields(

@@ -22,6 +22,18 @@ public final class ShardMembership implements JournaledState {
     private ShardMap durableMap;
     private int shard;
     private long recordedAt;
+    private long addressesSince;
+    private boolean isRequired;
+
+    /** Sets whether the broker is configured to serve only as a shard. */
+    public void setRequired(boolean isShardRequired) {
+        isRequired = isShardRequired;
+    }
+
+    /** Whether the broker must be a shard, and has not joined yet or has lost its data. */
+    public boolean isMissing() {
+        return isRequired && map == null;
+    }
 
     /** The map that the broker enforces; null if it is not a shard. */
     public ShardMap map() {
@@ -40,10 +52,22 @@ public final class ShardMembership implements JournaledState {
 
     /** Changes the map and journals it. {@link #onDurable} must follow. */
     public void set(int newShard, ShardMap newMap, JournalEffectWriter effects) {
-        shard = newShard;
-        map = newMap;
+        adopt(newShard, newMap);
         effects.require(Durability.FSYNC).run(() -> write(effects));
         recordedAt = effects.lastPosition();
+    }
+
+    private void adopt(int newShard, ShardMap newMap) {
+        if (map == null || newMap.readdresses(map)) {
+            addressesSince = newMap.version();
+        }
+        shard = newShard;
+        map = newMap;
+    }
+
+    /** The earliest version from which no shard's address has changed, as far as the journal goes back; 0 if this is not a shard. */
+    public long addressesSince() {
+        return addressesSince;
     }
 
     public void onDurable(ShardMap recorded) {
@@ -64,8 +88,7 @@ public final class ShardMembership implements JournaledState {
 
     /** Sets the map during recovery. */
     public void restore(ShardMapSetDecoder effect, long position) {
-        shard = effect.shard();
-        map = ShardMap.parse(effect.text());
+        adopt(effect.shard(), ShardMap.parse(effect.text()));
         durableMap = map;
         recordedAt = position;
     }

@@ -31,10 +31,11 @@ public final class SimulatedBroker {
     private final int port;
 
     private final CoreSettings settings;
+    private final JournalConfig config;
     private final long diskLatencyNs;
     private final List<SimulatedStore> nodes = new ArrayList<>();
     /** Null for a single broker. */
-    private final SimulatedCluster cluster;
+    private SimulatedCluster cluster;
 
     /** Null for none. */
     private SimulatedGateways gateways;
@@ -55,6 +56,8 @@ public final class SimulatedBroker {
     private Runnable crash;
 
     private boolean isDiskFull;
+    /** 0 until it is set. */
+    private long diskSize;
 
     /** How a broker's process ends. */
     public enum Stop {
@@ -78,8 +81,22 @@ public final class SimulatedBroker {
         this.settings = settings;
         this.users = settings.users();
         this.diskLatencyNs = diskLatencyNs;
-        JournalConfig config =
-                journalConfig.clock(() -> Instant.ofEpochMilli(nowMs())).build();
+        this.config = journalConfig.clock(() -> Instant.ofEpochMilli(nowMs())).build();
+        newDisks(isCluster);
+    }
+
+    /** Restarts the broker with empty disks of the same size. */
+    public void loseData() {
+        stop(Stop.GRACEFUL);
+        newDisks(cluster != null);
+        if (diskSize != 0) {
+            setDiskSize(diskSize);
+        }
+        start();
+    }
+
+    private void newDisks(boolean isCluster) {
+        nodes.clear();
         cluster = isCluster ? new SimulatedCluster(this::nowMs, scheduler::readClock) : null;
         for (int i = 0; i < (isCluster ? 2 : 1); i++) {
             nodes.add(new SimulatedStore(config, scheduler::readClock, this::onDiskOperation));
@@ -231,6 +248,7 @@ public final class SimulatedBroker {
     }
 
     public void setDiskSize(long size) {
+        diskSize = size;
         if (cluster == null) {
             store().setCapacity(size);
         } else {

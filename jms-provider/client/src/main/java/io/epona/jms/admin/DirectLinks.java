@@ -1,0 +1,47 @@
+package io.epona.jms.admin;
+
+import io.epona.jms.link.ResumableConnection;
+import io.epona.jms.shard.ShardedConnection;
+import jakarta.jms.JMSException;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * Connections to brokers by address, which do not route. Unlike the links of a {@link ShardedConnection}, they reach a broker whatever it
+ * is, so that a change can find that out. For one thread; methods block.
+ */
+final class DirectLinks implements AutoCloseable {
+    private final ShardedConnection connection;
+    private final Map<String, ResumableConnection> links = new LinkedHashMap<>();
+    private final Map<String, AdminSession> sessions = new LinkedHashMap<>();
+
+    DirectLinks(ShardedConnection connection) {
+        this.connection = connection;
+    }
+
+    /** Connects on first use. */
+    AdminSession at(String address) throws JMSException {
+        if (!sessions.containsKey(address)) {
+            sessions.put(address, new AdminSession(link(address).openSession(false)));
+        }
+        return sessions.get(address);
+    }
+
+    /** Equal for two addresses only if they lead to the same process. */
+    long runIdAt(String address) throws JMSException {
+        return link(address).brokerRunId();
+    }
+
+    private ResumableConnection link(String address) throws JMSException {
+        if (!links.containsKey(address)) {
+            links.put(address, connection.connectTo(address));
+        }
+        links.get(address).handshake("");
+        return links.get(address);
+    }
+
+    @Override
+    public void close() {
+        links.values().forEach(ResumableConnection::close);
+    }
+}

@@ -1,0 +1,198 @@
+package io.epona.jms.admin;
+
+import io.epona.jms.errors.JmsExceptionFactory;
+import io.epona.jms.link.MinVersion;
+import io.epona.jms.shard.ShardedConnection;
+import io.epona.protocol.ErrorCode;
+import io.epona.protocol.Protocol;
+import io.epona.protocol.shard.ShardMap;
+import jakarta.jms.JMSException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The changes that must work while the map does not lead to a shard: replacing it, and giving it another address. Each checks all
+ * brokers before it changes any. For one thread; methods block.
+ */
+final class ShardRepair {
+    private final ShardedConnection connection;
+    private final ShardFanOut shards;
+    private final DirectLinks links;
+
+    /**
+     * The brokers at a deployment's addresses.
+     *
+     * @param newest the latest map that any of them has
+     * @param members by shard, without the brokers that have lost their data
+     */
+    private record Survey(ShardMap newest, SortedMap<Integer, AdminSession> members) {
+        /** Shard 0 is first, and rejects the map if another client has changed it meanwhile. */
+        void publish(ShardMap map) throws JMSException {
+            for (Map.Entry<Integer, AdminSession> member : members.entrySet()) {
+                member.getValue().call(BrokerRequests.setShardMap(member.getKey(), map));
+            }
+        }
+    }
+
+    ShardRepair(ShardedConnection connection, ShardFanOut shards, DirectLinks links) {
+        this.connection = connection;
+        this.shards = shards;
+        this.links = links;
+    }
+
+    /** See {@link Shards#replace}. */
+    void replace(int shard) throws JMSException {
+        ShardMap known = knownMap();
+        if (shard == 0) {
+            replaceFirst(known);
+            return;
+        }
+        ShardState first = ShardState.read(shards.on(0));
+        ShardMap map = first.map();
+        String address = addressOf(map, shard);
+        AdminSession joiner = links.at(address);
+        if (!map.blankPredecessor().equals(ShardState.read(joiner).map())) {
+            ShardState.requireJoinable(joiner, address, first);
+            new DefinitionCopier(List.of(shards.on(0)), (name, isQueue) -> true).copyTo(List.of(joiner));
+            joiner.call(BrokerRequests.setShardMap(shard, map.blankPredecessor()));
+        }
+        joiner.call(BrokerRequests.setShardMap(shard, map));
+    }
+
+    /**
+     * The lost shard 0 may have announced a version that no other shard has got. Clients that know it would ignore another map with that
+     * version, so two versions are skipped. The new broker gets the map last, so that an interrupted replacement can be repeated.
+     */
+    private void replaceFirst(ShardMap known) throws JMSException {
+        Survey survey = survey(known, Map.of());
+        String address = survey.newest().addresses().get(0);
+        AdminSession joiner = links.at(address);
+        List<AdminSession> others = new ArrayList<>(survey.members().values());
+        if (others.isEmpty()) {
+            throw refusal("no shard has its data, restore all shards");
+        }
+        joiner.require(MinVersion.of(Protocol.READDRESS_VERSION));
+        ShardState.requireJoinable(joiner, address, ShardState.read(others.get(0)));
+        new DefinitionCopier(others, (name, isQueue) -> true).copyTo(List.of(joiner));
+        ShardMap skipped = survey.newest().withAddresses(Map.of());
+        ShardMap next = skipped.withAddresses(Map.of());
+        for (ShardMap map : List.of(survey.newest(), skipped, next)) {
+            survey.publish(map);
+        }
+        joiner.call(BrokerRequests.setShardMap(0, next));
+    }
+
+    /** See {@link Shards#readdress}. */
+    void readdress(Map<Integer, String> changed) throws JMSException {
+        ShardMap known = knownMap();
+        for (int shard : changed.keySet()) {
+            addressOf(known, shard);
+        }
+        Survey survey = survey(known, changed);
+        ShardMap current = survey.newest();
+        ShardMap next = ShardMapEditor.valid(() -> current.withAddresses(changed));
+        for (AdminSession member : survey.members().values()) {
+            // An older shard would announce the map to clients that cannot follow it.
+            member.require(MinVersion.of(Protocol.READDRESS_VERSION));
+        }
+        for (int shard : changed.keySet()) {
+            requireNoTwin(current, shard, changed.get(shard));
+        }
+        survey.publish(current);
+        if (!next.addresses().equals(current.addresses())) {
+            survey.publish(next);
+        }
+    }
+
+    /** Clients that are connected to the original would go on using it beside the copy. */
+    private void requireNoTwin(ShardMap map, int shard, String address) throws JMSException {
+        String former = map.addresses().get(shard);
+        ShardState found;
+        try {
+            found = ShardState.read(links.at(former));
+        } catch (JMSException e) {
+            if (Thread.currentThread().isInterrupted()) {
+                throw e;
+            }
+            // The usual case: the shard has left that address.
+            return;
+        }
+        if (found.isOf(map) && found.shard() == shard && links.runIdAt(former) != links.runIdAt(address)) {
+            throw wrongBroker("broker is a copy of a shard that still runs at " + former, shard, address);
+        }
+    }
+
+    /** Reaches every shard, at its changed address if it has one, and checks that it is that shard. */
+    private Survey survey(ShardMap known, Map<Integer, String> changed) throws JMSException {
+        SortedMap<Integer, AdminSession> members = new TreeMap<>();
+        for (int shard : known.addresses().keySet()) {
+            String address = changed.getOrDefault(shard, known.addresses().get(shard));
+            AdminSession broker = reach(shard, address);
+            ShardState state = ShardState.read(broker);
+            if (state.map() == null && !changed.containsKey(shard)) {
+                continue;
+            }
+            requireShard(known, shard, address, state);
+            if (state.map().version() > known.version()) {
+                return survey(state.map(), changed);
+            }
+            members.put(shard, broker);
+        }
+        return new Survey(known, members);
+    }
+
+    private AdminSession reach(int shard, String address) throws JMSException {
+        try {
+            return links.at(address);
+        } catch (JMSException e) {
+            if (!ErrorCode.CONNECT_FAILED.label().equals(e.getErrorCode())) {
+                throw e;
+            }
+            throw JmsExceptionFactory.of(
+                    ErrorCode.SHARD_UNAVAILABLE,
+                    "this needs all shards, and one is unreachable: shard=" + shard + " address=" + address + " ("
+                            + e.getMessage() + ")",
+                    e);
+        }
+    }
+
+    private static void requireShard(ShardMap map, int shard, String address, ShardState found) throws JMSException {
+        if (found.map() == null) {
+            throw wrongBroker("broker is not a shard, it lacks the shard's data directory", shard, address);
+        } else if (!found.isOf(map)) {
+            throw wrongBroker("broker is a shard of another deployment", shard, address);
+        } else if (found.shard() != shard) {
+            throw wrongBroker("broker is shard " + found.shard(), shard, address);
+        } else if (!found.map().addresses().containsKey(shard)) {
+            throw wrongBroker("broker was drained and removed", shard, address);
+        } else if (found.map().version() + 1 < map.version()) {
+            throw wrongBroker("broker has an old copy of the shard's data, and has missed changes of the map", shard, address);
+        }
+    }
+
+    private ShardMap knownMap() throws JMSException {
+        connection.awaitFirstAttempts();
+        if (shards.map() == null) {
+            throw refusal("broker has no shards, connect to a shard that has its data");
+        }
+        return shards.map();
+    }
+
+    private static String addressOf(ShardMap map, int shard) throws JMSException {
+        if (!map.addresses().containsKey(shard)) {
+            throw refusal("no such shard: shard=" + shard);
+        }
+        return map.addresses().get(shard);
+    }
+
+    private static JMSException refusal(String text) {
+        return JmsExceptionFactory.of(ErrorCode.ILLEGAL_STATE, text);
+    }
+
+    private static JMSException wrongBroker(String problem, int shard, String address) {
+        return JmsExceptionFactory.of(ErrorCode.WRONG_SHARD, problem + ": shard=" + shard + " address=" + address);
+    }
+}

@@ -1,0 +1,197 @@
+package io.epona.system.jms.shard;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import io.epona.broker.BrokerBuilder;
+import io.epona.jms.EponaConnectionFactory;
+import io.epona.jms.admin.EponaAdmin;
+import io.epona.jms.admin.MoveOptions;
+import io.epona.jms.admin.ShardStatus;
+import io.epona.jms.destination.EponaQueue;
+import io.epona.jms.destination.EponaTopic;
+import io.epona.protocol.ErrorCode;
+import io.epona.testing.Extended;
+import io.epona.testing.production.Login;
+import io.epona.testing.production.ProductionConditions;
+import jakarta.jms.Connection;
+import jakarta.jms.DeliveryMode;
+import jakarta.jms.JMSException;
+import jakarta.jms.MessageConsumer;
+import jakarta.jms.MessageProducer;
+import jakarta.jms.Queue;
+import jakarta.jms.Session;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Shard 0 has lost its data, or a broker has other users than the shards. */
+@Tag("slow")
+class ShardIdentityTest extends ShardedJmsTest {
+    private static final Queue REMOTE = new EponaQueue("remote");
+    private static final Queue LOCAL = new EponaQueue("local");
+
+    private UnaryOperator<BrokerBuilder> changes = UnaryOperator.identity();
+
+    @Override
+    BrokerBuilder configure(BrokerBuilder builder) {
+        return changes.apply(builder);
+    }
+
+    @BeforeEach
+    void placeDestinations() throws JMSException {
+        place("queue://remote", 1);
+    }
+
+    private void empty(int shard) throws Exception {
+        stop(shard);
+        start(shard, "empty" + shard);
+    }
+
+    private void replace(int shard, int through) throws JMSException {
+        try (EponaAdmin other = EponaAdmin.connect(uri(through), Login.OPERATOR.user(), Login.PASSWORD)) {
+            other.shards().replace(shard, MoveOptions.DEFAULT);
+        }
+    }
+
+    private static void sendOnce(EponaConnectionFactory factory, String text) throws JMSException {
+        try (Connection connection = factory.createConnection(USER, Login.PASSWORD)) {
+            send(connection.createSession(), REMOTE, null, text);
+        }
+    }
+
+    @Test
+    void shouldNotTakeAnEmptiedShardForABrokerWithoutShards() throws Exception {
+        EponaConnectionFactory factory = new EponaConnectionFactory(uri(0));
+        EponaConnectionFactory ofBoth = new EponaConnectionFactory(uri(0) + ",127.0.0.1:" + port(1));
+        sendOnce(factory, "1");
+        sendOnce(ofBoth, "2");
+        empty(0);
+
+        assertFails(ErrorCode.WRONG_SHARD, "has lost its data", () -> sendOnce(factory, "rejected"));
+        sendOnce(ofBoth, "3");
+        replace(0, 1);
+        sendOnce(factory, "4");
+
+        assertEquals(
+                List.of("1", "2", "3", "4"),
+                receive(connect(uri(0)).createSession().createConsumer(REMOTE), 4));
+        factory.setUrl(uri(2));
+        sendOnce(factory, "to a broker without shards");
+    }
+
+    @Test
+    void shouldRejectEveryClientsSendsUntilABrokerThatMustBeAShardIsOne() throws Exception {
+        changes = builder -> builder.shardRequired(true);
+        empty(0);
+        Session routing = connect(uri(0)).createSession();
+        Session direct = connect(uri(0) + "?shardRouting=0").createSession();
+        MessageProducer unconfirmed = direct.createProducer(LOCAL);
+        unconfirmed.setDeliveryMode(DeliveryMode.NON_PERSISTENT);
+
+        assertFails(ErrorCode.WRONG_SHARD, "setting=shardRequired", () -> send(routing, REMOTE, null, "rejected"));
+        assertFails(ErrorCode.WRONG_SHARD, "setting=shardRequired", () -> unconfirmed.send(direct.createMessage()));
+        replace(0, 1);
+
+        send(connect(uri(0)).createSession(), LOCAL, null, "m");
+        await(() -> admin.shards().isReachable(0), "administrator has reached the shard");
+        assertEquals(List.of(1L, 0L), backlogs());
+    }
+
+    @Test
+    void shouldReplaceShardZeroWhileAClientIsConnected() throws Exception {
+        Session session = connect(uri(0)).createSession();
+        session.createSharedDurableConsumer(new EponaTopic("news"), "kept").close();
+        send(session, LOCAL, null, "lost");
+        send(session, REMOTE, null, "kept");
+        long version = admin.shards().status().version();
+        empty(0);
+
+        assertFails(ErrorCode.ILLEGAL_STATE, "connect to a shard that has its data", () -> replace(0, 0));
+        replace(0, 1);
+
+        send(session, LOCAL, null, "m");
+        MessageConsumer local = session.createConsumer(LOCAL);
+        assertEquals(List.of("m"), receive(local, 1));
+        assertNull(local.receiveNoWait());
+        assertEquals(List.of("kept"), receive(session.createConsumer(REMOTE), 1));
+        await(() -> admin.shards().isReachable(0), "administrator has reached the shard");
+        List<Object> subscriptions = new ArrayList<>();
+        admin.shards().forEachRow(0, "subscriptions", "", row -> subscriptions.add(row.get("subscription")));
+        assertEquals(List.of("kept"), subscriptions);
+        assertEquals(
+                List.of(version + 2, version + 2),
+                admin.shards().status().shards().stream()
+                        .map(ShardStatus.Shard::version)
+                        .toList());
+        admin.shards().drain(1, MoveOptions.DEFAULT);
+        assertEquals(Set.of(0), admin.shards().addresses().keySet());
+    }
+
+    @Test
+    @Extended
+    void shouldReplaceShardZeroAndAnotherThatWereLostTogether() throws Exception {
+        admin.shards().add(uri(2), MoveOptions.DEFAULT);
+        empty(0);
+        stop(1);
+
+        assertFails(ErrorCode.SHARD_UNAVAILABLE, "shard=1", () -> replace(0, 2));
+        start(1, "empty1");
+        replace(0, 2);
+        replace(1, 0);
+
+        Session session = connect(uri(0)).createSession();
+        send(session, REMOTE, null, "m");
+        assertEquals(List.of("m"), receive(session.createConsumer(REMOTE), 1));
+    }
+
+    private void dropApplicationUser() throws Exception {
+        Path users = Files.write(
+                directory.resolve("users"),
+                Files.readAllLines(ProductionConditions.usersFile()).stream()
+                        .filter(line -> !line.matches(USER + "\\W.*"))
+                        .toList());
+        changes = builder -> builder.users(users);
+    }
+
+    @Test
+    void shouldNeitherAddNorReplaceWithABrokerThatLacksAUser() throws Exception {
+        dropApplicationUser();
+        empty(2);
+
+        assertFails(ErrorCode.ILLEGAL_STATE, "other users", () -> admin.shards().add(uri(2), MoveOptions.DEFAULT));
+        assertEquals(Set.of(0, 1), admin.shards().addresses().keySet());
+        empty(0);
+        assertFails(ErrorCode.ILLEGAL_STATE, "other users", () -> replace(0, 1));
+    }
+
+    @Test
+    @Extended
+    void shouldGoOnWhileAShardWithoutDestinationsRejectsTheLogin() throws Exception {
+        admin.shards().add(uri(2), MoveOptions.DEFAULT);
+        Session running = connect(uri(0)).createSession();
+        dropApplicationUser();
+        stop(2);
+        restart(2);
+
+        send(connect(uri(0)).createSession(), REMOTE, null, "new");
+        send(running, REMOTE, null, "running");
+        assertFails(
+                ErrorCode.ILLEGAL_STATE,
+                "connections have not reached all shards",
+                () -> admin.shards().move("queue://local", List.of(2), false, IMPATIENT));
+        changes = UnaryOperator.identity();
+        stop(2);
+        restart(2);
+        place("queue://local", 2);
+
+        send(running, LOCAL, null, "m");
+        assertEquals(List.of(0L, 2L, 1L), backlogs());
+    }
+}
