@@ -3,6 +3,7 @@ package io.epona.protocol.transport;
 import io.epona.shaded.io.netty.buffer.ByteBuf;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** One end of a logical connection that carries frames. Several may be multiplexed over one socket. */
 public interface FrameLink {
@@ -10,6 +11,13 @@ public interface FrameLink {
      * Sends whole frames and takes ownership of the buffer, which comes from a {@link OutgoingFrameBuffer}. Event loop only.
      */
     void write(ByteBuf frames);
+
+    /** Like {@link #write}, for all buffers that a source returns before null. A link may pass them on together. */
+    default void writeAll(Supplier<ByteBuf> buffers) {
+        for (ByteBuf frames = buffers.get(); frames != null; frames = buffers.get()) {
+            write(frames);
+        }
+    }
 
     /**
      * Writes frames on the caller's thread if the link supports that and nothing is queued, which saves waking the

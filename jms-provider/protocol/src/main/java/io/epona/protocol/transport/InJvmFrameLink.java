@@ -10,8 +10,10 @@ import io.epona.shaded.io.netty.channel.EventLoop;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 
 /**
  * One end of a link within the JVM: written frames are passed to the other end's event loop. Frames are not validated,
@@ -85,11 +87,27 @@ final class InJvmFrameLink implements FrameLink, OutboundFrameMemoryBudget.Backl
 
     @Override
     public void write(ByteBuf frames) {
-        writtenBytes += frames.readableBytes();
-        unreadBytes.addAndGet(frames.readableBytes());
-        if (!EventLoops.execute(peer.loop, () -> peer.receive(frames))) {
+        handOver(List.of(frames));
+    }
+
+    /** In one task, or the peer would wake up for a batch's first buffer, and spend a write or an fsync on that alone. */
+    @Override
+    public void writeAll(Supplier<ByteBuf> buffers) {
+        List<ByteBuf> all = new ArrayList<>();
+        for (ByteBuf frames = buffers.get(); frames != null; frames = buffers.get()) {
+            all.add(frames);
+        }
+        handOver(all);
+    }
+
+    private void handOver(List<ByteBuf> buffers) {
+        for (ByteBuf frames : buffers) {
+            writtenBytes += frames.readableBytes();
+            unreadBytes.addAndGet(frames.readableBytes());
+        }
+        if (!EventLoops.execute(peer.loop, () -> peer.receive(buffers))) {
             // The other side shut its event loop down without closing the link, as a stopped broker does.
-            frames.release();
+            buffers.forEach(ByteBuf::release);
             loop.execute(this::end);
         }
     }
@@ -99,13 +117,13 @@ final class InJvmFrameLink implements FrameLink, OutboundFrameMemoryBudget.Backl
         return false;
     }
 
-    private void receive(ByteBuf frames) {
+    private void receive(List<ByteBuf> buffers) {
         lastReadNs = LoopClock.nanoTime(loop);
         if (isClosed) {
-            frames.release();
+            buffers.forEach(ByteBuf::release);
         } else {
             // Always behind the held frames: a send that overtook them would make them look like duplicates.
-            held.add(frames);
+            held.addAll(buffers);
             deliverHeld();
         }
     }

@@ -11,6 +11,7 @@ import io.epona.shaded.io.netty.buffer.PooledByteBufAllocator;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayDeque;
+import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
@@ -32,6 +33,7 @@ public final class OutgoingFrameBuffer {
 
     private final ArrayDeque<ByteBuf> full = new ArrayDeque<>();
     private final NioBuffer view = new NioBuffer();
+    private final Supplier<ByteBuf> chunks = this::takeChunk;
     private ByteBuf current;
     private long length;
 
@@ -206,14 +208,22 @@ public final class OutgoingFrameBuffer {
     /** Writes all frames to the link and resets the buffer. On the link's event loop only. */
     public void writeTo(FrameLink link) {
         length = 0;
-        for (ByteBuf buffer = full.poll(); buffer != null; buffer = full.poll()) {
-            link.write(buffer);
+        if (!full.isEmpty()) {
+            link.writeAll(chunks);
+        } else if (current != null) {
+            link.write(takeChunk());
         }
-        if (current != null) {
-            ByteBuf last = current;
+    }
+
+    /** Returns null if there is none left. */
+    private ByteBuf takeChunk() {
+        ByteBuf chunk = full.poll();
+        if (chunk == null) {
+            chunk = current;
             current = null;
-            link.write(last);
+            length = 0;
         }
+        return chunk;
     }
 
     /**

@@ -9,6 +9,7 @@ import io.epona.protocol.Protocol;
 import io.epona.protocol.loop.EventLoops;
 import io.epona.shaded.io.netty.channel.Channel;
 import io.epona.shaded.io.netty.channel.EventLoopGroup;
+import io.epona.shaded.io.netty.channel.SingleThreadEventLoop;
 import io.epona.shaded.io.netty.channel.epoll.Epoll;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -17,6 +18,8 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -88,6 +91,38 @@ class TransportsTest {
         exchange(server, client);
 
         channel.close().sync();
+    }
+
+    @Test
+    void shouldHandOverAllBuffersOfAFlushInOneTaskWithinTheJvm() throws Exception {
+        LinkRecorder server = new LinkRecorder(serverLoop);
+        LinkRecorder client = new LinkRecorder(clientLoop);
+        SingleThreadEventLoop receiver = (SingleThreadEventLoop) serverLoop.next();
+        InJvmFrameLink.connect(
+                "batch",
+                List.of(),
+                new Transports.Endpoint(receiver, server::on),
+                new Transports.Endpoint(clientLoop.next(), client::on));
+        client.link();
+        byte[][] batch = new byte[100][];
+        Arrays.setAll(batch, i -> frame(1_200, i));
+        CountDownLatch isBusy = new CountDownLatch(1);
+        CountDownLatch isWritten = new CountDownLatch(1);
+        receiver.submit(() -> {
+            isBusy.countDown();
+            return isWritten.await(60, TimeUnit.SECONDS);
+        });
+        assertTrue(isBusy.await(60, TimeUnit.SECONDS));
+
+        client.write(batch);
+        clientLoop.submit(() -> {}).sync();
+        int taskCount = receiver.pendingTasks();
+        isWritten.countDown();
+
+        assertEquals(1, taskCount);
+        for (byte[] sent : batch) {
+            assertArrayEquals(sent, server.frame());
+        }
     }
 
     private LinkRecorder connect(Channel channel) throws InterruptedException {
