@@ -14,6 +14,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ReadBatchingTest {
     private static final int WINDOW = 256;
 
+    /** Outside the trials of {@link PauseLength}, so that a new stream's pauses are short. */
+    private static final long START_NS = PauseLength.LONG_TICKS * TICK_NS;
+
     private final ReadBatching batching = new ReadBatching();
 
     /** Reads so many pipelined sends at once, and returns the pause. */
@@ -22,7 +25,7 @@ class ReadBatchingTest {
         for (int i = 0; i < count; i++) {
             batching.onSend(window, false);
         }
-        return batching.onFlushed(nowNs);
+        return batching.onFlushed(START_NS + nowNs);
     }
 
     @ParameterizedTest
@@ -44,6 +47,15 @@ class ReadBatchingTest {
         assertEquals(0, read(TICK_NS, limit + 1, WINDOW));
         assertEquals(0, read(2 * TICK_NS, MIN_MESSAGES, WINDOW));
         assertEquals(TICK_NS, read(3 * TICK_NS, MIN_MESSAGES, WINDOW));
+    }
+
+    @Test
+    void shouldNotTakeTheBacklogOfALateReadForOneTick() {
+        int limit = PauseLength.LONG_TICKS * WINDOW / TICKS_PER_WINDOW;
+
+        assertEquals(TICK_NS, read(0, MIN_MESSAGES, WINDOW));
+        assertEquals(TICK_NS, read(5 * TICK_NS, limit, WINDOW));
+        assertEquals(0, read(10 * TICK_NS, limit + 1, WINDOW));
     }
 
     @Test
@@ -80,7 +92,7 @@ class ReadBatchingTest {
     }
 
     private void assertResumesOnlyAfterAWhile() {
-        batching.onFlushed(0);
+        batching.onFlushed(START_NS);
         assertEquals(0, read(WINDOW_MEMORY_NS, MIN_MESSAGES, WINDOW));
         assertEquals(TICK_NS, read(WINDOW_MEMORY_NS + 2 * TICK_NS, MIN_MESSAGES, WINDOW));
     }

@@ -15,6 +15,7 @@ public final class AcceptedSocket {
     private Consumer<String> onError = text -> {};
     private boolean isLinked;
     private long handoverCount;
+    private long lastHandoverNs;
     /** When the core closed its connection; 0 unless it did so while the broker was running. */
     private long unlinkedMs;
 
@@ -43,11 +44,12 @@ public final class AcceptedSocket {
         isLinked = true;
     }
 
-    void onHandover() {
-        handoverCount++;
+    void onHandover(long nowNs) {
+        handoverCount += nowNs == lastHandoverNs ? 0 : 1;
+        lastHandoverNs = nowNs;
     }
 
-    /** How often the gateway has passed frames of this connection to the core. */
+    /** How often the gateway has passed frames of this connection to the core. Buffers that arrive together count once. */
     public long handoverCount() {
         return handoverCount;
     }

@@ -2,6 +2,7 @@ package io.epona.system.simulation.world;
 
 import io.epona.shaded.io.netty.buffer.ByteBuf;
 import io.epona.shaded.io.netty.buffer.Unpooled;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
@@ -139,7 +140,15 @@ public final class SimulatedStream {
     }
 
     private void receive(byte[] bytes) {
-        received.add(bytes);
+        if (path.joinsSegments() && !received.isEmpty()) {
+            byte[] unread = received.removeLast();
+            received.add(ByteBuffer.allocate(unread.length + bytes.length)
+                    .put(unread)
+                    .put(bytes)
+                    .array());
+        } else {
+            received.add(bytes);
+        }
         arrivedLength += bytes.length;
         longestGapNs = longestSilenceNs();
         lastArrivalNs = scheduler.nowNs();
