@@ -279,6 +279,7 @@
         <field name="messages" id="2" type="uint32" />
         <field name="bytes" id="3" type="uint32" />
         <field name="waited" id="4" type="uint8" sinceVersion="15" />
+        <field name="overdraft" id="5" type="uint16" sinceVersion="23" />
     </sbe:message>
     <!-- Polls for messages: the response follows all deliveries that the broker can make now -->
     <sbe:message name="Look" id="37" sinceVersion="8">

@@ -1,6 +1,7 @@
 package io.epona.broker;
 
 import io.epona.protocol.Protocol;
+import io.epona.protocol.wire.ConsumerCreditEncoder;
 import io.epona.protocol.wire.OpenConsumerEncoder;
 import io.epona.protocol.wire.OpenSessionEncoder;
 import io.epona.protocol.wire.SendEncoder;
@@ -31,6 +32,7 @@ final class FrameDowngrader extends FilterOutputStream {
         blockLengths = Map.of(
                 OpenSessionEncoder.TEMPLATE_ID, version < 10 ? 16 : 20,
                 OpenConsumerEncoder.TEMPLATE_ID, version < 10 ? 26 : version < 11 ? 30 : 38,
+                ConsumerCreditEncoder.TEMPLATE_ID, version < 15 ? 12 : 13,
                 SendEncoder.TEMPLATE_ID, 13);
     }
 

@@ -99,6 +99,7 @@ final class FuzzFrames {
                         .consumer(consumer())
                         .messages(values.number(50))
                         .bytes(values.near(100_000))
+                        .overdraft((int) values.number(50))
                         .encodedLength());
             case 12, 13 -> acknowledge();
             default -> commit();

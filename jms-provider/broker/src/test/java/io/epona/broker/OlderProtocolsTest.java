@@ -7,6 +7,7 @@ import io.epona.protocol.wire.BrowsedDecoder;
 import io.epona.protocol.wire.ConsumerOpenedDecoder;
 import io.epona.protocol.wire.DeliveryDecoder;
 import io.epona.protocol.wire.DestinationKind;
+import io.epona.protocol.wire.ResponseDecoder;
 import io.epona.protocol.wire.SendConfirmedDecoder;
 import io.epona.protocol.wire.SessionOpenedDecoder;
 import io.epona.protocol.wire.WelcomeDecoder;
@@ -16,6 +17,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -91,6 +93,18 @@ class OlderProtocolsTest {
             client.read(SendConfirmedDecoder.TEMPLATE_ID);
             assertEquals(1, browsedCount(client, queue));
             assertEquals("second:1", delivery(client.credit(1, 1)));
+        }
+    }
+
+    @Test
+    void shouldNotOverdrawTheCreditOfAnOlderClient() throws IOException {
+        try (WireClient client = connect(12, 300)) {
+            client.send(1, 1, false, "limited", "first").read(SendConfirmedDecoder.TEMPLATE_ID);
+            client.send(1, 2, false, "limited", "second").read(SendConfirmedDecoder.TEMPLATE_ID);
+            client.openQueueConsumer(1, 1, "limited").read(ConsumerOpenedDecoder.TEMPLATE_ID);
+
+            assertEquals("first:1", delivery(client.credit(1, 1).look(9, 1)));
+            assertEquals(ResponseDecoder.TEMPLATE_ID, client.read().template());
         }
     }
 

@@ -268,7 +268,8 @@ public final class WireClient implements AutoCloseable {
         frame.wrapAndApplyHeader(buffer, 0, header)
                 .consumer(consumer)
                 .messages(messages)
-                .bytes(1 << 20);
+                .bytes(1 << 20)
+                .overdraft(0);
         return write(frame.encodedLength());
     }
 

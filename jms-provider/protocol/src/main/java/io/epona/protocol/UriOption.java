@@ -53,7 +53,7 @@ public enum UriOption {
             10_000,
             0,
             60_000,
-            "limit to which the prefetch grows for a fast consumer; if only `prefetchMessages` is set, it does not grow"),
+            "limit to which the prefetch grows for a fast, sole consumer; if only `prefetchMessages` is set, it does not grow"),
     /** Prefetch limit in bytes. */
     PREFETCH_BYTES("prefetchBytes", 1_048_576, 1, 1_073_741_824, "maximum bytes prefetched per consumer"),
     /** The initial prefetch window, in messages. */

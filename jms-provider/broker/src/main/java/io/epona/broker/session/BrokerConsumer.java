@@ -338,9 +338,13 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
         }
     }
 
-    /** @param hasWaited whether the application has recently had to wait for messages */
-    public void addCredit(long messages, long bytes, boolean hasWaited) {
+    /**
+     * @param hasWaited whether the application has recently had to wait for messages
+     * @param overdraft see {@link QueueConsumer#allowOverdraft}
+     */
+    public void addCredit(long messages, long bytes, boolean hasWaited, int overdraft) {
         backpressure.onConsumerCredit(queue(), messages, bytes, hasWaited);
+        consumer.allowOverdraft(overdraft, deliveries.nowMs());
         consumer.addCredit(messages, bytes);
     }
 

@@ -219,6 +219,7 @@ final class WireClients implements ClientDriver {
                 .messages(credit)
                 .bytes(CREDIT_BYTES)
                 .waited(WireConnection.flag(credit % 2 == 0))
+                .overdraft(0)
                 .limit());
     }
 

@@ -186,12 +186,13 @@ public final class ConsumerDeliveryTracker {
         return prefetched.isReordered();
     }
 
-    /** Removes and returns the prefetched deliveries behind this many. */
-    List<InboundDelivery> removePrefetchedBehind(int keptCount) {
-        List<InboundDelivery> all = prefetched.first(prefetched.count());
-        List<InboundDelivery> removed = all.subList(Math.min(keptCount, all.size()), all.size());
-        moveAway(removed);
-        return removed;
+    /** The ids of the prefetched deliveries. */
+    DeliveryIdRanges prefetchedRanges() {
+        DeliveryIdRanges ranges = new DeliveryIdRanges();
+        for (long id : prefetchedIds()) {
+            ranges.add(id, false);
+        }
+        return ranges;
     }
 
     /**

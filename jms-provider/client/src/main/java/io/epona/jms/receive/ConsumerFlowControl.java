@@ -62,9 +62,7 @@ public final class ConsumerFlowControl {
         if (!isStarted) {
             waiting.removeIf(other -> other == consumer || other.isClosing());
             waiting.add(consumer);
-        } else if (isFlowing(consumer)
-                && !orderGuard.isDraining()
-                && !consumer.prefetch().isShrinking()) {
+        } else if (isFlowing(consumer) && !orderGuard.isDraining()) {
             consumer.prefetch().grantAll(consumer, writer);
         }
     }

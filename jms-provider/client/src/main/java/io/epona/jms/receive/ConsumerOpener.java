@@ -175,11 +175,7 @@ public final class ConsumerOpener {
             requests.begin(
                     number -> SessionRequestEncoder.closeConsumer(number, consumer.number(), deliveredTo), () -> {});
         }
-        if (consumer.prefetch().isShrinking()) {
-            requests.complete(consumer.prefetch().shrinkRequest().number(), null);
-        } else {
-            flow.grant(consumer);
-        }
+        flow.grant(consumer);
         consumer.arrived();
         lock.signalArrival();
     }

@@ -1,7 +1,7 @@
 package io.epona.jms.receive;
 
 import io.epona.jms.session.FrameWriter;
-import io.epona.jms.session.RequestsAwaitingResponse;
+import io.epona.jms.session.SessionLock;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.UriOption;
 
@@ -14,15 +14,14 @@ final class PrefetchCredit {
     /** A wait is reported with this many grants: a fast application that was descheduled finds a full buffer. */
     private static final int WAITED_GRANTS = 4;
 
-    private final PrefetchWindow window;
+    private final int messages;
     private final int bytes;
+    private final PrefetchOverdraft overdraft;
+    /** Negative until the application has worked off an overdraft that was left when the credit was revoked. */
     private int usedMessages;
+
     private long usedBytes;
     private boolean isGranted;
-    /** Whether a timer will end the window's period. */
-    private boolean isMeasured;
-    /** Null unless the broker has yet to drop the credit of a larger window. It would also drop any that is granted meanwhile. */
-    private RequestsAwaitingResponse.Request shrinkRequest;
 
     /** How many more grants report that the application has waited. */
     private int waitedGrants;
@@ -32,32 +31,29 @@ final class PrefetchCredit {
     private long starvedAt;
 
     PrefetchCredit(EponaUri uri) {
-        window = new PrefetchWindow(
-                uri.option(UriOption.PREFETCH_MESSAGES), uri.option(UriOption.MAX_PREFETCH_MESSAGES));
+        messages = uri.option(UriOption.PREFETCH_MESSAGES);
         bytes = uri.option(UriOption.PREFETCH_BYTES);
+        overdraft = new PrefetchOverdraft(messages, uri.option(UriOption.MAX_PREFETCH_MESSAGES));
     }
 
     /** Grants full credit, minus what is already prefetched. The credit must be zero. */
     void grantAll(ClientConsumer consumer, FrameWriter writer) {
         boolean isIdle = consumer.deliveries().deliveredTo() == 0;
-        usedMessages = 0;
+        int limit = isOnDemand() && !isIdle ? 0 : messages;
+        int room = limit - consumer.deliveries().prefetchedCount();
+        usedMessages = isOnDemand() ? 1 - limit : Math.min(0, room);
         usedBytes = 0;
         isGranted = true;
-        int limit = window.size();
-        if (isOnDemand()) {
-            limit = isIdle ? limit : 0;
-            usedMessages = 1 - limit;
-        }
-        int grantedMessages = Math.max(0, limit - consumer.deliveries().prefetchedCount());
+        int grantedMessages = Math.max(0, room);
         long grantedBytes = Math.max(0, bytes - consumer.deliveries().prefetchedBytes());
         if (grantedMessages > 0 || grantedBytes > 0) {
-            writer.consumerCredit(consumer.number(), grantedMessages, grantedBytes, false);
+            writer.consumerCredit(consumer.number(), grantedMessages, grantedBytes, false, 0);
         }
     }
 
     /** See {@link ConsumerDeliveryTracker#touch}. */
     int touch() {
-        return usedMessages + window.size();
+        return usedMessages + overdraft.touch();
     }
 
     /** Whether a message has been requested on demand, and not been taken. */
@@ -66,12 +62,12 @@ final class PrefetchCredit {
     }
 
     boolean isOnDemand() {
-        return window.size() <= 1;
+        return messages <= 1;
     }
 
     /** Whether prefetch is off, so that messages are fetched only on demand. */
     boolean isNone() {
-        return window.size() == 0;
+        return messages == 0;
     }
 
     /** The credit is zero until the next {@link #grantAll}. */
@@ -80,40 +76,8 @@ final class PrefetchCredit {
         starvedAt = 0;
     }
 
-    PrefetchWindow window() {
-        return window;
-    }
-
-    boolean isMeasured() {
-        return isMeasured;
-    }
-
-    void setMeasured(boolean measured) {
-        isMeasured = measured;
-    }
-
-    /** Adds the growth of the window to the next grant. */
-    void onGrown(int messages) {
-        usedMessages += messages;
-    }
-
-    /** Revokes the credit. None may be granted until {@link #endShrink}. */
-    void beginShrink(RequestsAwaitingResponse.Request request) {
-        revoke();
-        shrinkRequest = request;
-    }
-
-    void endShrink() {
-        shrinkRequest = null;
-    }
-
-    boolean isShrinking() {
-        return shrinkRequest != null;
-    }
-
-    /** Null unless {@link #isShrinking}. */
-    RequestsAwaitingResponse.Request shrinkRequest() {
-        return shrinkRequest;
+    PrefetchOverdraft overdraft() {
+        return overdraft;
     }
 
     boolean hasGroups() {
@@ -132,7 +96,7 @@ final class PrefetchCredit {
         ConsumerDeliveryTracker deliveries = consumer.deliveries();
         if (hasGroups && isGranted && deliveries.hasUnacknowledged() && deliveries.deliveredTo() != starvedAt) {
             starvedAt = deliveries.deliveredTo();
-            writer.consumerCredit(consumer.number(), 0, 0, false);
+            writer.consumerCredit(consumer.number(), 0, 0, false, 0);
         }
     }
 
@@ -145,7 +109,6 @@ final class PrefetchCredit {
     /** Notes that the application wants a message and none is prefetched. */
     void onEmpty() {
         waitedGrants = WAITED_GRANTS;
-        window.onEmpty();
     }
 
     void use(InboundDelivery delivery) {
@@ -155,7 +118,7 @@ final class PrefetchCredit {
 
     /** How many more messages can be used before a grant is due; not positive for none. */
     int messagesBeforeGrant() {
-        return isOnDemand() ? 0 : (window.size() - 1) / 2 - usedMessages;
+        return isOnDemand() ? 0 : (messages - 1) / 2 - usedMessages;
     }
 
     /** Like {@link #messagesBeforeGrant}, in bytes. */
@@ -166,25 +129,22 @@ final class PrefetchCredit {
     /** Requests one message on demand, because the application wants one and none is prefetched. */
     void requestOne(int consumer, FrameWriter writer) {
         if (isOnDemand() && isGranted && usedMessages > 0) {
-            grant(consumer, 1, writer);
+            grant(consumer, 1, 0, writer);
         }
     }
 
-    /** Grants the used credit again once half of it is used, and returns whether it has. */
-    boolean replenish(int consumer, FrameWriter writer) {
-        if (isOnDemand() || !isGranted || messagesBeforeGrant() >= 0 && bytesBeforeGrant() >= 0) {
-            return false;
-        } else if (bytesBeforeGrant() >= 0) {
-            window.onLimiting();
+    /** Grants the used credit again once half of it is used. */
+    void replenish(int consumer, FrameWriter writer, SessionLock lock) {
+        if (!isOnDemand() && isGranted && (messagesBeforeGrant() < 0 || bytesBeforeGrant() < 0)) {
+            int overdraftMessages = usedMessages < 0 ? 0 : overdraft.measure(lock.nowNs());
+            grant(consumer, Math.max(0, usedMessages), overdraftMessages, writer);
         }
-        grant(consumer, usedMessages, writer);
-        return true;
     }
 
-    private void grant(int consumer, int count, FrameWriter writer) {
-        writer.consumerCredit(consumer, count, usedBytes, waitedGrants > 0);
+    private void grant(int consumer, int count, int overdraftMessages, FrameWriter writer) {
+        writer.consumerCredit(consumer, count, usedBytes, waitedGrants > 0, overdraftMessages);
         waitedGrants = Math.max(0, waitedGrants - 1);
-        usedMessages = 0;
+        usedMessages = Math.min(0, usedMessages);
         usedBytes = 0;
     }
 }

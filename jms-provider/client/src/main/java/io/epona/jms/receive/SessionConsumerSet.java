@@ -112,17 +112,12 @@ public final class SessionConsumerSet {
 
     /** Returns a consumer's prefetched deliveries to the broker, which may give them to other consumers. */
     void returnPrefetched(ClientConsumer consumer) {
-        returnPrefetched(consumer, 0);
-    }
-
-    /** Like {@link #returnPrefetched(ClientConsumer)}, but keeps this many of the next ones. */
-    void returnPrefetched(ClientConsumer consumer, int keptCount) {
-        List<InboundDelivery> returned = consumer.deliveries().removePrefetchedBehind(keptCount);
-        if (!returned.isEmpty()) {
-            DeliveryIdRanges ranges = new DeliveryIdRanges();
-            returned.stream().mapToLong(InboundDelivery::id).sorted().forEach(id -> ranges.add(id, false));
+        ConsumerDeliveryTracker deliveries = consumer.deliveries();
+        DeliveryIdRanges ranges = deliveries.prefetchedRanges();
+        if (!ranges.isEmpty()) {
             writer.write(SessionRequestEncoder.release(consumer.number(), ranges));
-            returned.forEach(consumer.prefetch()::use);
+            deliveries.firstPrefetched(deliveries.prefetchedCount()).forEach(consumer.prefetch()::use);
+            deliveries.dropPrefetched();
         }
     }
 

@@ -14,7 +14,6 @@ import io.epona.protocol.WaitTimeouts;
 import jakarta.jms.JMSException;
 import java.util.List;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -40,7 +39,6 @@ public final class SessionReceiver implements ConsumerFrameHandler {
     private final RequestsAwaitingResponse requests;
     private final MessageGroupRefetcher refetch;
     private final SurplusReturner surplus;
-    private final PrefetchResizer resizer;
     private final ConsumerLifecycle lifecycle;
     private final ConsumerRollbackHandler rollbackHandler;
     private int lazyCount;
@@ -69,7 +67,6 @@ public final class SessionReceiver implements ConsumerFrameHandler {
         this.requests = requests;
         this.refetch = new MessageGroupRefetcher(link, consumers, flow, requests);
         this.surplus = new SurplusReturner(writer, link, consumers, flow, requests);
-        this.resizer = new PrefetchResizer(writer, link, transport, consumers, flow, requests);
         this.lifecycle =
                 new ConsumerLifecycle(uri, link, transport, this, consumers, opener, acknowledgements, requests);
         this.rollbackHandler =
@@ -141,9 +138,7 @@ public final class SessionReceiver implements ConsumerFrameHandler {
         if (flow.mayDeliver(consumer)) {
             if (consumer.deliveries().hasPrefetched()) {
                 InboundDelivery delivery = take(consumer);
-                if (replenish(consumer)) {
-                    resizer.measure(consumer);
-                }
+                replenish(consumer);
                 return delivery;
             }
             consumer.prefetch().onEmpty();
@@ -173,7 +168,7 @@ public final class SessionReceiver implements ConsumerFrameHandler {
         assert lock.isHeld();
         InboundDelivery delivery = consumer.deliveries().deliverNext();
         consumer.prefetch().use(delivery);
-        consumer.prefetch().window().onTaken();
+        consumer.prefetch().overdraft().onTaken();
         return delivery;
     }
 
@@ -185,10 +180,6 @@ public final class SessionReceiver implements ConsumerFrameHandler {
      */
     public void pollBroker(ClientConsumer consumer, boolean hasNotWaited) throws JMSException {
         assert lock.isHeld();
-        if (hasNotWaited && consumer.prefetch().isShrinking()) {
-            // Without credit, the poll would find nothing.
-            awaitPoll(() -> !consumer.prefetch().isShrinking());
-        }
         if (refetch.await() && flow.mayDeliver(consumer)) {
             consumer.prefetch().requestOne(consumer.number(), writer);
         }
@@ -208,12 +199,8 @@ public final class SessionReceiver implements ConsumerFrameHandler {
                         lock.signalArrival();
                     }
                 });
-        awaitPoll(request::isComplete);
-    }
-
-    private void awaitPoll(BooleanSupplier isAnswered) throws JMSException {
         CloseDeadline deadline = transport.closeDeadline();
-        if (link.awaitResponse(LinkCall.POLL, isAnswered, deadline)) {
+        if (link.awaitResponse(LinkCall.POLL, request::isComplete, deadline)) {
             return;
         } else if (deadline.hasRequestTimedOut()) {
             // The broker is connected but does not respond, like a deposed leader. Returning null would wrongly say
@@ -295,10 +282,10 @@ public final class SessionReceiver implements ConsumerFrameHandler {
         return consumer.failure() != null || link.hasFailed();
     }
 
-    /** Returns whether it has granted credit. */
-    private boolean replenish(ClientConsumer consumer) {
-        return consumer.deliveries().unconfirmedCount() <= UNCONFIRMED_LIMIT
-                && consumer.prefetch().replenish(consumer.number(), writer);
+    private void replenish(ClientConsumer consumer) {
+        if (consumer.deliveries().unconfirmedCount() <= UNCONFIRMED_LIMIT) {
+            consumer.prefetch().replenish(consumer.number(), writer, lock);
+        }
     }
 
     /**

@@ -318,8 +318,11 @@ public final class FrameWriter {
         }
     }
 
-    /** @param hasWaited whether the application has recently had to wait for messages */
-    public void consumerCredit(int consumer, int messages, long bytes, boolean hasWaited) {
+    /**
+     * @param hasWaited whether the application has recently had to wait for messages
+     * @param overdraft how many messages the consumer accepts beyond its credit; older brokers ignore it
+     */
+    public void consumerCredit(int consumer, int messages, long bytes, boolean hasWaited, int overdraft) {
         lock.lock();
         try {
             if (link != null) {
@@ -328,7 +331,8 @@ public final class FrameWriter {
                         .consumer(consumer)
                         .messages(messages)
                         .bytes(bytes)
-                        .waited((short) (hasWaited ? 1 : 0));
+                        .waited((short) (hasWaited ? 1 : 0))
+                        .overdraft(overdraft);
                 filling.end(CREDIT_LENGTH);
                 scheduleFlush();
             }

@@ -109,31 +109,12 @@ class ConsumerDeliveryTrackerTest {
 
         assertEquals(List.of("1-1", "4-5"), sent());
         assertEquals(List.of(1L, 2L, 3L, 4L, 5L), held());
-        assertEquals(List.of(2L, 3L), ids(deliveries.firstPrefetched(10)));
+        DeliveryIdRanges waiting = deliveries.prefetchedRanges();
+        assertEquals("2-3", waiting.from(0) + "-" + waiting.to(0));
 
         assertEquals(2, deliveries.deliverNext().id());
         deliveries.acknowledge(2);
         assertEquals(List.of("2-2"), sent());
-    }
-
-    private static List<Long> ids(List<InboundDelivery> list) {
-        return list.stream().map(InboundDelivery::id).toList();
-    }
-
-    @Test
-    void shouldRemoveThePrefetchedDeliveriesThatWouldComeLast() {
-        addWithPriority(1, 4);
-        addWithPriority(2, 4);
-        addWithPriority(3, 4);
-        addWithPriority(4, 9);
-
-        assertEquals(List.of(), deliveries.removePrefetchedBehind(5));
-        assertEquals(List.of(2L, 3L), ids(deliveries.removePrefetchedBehind(2)));
-
-        show(1);
-        deliveries.acknowledgeDelivered();
-        assertEquals(List.of("4-4"), sent());
-        assertEquals(List.of(1L, 4L), held());
     }
 
     @Test

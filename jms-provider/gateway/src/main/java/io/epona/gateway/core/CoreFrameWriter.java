@@ -281,6 +281,7 @@ final class CoreFrameWriter {
                 .messages(messages)
                 .bytes(bytes)
                 .waited(flag(false))
+                .overdraft(0)
                 .encodedLength());
     }
 

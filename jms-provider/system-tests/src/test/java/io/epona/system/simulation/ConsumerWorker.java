@@ -56,10 +56,18 @@ final class ConsumerWorker implements Worker {
         MessageConsumer consumer = source.subscribe(session.jms());
         activeNs = workload.scheduler.nowNs();
         untilClose = 1 + random.nextInt(60);
-        if (isListening) {
-            listen(session, consumer, reader);
-        } else {
-            receive(session, consumer, reader);
+        if (workload.scenario.has(Feature.SHARDS)) {
+            // A consumer that fetches on demand returns what the other shards have sent, and a move reopens consumers.
+            workload.history.onRequeue(Feature.SHARDS, source.origin());
+        }
+        try {
+            if (isListening) {
+                listen(session, consumer, reader);
+            } else {
+                receive(session, consumer, reader);
+            }
+        } finally {
+            onRequeue();
         }
         workload.observer.trace("close consumer");
         consumer.close();
@@ -67,6 +75,10 @@ final class ConsumerWorker implements Worker {
             commit(session);
             isDone = workload.isDrained(activeNs);
         }
+    }
+
+    private void onRequeue() {
+        workload.history.onRequeue(this, source.origin());
     }
 
     private boolean isToClose(RecordingSession session) {
@@ -105,6 +117,7 @@ final class ConsumerWorker implements Worker {
     private boolean onMessage(RecordingSession session, Reader reader, Message message) {
         try {
             if (mode.isAutomatic() && !workload.isDraining() && workload.uses(Feature.REQUEUING, 8)) {
+                onRequeue();
                 session.onFailing(reader, message);
                 return false;
             } else if (session.isUsable()) {
@@ -123,6 +136,7 @@ final class ConsumerWorker implements Worker {
 
     private void process(RecordingSession session, Reader reader, Message message) throws JMSException {
         session.onReceived(reader, message);
+        workload.history.onProgress(this);
         untilClose--;
         activeNs = workload.scheduler.nowNs();
         if (maxProcessingNs > 0) {
@@ -132,6 +146,7 @@ final class ConsumerWorker implements Worker {
         boolean isForwarding = mayFail && mode.isTransacted() && workload.uses(Feature.FORWARDING, 2);
         if (isForwarding && !session.send(SendStyle.draw(workload, Target.SINK, true, false))
                 || mayFail && workload.uses(Feature.REQUEUING, 12)) {
+            onRequeue();
             session.rollBack();
         } else if (--untilSettlement <= 0) {
             untilSettlement = 1 + random.nextInt(6);
@@ -141,6 +156,7 @@ final class ConsumerWorker implements Worker {
 
     private void commit(RecordingSession session) throws JMSException {
         if (!session.commit()) {
+            onRequeue();
             activeNs = workload.scheduler.nowNs();
         }
     }

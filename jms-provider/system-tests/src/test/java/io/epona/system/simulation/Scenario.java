@@ -228,7 +228,7 @@ record Scenario(
                 : "&connectTimeoutMs=" + oneOf(random, List.of(500, 5_000))
                         + "&requestTimeoutMs=" + oneOf(random, List.of(0, 600, 2_000, 30_000))
                         + "&sendTimeoutMs=" + oneOf(random, List.of(500, 3_000));
-        // A window of 2 is small enough to grow and shrink at the workload's rate.
+        // A window of 2 is small enough to be overdrawn at the workload's rate.
         return timeouts + "&prefetchMessages=" + oneOf(random, List.of(0, 1, 5, 2, 1_000))
                 + "&maxPrefetchMessages=1000"
                 + "&prefetchBytes=" + oneOf(random, List.of(2_000, MIB))

@@ -33,7 +33,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The growing prefetch window, with the real client and broker on a simulated clock and network. */
 class SimulatedPrefetchTest {
-    private static final String GROWING = "&prefetchMessages=4&maxPrefetchMessages=32";
+    private static final String MAXIMUM = "&maxPrefetchMessages=32";
+    private static final String GROWING = "&prefetchMessages=4" + MAXIMUM;
     private static final int BACKLOG = 1_500;
     /** More than a window of 4 brings in a period. */
     private static final int FAST_COUNT = 1_200;
@@ -49,6 +50,7 @@ class SimulatedPrefetchTest {
     private final Scenario scenario =
             new Scenario(Set.of(Feature.NO_LOGINS), Set.of(), Durability.FSYNC, 1_000, 5_000, 0);
     private SimulatedBroker broker;
+    private int sentCount;
     private int nextNumber;
 
     @BeforeEach
@@ -85,15 +87,20 @@ class SimulatedPrefetchTest {
     /** Fills the queue, and returns its consumer. */
     private MessageConsumer open(String options) throws JMSException {
         Connection connection = connect(options);
+        send(connection, BACKLOG);
+        Session session = connection.createSession();
+        return session.createConsumer(session.createQueue("orders"));
+    }
+
+    private void send(Connection connection, int count) throws JMSException {
         Session session = connection.createSession(Session.SESSION_TRANSACTED);
         MessageProducer producer = session.createProducer(session.createQueue("orders"));
-        for (int i = 0; i < BACKLOG; i++) {
-            producer.send(session.createTextMessage(Integer.toString(i)));
+        for (int i = 0; i < count; i++) {
+            producer.send(session.createTextMessage(Integer.toString(sentCount++)));
             if (i % 100 == 99) {
                 session.commit();
             }
         }
-        return connection.createSession().createConsumer(session.createQueue("orders"));
     }
 
     private void receive(MessageConsumer consumer, int count) throws JMSException {
@@ -108,9 +115,13 @@ class SimulatedPrefetchTest {
         assertFalse(message.getJMSRedelivered());
     }
 
-    /** Pauses for so long, and returns how many messages lie before the first that another consumer gets. */
-    private int heldAfter(long pauseMs, MessageConsumer other) throws JMSException {
+    /** Pauses for so long, and returns how many messages lie before the first that a new consumer gets. */
+    private int heldAfter(long pauseMs) throws JMSException {
         Coroutine.delay(VirtualScheduler.ms(pauseMs));
+        return heldFrom(competitor());
+    }
+
+    private int heldFrom(MessageConsumer other) throws JMSException {
         Message message = other.receive();
         assertFalse(message.getJMSRedelivered());
         return Integer.parseInt(message.getBody(String.class)) - nextNumber;
@@ -121,81 +132,133 @@ class SimulatedPrefetchTest {
         return session.createConsumer(session.createQueue("orders"));
     }
 
+    private static void assertGrown(int held) {
+        assertTrue(held > 4 && held <= 32, "held=" + held);
+    }
+
+    private static void assertNotGrown(int held) {
+        assertTrue(held <= 4, "held=" + held);
+    }
+
+    private void restartBroker() {
+        broker.stop(SimulatedBroker.Stop.KILL);
+        Coroutine.delay(VirtualScheduler.ms(500));
+        scheduler.after(0, broker::start);
+        Coroutine.delay(VirtualScheduler.ms(10_000));
+    }
+
     @Test
-    void shouldGrowForAConsumerThatKeepsUp() {
+    void shouldGrowForASoleConsumerThatKeepsUp() {
+        run(() -> {
+            receive(open(GROWING), FAST_COUNT);
+
+            assertGrown(heldAfter(15));
+        });
+    }
+
+    @Test
+    void shouldNotGrowBesideACompetitor() {
         run(() -> {
             MessageConsumer other = competitor();
             receive(open(GROWING), FAST_COUNT);
+            Coroutine.delay(VirtualScheduler.ms(15));
 
-            int held = heldAfter(15, other);
-            assertTrue(held > 4 && held <= 32, "held=" + held);
+            assertNotGrown(heldFrom(other));
+        });
+    }
+
+    @Test
+    void shouldGrowOnceTheCompetitorHasClosed() {
+        run(() -> {
+            MessageConsumer other = competitor();
+            MessageConsumer consumer = open(GROWING);
+            receive(consumer, 200);
+            other.close();
+            receive(consumer, FAST_COUNT - 200);
+
+            assertGrown(heldAfter(15));
+        });
+    }
+
+    @Test
+    void shouldWorkOffItsSurplusOnceACompetitorHasArrived() {
+        run(() -> {
+            MessageConsumer consumer = open(GROWING);
+            receive(consumer, FAST_COUNT);
+            MessageConsumer other = competitor();
+            receive(consumer, 32);
+            Coroutine.delay(VirtualScheduler.ms(15));
+
+            assertNotGrown(heldFrom(other));
         });
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"&prefetchMessages=4", GROWING + "&prefetchBytes=1"})
+    @ValueSource(strings = {"&prefetchMessages=4", GROWING + "&prefetchBytes=1", "&prefetchMessages=1" + MAXIMUM})
     void shouldKeepAnExplicitLimit(String options) {
         run(() -> {
-            MessageConsumer other = competitor();
             receive(open(options), FAST_COUNT);
 
-            int held = heldAfter(15, other);
-            assertTrue(held <= 4, "held=" + held);
+            assertNotGrown(heldAfter(15));
         });
     }
 
     @Test
     void shouldNotGrowForASlowConsumer() {
         run(() -> {
-            MessageConsumer other = competitor();
             MessageConsumer consumer = open(GROWING);
             for (int i = 0; i < 100; i++) {
                 receive(consumer, 1);
                 Coroutine.delay(VirtualScheduler.ms(10));
             }
 
-            int held = heldAfter(15, other);
-            assertTrue(held <= 4, "held=" + held);
+            assertNotGrown(heldAfter(15));
         });
     }
 
     @Test
-    void shouldReturnTheSurplusOfAConsumerThatStops() {
+    void shouldNotGiveABurstToAConsumerThatWasFastBeforeItWasIdle() {
         run(() -> {
-            MessageConsumer other = competitor();
-            receive(open(GROWING), FAST_COUNT);
+            receive(open(GROWING), BACKLOG);
+            Coroutine.delay(VirtualScheduler.ms(110));
+            send(connect(""), 100);
 
-            assertEquals(4, heldAfter(2_300, other));
+            assertNotGrown(heldAfter(15));
         });
     }
 
     @Test
-    void shouldKeepTheOrderOfACompetitorOverAShortPause() {
+    void shouldKeepTheOrderOfACompetitorWhileAConsumerStalls() {
         run(() -> {
+            MessageConsumer consumer = open(GROWING);
+            receive(consumer, FAST_COUNT);
+            Coroutine.delay(VirtualScheduler.ms(15));
             MessageConsumer other = competitor();
-            receive(open(GROWING), FAST_COUNT);
+            int held = heldFrom(other);
+            assertGrown(held);
+            Coroutine.delay(VirtualScheduler.ms(10_000));
 
-            int held = heldAfter(15, other);
-            assertEquals(held + 1, heldAfter(1_000, other));
+            assertEquals(held + 1, heldFrom(other));
+            receive(consumer, held);
         });
     }
 
+    /** The resumed consumer starts without credit, and must not turn its surplus into some. */
     @Test
-    void shouldShrinkAfterAnOutage() {
+    void shouldReturnToItsInitialWindowAfterAnOutage() {
         run(() -> {
-            MessageConsumer other = competitor();
-            receive(open(GROWING), FAST_COUNT);
+            MessageConsumer consumer = open(GROWING);
+            receive(consumer, FAST_COUNT);
             Coroutine.delay(VirtualScheduler.ms(50));
+            restartBroker();
+            MessageConsumer other = competitor();
+            receive(consumer, 100);
+            Coroutine.delay(VirtualScheduler.ms(15));
 
-            broker.stop(SimulatedBroker.Stop.KILL);
-            Coroutine.delay(VirtualScheduler.ms(500));
-            scheduler.after(0, broker::start);
-
-            assertEquals(4, heldAfter(10_000, other));
+            assertNotGrown(heldFrom(other));
         });
     }
 
-    /** The consumer's rate varies, so that it polls at every stage of a shrink. */
     @Test
     void shouldKeepTheOrderAndFindEveryMessageWhileTheWindowChanges() {
         run(() -> {
@@ -203,7 +266,7 @@ class SimulatedPrefetchTest {
             while (nextNumber < BACKLOG) {
                 check(consumer.receiveNoWait());
                 if (random.nextInt(300) == 0) {
-                    Coroutine.delay(VirtualScheduler.ms(1_990 + random.nextInt(220)));
+                    Coroutine.delay(VirtualScheduler.ms(random.nextInt(220)));
                 }
             }
         });

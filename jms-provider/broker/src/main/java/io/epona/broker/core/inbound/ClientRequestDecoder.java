@@ -233,7 +233,8 @@ public final class ClientRequestDecoder {
         if (consumer != null && (frame.messages() | frame.bytes()) == 0) {
             consumer.onStarved();
         } else if (consumer != null) {
-            consumer.addCredit(frame.messages(), frame.bytes(), frame.waited() == 1);
+            int overdraft = frame.overdraft() == ConsumerCreditDecoder.overdraftNullValue() ? 0 : frame.overdraft();
+            consumer.addCredit(frame.messages(), frame.bytes(), frame.waited() == 1, overdraft);
         }
     }
 

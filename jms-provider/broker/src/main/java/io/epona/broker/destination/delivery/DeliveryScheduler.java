@@ -155,6 +155,11 @@ public final class DeliveryScheduler {
         schedule(queue);
     }
 
+    /** The time of the clock that dispatch uses. */
+    public long nowMs() {
+        return clock.time();
+    }
+
     /** Runs the queue's tasks that began when the journal ended at or before this position, or whose consumer has no credit. */
     private void endTurn(MessageQueue queue, long position) {
         Deque<AfterTurnTask> tasks = afterTurnTasks.isEmpty() ? null : afterTurnTasks.get(queue);

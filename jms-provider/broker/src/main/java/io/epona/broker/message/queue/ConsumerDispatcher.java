@@ -153,7 +153,7 @@ final class ConsumerDispatcher {
         return isExclusive && consumer != exclusiveConsumer;
     }
 
-    /** Whether groups can move between consumers. If not, holding a group back would only reorder the messages. */
+    /** Whether several consumers share the messages, so that groups can move between them. */
     boolean hasCompetingConsumers() {
         return !isExclusive && attached.size() > 1;
     }
@@ -299,7 +299,7 @@ final class ConsumerDispatcher {
     private DispatchStopReason dispatchAll(QueueDispatchTurn turn) {
         int fruitlessCount = 0;
         while (!turn.isOver()) {
-            QueueConsumer consumer = nextEligible();
+            QueueConsumer consumer = nextEligible(turn.nowMs());
             if (consumer == null) {
                 return DispatchStopReason.DONE;
             } else if (fruitlessCount >= (hasSeveralWaiting() ? waiting.size() : 1)) {
@@ -464,9 +464,10 @@ final class ConsumerDispatcher {
     }
 
     /** Returns the first consumer that can accept a message, and dequeues those before it that cannot. */
-    private QueueConsumer nextEligible() {
+    private QueueConsumer nextEligible(long nowMs) {
         while (!isEmpty()) {
             QueueConsumer consumer = first();
+            consumer.expireOverdraft(nowMs);
             if (isEligible(consumer)) {
                 return consumer;
             }

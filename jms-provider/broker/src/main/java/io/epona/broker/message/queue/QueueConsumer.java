@@ -11,6 +11,9 @@ public final class QueueConsumer {
 
     private static final long OFFER_NUMBER_MASK = (1L << OFFER_RANK_SHIFT) - 1;
 
+    /** A consumer that has granted no credit for this long is no longer fast, and may be slow with the next messages. */
+    private static final long OVERDRAFT_MS = 100;
+
     private final MessageQueue queue;
     private final ConsumerDeliverySender sender;
     /** Null unless the consumer has a selector, or has met a message that is too long for it. */
@@ -19,8 +22,12 @@ public final class QueueConsumer {
     private final InFlightDeliveries inFlight = new InFlightDeliveries();
 
     private int inFlightLimit = Protocol.MAX_GROUP_COUNT;
+    /** Negative while it is overdrawn. */
     private long creditMessages;
+
     private long creditBytes;
+    private int overdraft;
+    private long overdraftSinceMs;
     /** The highest message credit so far. */
     private long windowMessages;
     /** Since when the consumer has continuously had messages in flight. */
@@ -91,19 +98,42 @@ public final class QueueConsumer {
         queue.enqueueConsumer(this);
     }
 
+    /**
+     * Lets the consumer receive this many messages beyond its credit for a moment, but only while it has no competitor.
+     * Later grants repay them. Call before {@link #addCredit}, which enqueues the consumer.
+     */
+    public void allowOverdraft(int messages, long nowMs) {
+        overdraft = messages;
+        overdraftSinceMs = nowMs;
+    }
+
+    void expireOverdraft(long nowMs) {
+        // The clock may step back.
+        if (overdraft > 0 && Math.abs(nowMs - overdraftSinceMs) >= OVERDRAFT_MS) {
+            overdraft = 0;
+        }
+    }
+
+    private long usableCredit() {
+        return overdraft == 0 || queue.dispatcher().hasCompetingConsumers()
+                ? creditMessages
+                : creditMessages + overdraft;
+    }
+
     /** Charges the bytes by which a delivery is longer than the stored message. */
     public void chargeBytes(int bytes) {
         creditBytes -= bytes;
     }
 
     public boolean hasCredit() {
-        return creditMessages > 0 && creditBytes > 0;
+        return usableCredit() > 0 && creditBytes > 0;
     }
 
     /** Revokes all credit, for example when the client starts over. */
     public void clearCredit() {
         creditMessages = 0;
         creditBytes = 0;
+        overdraft = 0;
     }
 
     /** Sets the next delivery id of a resuming consumer. */
@@ -193,7 +223,7 @@ public final class QueueConsumer {
 
     /** How many messages in a row the consumer {@linkplain #canAccept can accept}, if they are short enough. */
     int room() {
-        long room = Math.min(creditMessages, inFlightLimit - inFlight.count());
+        long room = Math.min(usableCredit(), inFlightLimit - inFlight.count());
         return (int) Math.min(room, queue.memory.deliveryBudget().deliveryRoom(inFlight.count()));
     }
 

@@ -110,7 +110,8 @@ class DeliveryPriorityTest {
                     .consumer(1)
                     .messages(prefetch)
                     .bytes((long) prefetch * MESSAGE.length)
-                    .waited((short) (hasWaited ? 1 : 0));
+                    .waited((short) (hasWaited ? 1 : 0))
+                    .overdraft(0);
             consumer.send(frame);
             collect();
             core.pass(1);

@@ -56,7 +56,8 @@ final class SteppedTestConsumer {
                     .consumer(1)
                     .messages(count)
                     .bytes(bytes)
-                    .waited((short) (hasWaited ? 1 : 0));
+                    .waited((short) (hasWaited ? 1 : 0))
+                    .overdraft(0);
             socket.send(frame);
             read();
         }

@@ -10,6 +10,7 @@ public final class History {
     private final List<Receipt> receipts = new ArrayList<>();
     private final List<Long> failureSteps = new ArrayList<>();
     private final List<Long> lostCountSteps = new ArrayList<>();
+    private final RequeueSpans requeues = new RequeueSpans();
     private int sessionCount;
     private long step;
 
@@ -24,6 +25,8 @@ public final class History {
 
     /** It may always be stale, since its client reads on after an error has ended the connection. */
     public Reader newGatewayReader(String source, int session, boolean isExclusive) {
+        // Its client may leave at any time.
+        onRequeue(new Object(), source);
         return new Reader(source, session, ++step, isExclusive, true, true);
     }
 
@@ -54,6 +57,16 @@ public final class History {
         work.receipts.add(receipt);
     }
 
+    /** A consumer of this worker closes, rolls back or fails, which may reorder the messages of its competitors. */
+    public void onRequeue(Object worker, String source) {
+        requeues.onRequeue(worker, source);
+    }
+
+    /** The worker has received a message, so the broker has completed its earlier requeues. */
+    public void onProgress(Object worker) {
+        requeues.onReceipt(worker, ++step);
+    }
+
     /** Call with {@link Outcome#UNKNOWN} before the call that makes the work take effect, and with its result afterwards. */
     public void setOutcome(Work work, Outcome outcome) {
         work.outcome = outcome;
@@ -77,6 +90,6 @@ public final class History {
 
     /** Returns the violations of the guarantees. Call once, when all sources have been drained. */
     public List<String> violations() {
-        return new HistoryChecker(works, messages, receipts, failureSteps, lostCountSteps).run();
+        return new HistoryChecker(works, messages, receipts, failureSteps, lostCountSteps, requeues).run();
     }
 }

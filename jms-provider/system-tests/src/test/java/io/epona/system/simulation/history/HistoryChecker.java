@@ -12,6 +12,7 @@ final class HistoryChecker {
     private final List<Receipt> receipts;
     private final List<Long> failureSteps;
     private final List<Long> lostCountSteps;
+    private final RequeueSpans requeues;
     /** What has really happened to each work, as far as the history shows. */
     private final Map<Work, Outcome> effects = new HashMap<>();
 
@@ -22,12 +23,14 @@ final class HistoryChecker {
             List<SentMessage> messages,
             List<Receipt> receipts,
             List<Long> failureSteps,
-            List<Long> lostCountSteps) {
+            List<Long> lostCountSteps,
+            RequeueSpans requeues) {
         this.works = works;
         this.messages = messages;
         this.receipts = receipts;
         this.failureSteps = failureSteps;
         this.lostCountSteps = lostCountSteps;
+        this.requeues = requeues;
     }
 
     List<String> run() {
@@ -139,20 +142,27 @@ final class HistoryChecker {
                         || reader.openedStep() > acknowledgement.confirmedStep);
     }
 
-    /** Competing consumers may requeue what they have prefetched at any time, so only an exclusive one sees the order. */
     private void checkOrder() {
         record Lane(Reader reader, int sender, String group) {}
         Map<Lane, SentMessage> latest = new HashMap<>();
         for (Receipt receipt : receipts) {
             SentMessage message = receipt.message();
             Reader reader = receipt.reader();
-            if (reader.isExclusive() && message.receiptsFrom(reader.source()).indexOf(receipt) == 0) {
+            if (message.receiptsFrom(reader.source()).indexOf(receipt) == 0 && mustBeInOrder(receipt)) {
                 SentMessage previous = latest.put(new Lane(reader, message.work.session, message.group), message);
                 if (previous != null && previous.id > message.id && !previous.isAtRisk && !message.isAtRisk) {
                     report("out of order, after " + previous, receipt);
                 }
             }
         }
+    }
+
+    /** A message may be late only if a competitor can have prefetched and requeued it. */
+    private boolean mustBeInOrder(Receipt receipt) {
+        Reader reader = receipt.reader();
+        return reader.isExclusive()
+                || !reader.mayBeStale()
+                        && !requeues.hasAny(reader.source(), receipt.message().work.requestedStep, receipt.step());
     }
 
     private void report(String problem, Receipt receipt) {

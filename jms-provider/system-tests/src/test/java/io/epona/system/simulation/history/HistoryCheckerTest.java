@@ -140,13 +140,27 @@ class HistoryCheckerTest {
     }
 
     @Test
-    void shouldFindAWrongOrderOnlyAtAnExclusiveConsumer() {
+    void shouldFindAWrongOrderDuringFaultsOnlyAtAnExclusiveConsumer() {
         int first = send(Outcome.CONFIRMED, Failure.POWER_LOSS, QUEUE, OTHER);
         int second = send(Outcome.CONFIRMED, Failure.POWER_LOSS, QUEUE, OTHER);
         consume(reader(QUEUE, true), Outcome.CONFIRMED, second, first);
         consume(reader(OTHER, false), Outcome.CONFIRMED, second, first);
 
         assertViolations("out of order");
+    }
+
+    @Test
+    void shouldFindAWrongOrderAtACompetingConsumerUnlessAnotherHasRequeuedSinceTheSend() {
+        Reader reader = history.newReader(QUEUE, history.newSession(), false, false);
+        int excused = send(Outcome.CONFIRMED);
+        history.onRequeue("competitor", QUEUE);
+        history.onProgress("competitor");
+        consume(reader, Outcome.CONFIRMED, send(Outcome.CONFIRMED), excused);
+        int late = send(Outcome.CONFIRMED);
+        history.onRequeue("stranger", OTHER);
+        consume(reader, Outcome.CONFIRMED, send(Outcome.CONFIRMED), late);
+
+        assertViolations("out of order, after m3: message=m2");
     }
 
     @Test
