@@ -51,11 +51,15 @@ public final class GatewayServer implements Gateway {
         this.passwordKeys = new PasswordKeys(host.platform().newWorker("epona-" + protocol + "-login"));
         this.tls = settings.tls() == null ? null : new TlsAcceptor(settings.tls(), "epona-" + protocol + "-tls");
         EventLoop loop = group.next();
+        RunningTimeClock clock = new RunningTimeClock(() -> LoopClock.nanoTime(loop));
         this.budget = new SocketBudget(
-                BudgetLimits.of(settings.socketLimit(), settings.bufferBytes(), settings.messageSize()),
-                () -> LoopClock.nanoTime(loop));
+                BudgetLimits.of(settings.socketLimit(), settings.bufferBytes(), settings.messageSize()), clock::nowNs);
         this.monitor = new BackpressureMonitor(protocol, budget);
-        loop.scheduleWithFixedDelay(monitor, SocketBudget.TICK_MS, SocketBudget.TICK_MS, TimeUnit.MILLISECONDS);
+        Runnable tick = () -> {
+            clock.nowNs();
+            monitor.run();
+        };
+        loop.scheduleWithFixedDelay(tick, SocketBudget.TICK_MS, SocketBudget.TICK_MS, TimeUnit.MILLISECONDS);
     }
 
     /**
