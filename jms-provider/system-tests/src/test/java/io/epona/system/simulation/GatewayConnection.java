@@ -106,7 +106,8 @@ final class GatewayConnection {
 
     /** Whether the broker may reject messages for this target, and if so allows its errors. */
     Risk riskOf(Target target, int shard) {
-        boolean isElsewhere = workload.placement.shardOf(target) != shard;
+        boolean isElsewhere = workload.placement.shardOf(target) != shard
+                || target.sources().stream().anyMatch(workload.placement::movesWhole);
         if (isElsewhere) {
             errors.allow(ErrorCode.NOT_SUPPORTED, ErrorCode.WRONG_SHARD, ErrorCode.TRANSACTION_ROLLED_BACK);
         }
@@ -119,6 +120,11 @@ final class GatewayConnection {
         }
         boolean isLimited = target == Target.REFUSING || target == Target.BLOCKING || target == Target.REVOCABLE;
         return isElsewhere || isLimited || scenario.mayRejectAnySend() ? Risk.MAY_FAIL : Risk.NONE;
+    }
+
+    /** Allows the errors that send a consumer to another shard. */
+    void expectMove() {
+        errors.allow(ErrorCode.NOT_SUPPORTED, ErrorCode.DESTINATION_DELETED);
     }
 
     /** Waits until the kernel has the message. */

@@ -42,7 +42,9 @@ final class GatewayConsumer implements GatewayWorker {
         this.random = workload.random;
         this.source = source;
         isTransacted = workload.uses(Feature.TRANSACTIONS, 3);
-        isForwarding = workload.uses(Feature.FORWARDING, 2) && workload.placement.shardOf(Target.SINK) == shard();
+        isForwarding = workload.uses(Feature.FORWARDING, 2)
+                && workload.placement.shardOf(Target.SINK) == shard()
+                && !workload.placement.movesWhole(source);
         prefetch = Scenario.oneOf(random, List.of(1, 5, 1_000, 1_000));
         maxMessagesPerSubscription = source == Source.JOBS ? 4 : Scenario.oneOf(random, List.of(5, 30));
         maxProcessingNs = VirtualScheduler.ms(Scenario.oneOf(random, List.of(0, 2, 50)));
@@ -62,6 +64,9 @@ final class GatewayConsumer implements GatewayWorker {
     @Override
     public void work(GatewayConnection connection) throws IOException {
         earlierConnections.add(connection);
+        if (workload.placement.movesWhole(source)) {
+            connection.expectMove();
+        }
         if (isForwarding) {
             connection.client().openSender(null);
         }

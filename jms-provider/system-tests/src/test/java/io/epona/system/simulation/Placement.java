@@ -1,21 +1,33 @@
 package io.epona.system.simulation;
 
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** Where the destinations are for gateways, which serve only those that are whole on their own shard. */
 final class Placement {
     static final int NO_SHARD = -1;
 
     private final Map<Source, Integer> shards = new EnumMap<>(Source.class);
+    private final Set<Source> moving = EnumSet.noneOf(Source.class);
 
-    /** @param holders the shards that have the destination during the run */
+    /** Notes that the destination moves whole during the run, so that its clients may be at the wrong shard. */
+    void setMovesWhole(Target target) {
+        moving.addAll(target.sources());
+    }
+
+    boolean movesWhole(Source source) {
+        return moving.contains(source);
+    }
+
+    /** @param holders the shards that have the destination, until a move has ended */
     void set(Target target, List<Integer> holders) {
         target.sources().forEach(source -> shards.put(source, holders.size() == 1 ? holders.get(0) : NO_SHARD));
     }
 
-    /** Returns {@link #NO_SHARD} if it is partitioned, or may be moved. */
+    /** Returns {@link #NO_SHARD} if it is partitioned, or may become so. */
     int shardOf(Source source) {
         return shards.getOrDefault(source, 0);
     }

@@ -49,9 +49,10 @@ record Scenario(
 
     static Scenario draw(long seed, Random random) {
         Set<Feature> features = subset(Feature.class, random, 2);
-        Optional.ofNullable(System.getProperty("epona.feature"))
+        Optional.ofNullable(System.getProperty("epona.feature")).stream()
+                .flatMap(names -> Stream.of(names.split(",")))
                 .map(Feature::valueOf)
-                .ifPresent(features::add);
+                .forEach(features::add);
         Set<Fault> faults = subset(Fault.class, random, 2 + random.nextInt(6));
         if (random.nextBoolean()) {
             features.removeAll(EnumSet.of(Feature.LARGE_MESSAGES, Feature.SMALL_HEAP, Feature.LONG_OUTAGE));

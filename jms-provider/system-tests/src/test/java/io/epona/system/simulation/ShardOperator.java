@@ -12,6 +12,7 @@ import io.epona.jms.link.ResumableConnection;
 import io.epona.jms.link.ShardListener;
 import io.epona.jms.link.SharedClientResources;
 import io.epona.protocol.EponaUri;
+import io.epona.protocol.report.ReportType;
 import io.epona.system.simulation.world.Coroutine;
 import io.epona.system.simulation.world.SimulatedBroker;
 import io.epona.system.simulation.world.VirtualScheduler;
@@ -68,6 +69,9 @@ final class ShardOperator {
                         scenario.has(Feature.SHARD_MOVES) && (target == Target.SOLO || target == Target.COMPETED);
                 workload.placement.set(target, mayMove ? List.of(0, 1, THIRD) : holders);
             }
+            if (movesJobs()) {
+                workload.placement.setMovesWhole(Target.JOBS);
+            }
         });
     }
 
@@ -88,6 +92,25 @@ final class ShardOperator {
         }
     }
 
+    private boolean movesJobs() {
+        return scenario.has(Feature.SHARD_MOVES) && scenario.has(Feature.JOBS);
+    }
+
+    /** Only the clients of gateways consume the jobs, and they follow once the move has ended. The history stays behind. */
+    private void moveJobs() {
+        String queue = "queue://" + Source.JOBS.label();
+        List<Integer> target = List.of(1 - workload.placement.shardOf(Source.JOBS));
+        repeat("queue of gateway clients moved", shards -> {
+            shards.move(queue, target, false, options());
+            workload.placement.set(Target.JOBS, target);
+            List<Map<String, Object>> rows = new ArrayList<>();
+            shards.forEachRow(target.get(0), ReportType.HISTORY_START.name(), queue, rows::add);
+            if (ReportType.HISTORY_START.read(rows.get(0)).completeFromMs() == 0) {
+                workload.observer.fail("history counts as complete after a move: destination=" + queue, null);
+            }
+        });
+    }
+
     /** The clients of gateways need these. */
     private boolean mustBeWhole(Target target) {
         return target == Target.JOBS || target == Target.SINK && scenario.has(Feature.LARGE_SENDERS);
@@ -99,6 +122,9 @@ final class ShardOperator {
             return;
         }
         changes = Coroutine.start(machine.process(), "shard operator", () -> {
+            if (movesJobs()) {
+                moveJobs();
+            }
             repeat("shard added", shards -> shards.add(scenario.address(THIRD), options()));
             for (int left = 1 + workload.random.nextInt(4); left > 0; left--) {
                 String queue = "queue://"
