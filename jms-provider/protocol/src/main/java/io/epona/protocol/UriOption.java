@@ -88,7 +88,11 @@ public enum UriOption {
             "0: use only the [shard](../operations/shards.md#clients-that-cannot-route) that the URI names"),
     /** Whether temporary destinations are created on another shard while shard 0 is unreachable. */
     TEMPORARY_FAILOVER(
-            "temporaryFailover", 1, 0, 1, "0: create temporary destinations only on shard 0, even while it is [down](../operations/shards.md#when-a-shard-is-down)"),
+            "temporaryFailover",
+            1,
+            0,
+            1,
+            "0: create temporary destinations only on shard 0, even while it is [down](../operations/shards.md#when-a-shard-is-down)"),
     /** How much of a transaction is buffered for a resend after a reconnect. */
     TRANSACTION_REPLAY_BYTES(
             "transactionReplayBytes",

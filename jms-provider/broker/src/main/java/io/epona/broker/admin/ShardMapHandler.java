@@ -29,10 +29,7 @@ public final class ShardMapHandler {
     private final boolean isDurable;
 
     public ShardMapHandler(
-            BrokerState state,
-            EffectsSchemaVersions versions,
-            ShardConnections connections,
-            boolean isDurable) {
+            BrokerState state, EffectsSchemaVersions versions, ShardConnections connections, boolean isDurable) {
         this.state = state;
         this.destinations = state.destinations();
         this.shards = destinations.shards();

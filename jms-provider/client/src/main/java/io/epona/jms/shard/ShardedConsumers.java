@@ -64,7 +64,8 @@ public final class ShardedConsumers {
         ShardedConsumer consumer = new ShardedConsumer(spec);
         boolean isOpen = false;
         int slots = shardsWithSlots(spec);
-        // A subscription would miss messages on a shard that it skips. A partitioned queue keeps them, and has other shards.
+        // A subscription would miss messages on a shard that it skips. A partitioned queue keeps them, and has other
+        // shards.
         if (spec.kind() != DestinationKind.QUEUE || Integer.bitCount(slots) == 1) {
             shards.awaitFirstAttempts(slots);
         }

@@ -297,7 +297,12 @@ public final class BrokerFrameEncoder {
 
     /** Ends a browse response with the cursor for the next request. */
     public void browseResponse(
-            ClientSocket socket, long request, int session, QueueIterator iterator, long lastMessage, boolean isConfined) {
+            ClientSocket socket,
+            long request,
+            int session,
+            QueueIterator iterator,
+            long lastMessage,
+            boolean isConfined) {
         MutableDirectBuffer buffer = socket.begin(HEADER + BrowseResponseEncoder.BLOCK_LENGTH);
         browseResponse
                 .wrapAndApplyHeader(buffer, socket.offset(), header)

@@ -46,7 +46,7 @@ class FirstShardOutageTest extends ShardedJmsTest {
 
     @Test
     void shouldBrowseAndOpenADurableSubscription() throws Exception {
-        Session before = connect(uri(0)).createSession();
+        Session before = connect(uri(0) + ",127.0.0.1:" + port(1)).createSession();
         before.createSharedDurableConsumer(NEWS, "old").close();
         send(before, NEWS, null, "published");
         send(before, REMOTE, null, "queued");
@@ -66,9 +66,13 @@ class FirstShardOutageTest extends ShardedJmsTest {
         send(session, NEWS, null, "later");
         assertEquals(List.of("later"), receive(subscriber, 1));
         assertNull(subscriber.receiveNoWait());
+        // Its link to shard 0 has meanwhile tried the URI's other host, too.
+        send(before, new EponaQueue("local"), null, "m");
+        assertEquals(1, backlogs().get(0));
     }
 
     @Test
+    @Extended
     void shouldReplyToATemporaryQueueDuringAndAfterTheOutage() throws Exception {
         stop(0);
         Session requester = connectToEither("").createSession();
