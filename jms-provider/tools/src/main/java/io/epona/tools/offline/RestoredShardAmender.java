@@ -26,7 +26,7 @@ public final class RestoredShardAmender {
      * @param directory the directory of the segments
      * @param rollbacks prepared XA branches to roll back
      */
-    public static void run(Path directory, long id, Collection<BranchXid> rollbacks, long completedMs) throws IOException {
+    public static void run(Path directory, long id, Collection<BranchXid> rollbacks, long timeMs) throws IOException {
         ShardMembership shards = new ShardMembership();
         try (BlockingJournalWriter writer = BlockingJournalWriter.open(
                 JournalConfig.builder(directory).build(), view -> restoreMap(view, shards))) {
@@ -37,7 +37,7 @@ public final class RestoredShardAmender {
             effects.open(writer.journal());
             effects.versions().activate(ShardMembership.EFFECTS_VERSION, effects);
             rollbacks.forEach(
-                    xid -> new XaBranchRecordEncoder(effects).completed(xid, BranchOutcome.ROLLED_BACK, completedMs, 0));
+                    xid -> new XaBranchRecordEncoder(effects).completed(xid, BranchOutcome.ROLLED_BACK, timeMs, 0));
             shards.set(shards.shard(), shards.map().withId(id), effects);
             writer.sync();
         } catch (JournalOpenException e) {
