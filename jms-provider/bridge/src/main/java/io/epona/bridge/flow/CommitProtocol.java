@@ -21,6 +21,9 @@ interface CommitProtocol {
     /** Takes the place of all further steps if nothing was received. */
     default void cancelSource(ProviderSession source) throws XAException {}
 
+    /** Rolls back the source's branch if it is begun and not prepared. Called before the connection is closed. */
+    default void abortSource(ProviderSession source) throws XAException {}
+
     default void beginTarget(ProviderSession target) throws XAException {}
 
     /** Called once, before the first {@link #secureTarget}. */

@@ -138,7 +138,20 @@ public final class Flow {
             } catch (JMSException | XAException e) {
                 feed.checkDeliverable(MAX_BACKOFF_MS);
                 throw e;
+            } finally {
+                abortSource(connection);
             }
+        }
+    }
+
+    /** Otherwise the batch would stay in its branch until that times out, and later messages would overtake it. */
+    private void abortSource(ProviderSession connection) {
+        try {
+            if (settings.source().keepsOpenBranchOnClose()) {
+                protocol.abortSource(connection);
+            }
+        } catch (XAException | RuntimeException e) {
+            LOG.debug("open branch was not rolled back: source={} cause={}", ends.source(), describe(e));
         }
     }
 

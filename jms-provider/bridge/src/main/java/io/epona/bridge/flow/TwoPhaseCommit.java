@@ -29,6 +29,7 @@ final class TwoPhaseCommit implements CommitProtocol {
     private Xid sourceXid;
     private Xid targetXid;
     private int attempt;
+    private boolean isSourceOpen;
     private boolean hasSourceWork;
     private boolean hasTargetWork;
 
@@ -78,12 +79,21 @@ final class TwoPhaseCommit implements CommitProtocol {
         sourceXid = BranchXid.of(FORMAT_ID, globalId, SOURCE);
         attempt = 0;
         source.resource().start(sourceXid, XAResource.TMNOFLAGS);
+        isSourceOpen = true;
     }
 
     @Override
     public void cancelSource(ProviderSession source) throws XAException {
+        isSourceOpen = false;
         source.resource().end(sourceXid, XAResource.TMSUCCESS);
         source.resource().rollback(sourceXid);
+    }
+
+    @Override
+    public void abortSource(ProviderSession source) throws XAException {
+        if (isSourceOpen) {
+            cancelSource(source);
+        }
     }
 
     @Override
@@ -106,6 +116,7 @@ final class TwoPhaseCommit implements CommitProtocol {
 
     @Override
     public void prepareSource(ProviderSession source) throws XAException {
+        isSourceOpen = false;
         hasSourceWork = prepare(source, sourceXid);
     }
 

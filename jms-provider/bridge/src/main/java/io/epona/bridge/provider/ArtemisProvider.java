@@ -257,6 +257,11 @@ record ArtemisProvider(ForeignClient client) implements ForeignProvider {
         return true;
     }
 
+    @Override
+    public boolean keepsOpenBranchOnClose() {
+        return true;
+    }
+
     /** The queue of a subscription is named {@code address::queue}, except in management. */
     private static String resourceOf(String queue) {
         return "queue." + queue.replaceFirst(".*::", "");

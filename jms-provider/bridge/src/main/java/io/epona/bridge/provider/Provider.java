@@ -185,6 +185,11 @@ public interface Provider {
         return false;
     }
 
+    /** Whether the broker rolls back an unprepared XA branch only if its connection fails, and not if that is closed. */
+    default boolean keepsOpenBranchOnClose() {
+        return false;
+    }
+
     /** Whether a topic is known to have no subscription. */
     default boolean lacksSubscriptions(String topic) throws JMSException {
         return false;

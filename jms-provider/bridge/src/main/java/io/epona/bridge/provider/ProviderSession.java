@@ -70,7 +70,7 @@ public final class ProviderSession implements AutoCloseable {
         }
     }
 
-    /** Rolls back all work that is not prepared. */
+    /** Rolls back all work that is not prepared, but see {@link Provider#keepsOpenBranchOnClose}. */
     @Override
     public void close() {
         try {
