@@ -81,6 +81,16 @@ class ArtemisSectionsSystemTest extends ArtemisCoreFixture {
         }
     }
 
+    @Test
+    void shouldKeepTheOpenBatchWhileItChecksAMessage() throws Exception {
+        String queue = "strict.once.open";
+        Numbers.send(pair.peerFactory(), queue, 0, 5);
+        send(queue, AmqpLink.encode(data("5")));
+
+        Migrate.run(pair.inwards(), "--guarantee", "at-least-once", "queue://" + queue)
+                .expect(0, "found=6 moved=6 parked=0 left=0\n");
+    }
+
     private static byte[] tail(byte[] bytes, int size) {
         return Arrays.copyOfRange(bytes, bytes.length - size, bytes.length);
     }

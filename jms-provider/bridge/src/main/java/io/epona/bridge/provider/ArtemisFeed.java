@@ -8,6 +8,8 @@ import jakarta.jms.MessageConsumer;
 import jakarta.jms.QueueBrowser;
 import jakarta.jms.Session;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -29,8 +31,11 @@ final class ArtemisFeed implements MessageFeed {
     private Object consumer;
     private long receivedCount;
 
-    /** The last message. If it is left out of the transaction, it returns to the queue without a failed delivery. */
-    private Object unacknowledged;
+    /**
+     * Acknowledged together at the end of a batch, so that the broker handles them in bulk while the target commits. Those that are
+     * left out of the transaction return to the queue without a failed delivery.
+     */
+    private final List<Object> unacknowledged = new ArrayList<>();
 
     /** Why the broker cannot be browsed with AMQP; null unless that has failed. */
     private String amqpProblem;
@@ -56,7 +61,6 @@ final class ArtemisFeed implements MessageFeed {
 
     @Override
     public Message receive(long timeoutMs) throws JMSException {
-        acknowledge();
         Object core = isBrowser ? browse() : consume(timeoutMs);
         long checkedId = -1;
         int checkCount = 0;
@@ -80,7 +84,9 @@ final class ArtemisFeed implements MessageFeed {
             return null;
         }
         Message message = ArtemisMessages.toJms(core, session);
-        unacknowledged = isBrowser ? null : core;
+        if (!isBrowser) {
+            unacknowledged.add(core);
+        }
         return message;
     }
 
@@ -108,6 +114,8 @@ final class ArtemisFeed implements MessageFeed {
      * leaves the transaction as it is.
      */
     private void requeueAndCheck(long id, int effort) throws JMSException {
+        // Otherwise the messages of the open batch would return too, and be received twice.
+        acknowledge();
         Object coreSession = call(session, "getCoreSession");
         Object former = consumer;
         call(coreSession, "stop");
@@ -178,11 +186,11 @@ final class ArtemisFeed implements MessageFeed {
 
     @Override
     public void acknowledge() throws JMSException {
-        if (unacknowledged != null) {
+        for (Object core : unacknowledged) {
             // An ordinary acknowledgement would include any earlier message that has not reached this client.
-            call(unacknowledged, "individualAcknowledge");
-            unacknowledged = null;
+            call(core, "individualAcknowledge");
         }
+        unacknowledged.clear();
     }
 
     /** Null for none. */
