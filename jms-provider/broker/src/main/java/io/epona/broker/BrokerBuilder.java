@@ -191,7 +191,8 @@ public final class BrokerBuilder {
         ListenerConfig.Gateways gateways = new ListenerConfig.Gateways(
                 new TreeMap<>(gatewayPorts), Map.copyOf(idleTimeoutsMs), gatewayKeepAliveMs, stompOrigins);
         return new BrokerConfig(
-                new BrokerConfig.Storage(directory, isInMemory, isShardRequired, durability, scrubRate, journalSettings),
+                new BrokerConfig.Storage(
+                        directory, isInMemory, isShardRequired, durability, scrubRate, journalSettings),
                 new ListenerConfig(host, port, usesTcp, tls, tlsPort, vmName, gateways),
                 new BrokerConfig.Access(users, rights, isAnonymousAllowed, directoryLogins),
                 destinations,

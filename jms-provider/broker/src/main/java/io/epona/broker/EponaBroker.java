@@ -190,21 +190,22 @@ public final class EponaBroker implements AutoCloseable {
 
     private CoreSettings coreSettings() {
         return new CoreSettings(
-                config.limits(),
-                config.resumeGraceMs(),
-                config.isDurable(),
-                config.storage().durability(),
-                config.destinations(),
-                users(),
-                config.xa(),
-                replica == null ? CoreSettings.MAX_HEARTBEAT_MS : CoreSettings.CLUSTER_HEARTBEAT_MS,
-                shares.core().heap(),
-                CoreSettings.REJECTION_LIMIT,
-                pageFile == null
-                        ? QueueMemorySettings.UNPAGED
-                        : QueueMemorySettings.of(
-                                config.queueCache(), shares.core().heap(), pageFile),
-                Protocol.MAX_FRAME_LENGTH).withShardRequired(config.storage().isShardRequired());
+                        config.limits(),
+                        config.resumeGraceMs(),
+                        config.isDurable(),
+                        config.storage().durability(),
+                        config.destinations(),
+                        users(),
+                        config.xa(),
+                        replica == null ? CoreSettings.MAX_HEARTBEAT_MS : CoreSettings.CLUSTER_HEARTBEAT_MS,
+                        shares.core().heap(),
+                        CoreSettings.REJECTION_LIMIT,
+                        pageFile == null
+                                ? QueueMemorySettings.UNPAGED
+                                : QueueMemorySettings.of(
+                                        config.queueCache(), shares.core().heap(), pageFile),
+                        Protocol.MAX_FRAME_LENGTH)
+                .withShardRequired(config.storage().isShardRequired());
     }
 
     /** A single broker would deliver messages that the cluster delivers too, and make this replica diverge. */

@@ -33,7 +33,9 @@ public final class ShardConnections {
     public void announce(ShardMap previous) {
         for (BrokerConnection connection : List.copyOf(connections.from(0))) {
             ShardAccess access = connection.authorizer().shards();
-            if (access.isRouting() && previous != null && ShardAccess.cannotFollow(shards, connection.protocolVersion(), previous.version())) {
+            if (access.isRouting()
+                    && previous != null
+                    && ShardAccess.cannotFollow(shards, connection.protocolVersion(), previous.version())) {
                 connections.interrupt(connection, ErrorCode.CLOSED_BY_ADMINISTRATOR, ShardAccess.CANNOT_FOLLOW);
             } else if (access.isRouting()) {
                 connection.write(socket -> frames.shardMapChanged(socket, shards.shard(), shards.durableMap()));

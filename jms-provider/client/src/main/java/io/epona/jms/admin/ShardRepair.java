@@ -169,7 +169,8 @@ final class ShardRepair {
         } else if (!found.map().addresses().containsKey(shard)) {
             throw wrongBroker("broker was drained and removed", shard, address);
         } else if (found.map().version() + 1 < map.version()) {
-            throw wrongBroker("broker has an old copy of the shard's data, and has missed changes of the map", shard, address);
+            throw wrongBroker(
+                    "broker has an old copy of the shard's data, and has missed changes of the map", shard, address);
         }
     }
 

@@ -169,7 +169,9 @@ public final class Shards {
         new ShardMapEditor(connection, shards, session.link(), options)
                 .await(
                         "shard " + shard + " is not reachable yet",
-                        () -> isReachable(shard) ? List.of() : List.of(addresses().get(shard)));
+                        () -> isReachable(shard)
+                                ? List.of()
+                                : List.of(addresses().get(shard)));
     }
 
     /**

@@ -214,7 +214,8 @@ public final class ShardMap {
     /** Whether a shard of both maps has another address in this one. */
     public boolean readdresses(ShardMap other) {
         return addresses.entrySet().stream()
-                .anyMatch(each -> !each.getValue().equals(other.addresses.getOrDefault(each.getKey(), each.getValue())));
+                .anyMatch(
+                        each -> !each.getValue().equals(other.addresses.getOrDefault(each.getKey(), each.getValue())));
     }
 
     /** The same version as the map of another deployment. */

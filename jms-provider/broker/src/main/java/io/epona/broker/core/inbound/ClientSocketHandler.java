@@ -312,8 +312,10 @@ public final class ClientSocketHandler {
     private void welcome(int version, boolean isResumed, boolean isRouting) {
         ShardMembership shards = sendDestinations.shards();
         boolean hasMap = isRouting && shards.durableMap() != null;
-        boolean checksSends =
-                access.hasPermissionRules() || sendDestinations.mayReject() || shards.isMissing() || !isRouting && shards.map() != null;
+        boolean checksSends = access.hasPermissionRules()
+                || sendDestinations.mayReject()
+                || shards.isMissing()
+                || !isRouting && shards.map() != null;
         frames.welcome(
                 socket,
                 new BrokerFrameEncoder.WelcomeFields(

@@ -90,11 +90,14 @@ class ShardReaddressTest extends ShardedJmsTest {
 
         try (EponaAdmin moved = EponaAdmin.connect(addresses.get(0), Login.OPERATOR.user(), Login.PASSWORD)) {
             assertFails(
-                    ErrorCode.SHARD_UNAVAILABLE, "shard=1", () -> moved.shards().readdress(Map.of(0, addresses.get(0))));
+                    ErrorCode.SHARD_UNAVAILABLE,
+                    "shard=1",
+                    () -> moved.shards().readdress(Map.of(0, addresses.get(0))));
             moved.shards().readdress(addresses);
         }
 
-        assertEquals(List.of("m"), receive(connect(addresses.get(0)).createSession().createConsumer(QUEUES.get(1)), 1));
+        assertEquals(
+                List.of("m"), receive(connect(addresses.get(0)).createSession().createConsumer(QUEUES.get(1)), 1));
     }
 
     @Test

@@ -95,7 +95,8 @@ abstract class ShardedJmsTest {
                 .budgets(Budgets.ofProcess().withHeap(ProductionConditions.HEAP_BUDGET))
                 .destinations(destinations(shard))
                 .limits(limits(shard));
-        brokers[shard] = configure(hasAmqp(shard) ? builder.amqpPort(0) : builder).start();
+        brokers[shard] =
+                configure(hasAmqp(shard) ? builder.amqpPort(0) : builder).start();
     }
 
     BrokerBuilder configure(BrokerBuilder builder) {
