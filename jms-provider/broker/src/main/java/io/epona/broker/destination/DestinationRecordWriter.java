@@ -7,6 +7,7 @@ import io.epona.broker.storage.effect.DestinationOrigin;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournaledState;
 import io.epona.broker.storage.effect.RewriteBudget;
+import io.epona.broker.storage.effect.SubscriptionFields;
 import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
 import io.epona.shaded.org.agrona.collections.Long2LongHashMap;
 import java.util.ArrayDeque;
@@ -110,7 +111,7 @@ final class DestinationRecordWriter implements JournaledState {
     private static long write(DurableSubscription subscription, JournalEffectWriter effects) {
         SubscriptionKey key = subscription.key();
         SubscriptionDefinition definition = subscription.definition();
-        effects.subscriptionCreated(new JournalEffectWriter.SubscriptionFields(
+        effects.subscriptionCreated(new SubscriptionFields(
                 subscription.queue().number(),
                 definition.topic().number(),
                 definition.isShared(),

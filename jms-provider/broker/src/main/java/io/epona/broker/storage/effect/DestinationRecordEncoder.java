@@ -7,7 +7,6 @@ import io.epona.broker.effects.MessageHeaderEncoder;
 import io.epona.broker.effects.PropertiesSetEncoder;
 import io.epona.broker.effects.SubscriptionCreatedEncoder;
 import io.epona.broker.effects.SubscriptionDeletedEncoder;
-import io.epona.broker.storage.effect.JournalEffectWriter.SubscriptionFields;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import org.agrona.MutableDirectBuffer;
