@@ -83,7 +83,7 @@ class ShardIdleDeletionTest extends ShardedJmsTest {
 
     @Test
     void shouldKeepAQueueWhoseRetainedHistoryIsOnAFormerShard() throws Exception {
-        Instant past = Instant.now().minusSeconds(60);
+        Instant past = Instant.parse("2025-01-01T00:00:00Z");
         Session session = connect(uri(0)).createSession();
         Queue retained = session.createQueue("retained");
         send(session, retained, null, "m");

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.epona.jms.admin.Replay;
 import io.epona.protocol.ErrorCode;
 import jakarta.jms.JMSException;
+import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
 import java.time.Instant;
@@ -20,7 +21,7 @@ class ShardMoveHistoryTest extends ShardedJmsTest {
     private static final Map<String, String> RETAINED = Map.of("retentionMs", "86400000");
     private static final String GAP = "before the retained history";
 
-    private final Instant past = Instant.now().minusSeconds(60);
+    private final Instant past = Instant.parse("2025-01-01T00:00:00Z");
     private Session session;
 
     @BeforeEach
@@ -28,6 +29,13 @@ class ShardMoveHistoryTest extends ShardedJmsTest {
         admin.setTopicProperties("prices", true, RETAINED);
         session = connect(uri(0)).createSession();
         sendToGroups(session, session.createTopic("prices"), "before");
+    }
+
+    /** Returns the message's timestamp. */
+    private long sendToAudit() throws JMSException {
+        Message message = session.createMessage();
+        session.createProducer(session.createQueue("audit")).send(message);
+        return message.getJMSTimestamp();
     }
 
     private MessageConsumer catchUp(Object from) throws JMSException {
@@ -43,7 +51,8 @@ class ShardMoveHistoryTest extends ShardedJmsTest {
         place("queue://audit", 1);
         stop(1);
         restart(1);
-        send(session, session.createQueue("audit"), null, "waits for the reconnect");
+        // It waits until the session has reconnected.
+        sendToAudit();
 
         assertFails(ErrorCode.ILLEGAL_STATE, GAP, () -> catchUp(past));
         assertFails(ErrorCode.ILLEGAL_STATE, GAP, () -> admin.seek("", "reader", past.toString()));
@@ -53,7 +62,7 @@ class ShardMoveHistoryTest extends ShardedJmsTest {
                 .getMessage();
 
         Instant oldest = Instant.parse(error.replaceFirst(".* oldest=(\\S+).*", "$1"));
-        await(() -> Instant.now().isAfter(oldest.plusMillis(1)), "the gap is in the past");
+        await(() -> sendToAudit() > oldest.toEpochMilli() + 1, "the gap is in the past");
         send(session, session.createTopic("prices"), null, "after");
         assertEquals(1, admin.replay(Replay.ofTopic("prices", oldest, "audit"), count -> {}));
         assertEquals(List.of("after"), receive(catchUp("start"), 1));
