@@ -356,7 +356,8 @@ final class BrokerSimulation implements FaultDriver {
     @Override
     public void checkLogIsBounded(long retainedLength) {
         broker.drainPipeline();
-        broker.idle(30_000);
+        // Longer than the three sweeps that release the last pin. A leader that a timer wakes confirms its leadership.
+        broker.idle(45_000);
         Journal journal = broker.journal();
         long appended = journal.appendPosition();
         broker.idle(CLOCK_CHECK_MS);
