@@ -74,7 +74,10 @@ final class ExternalBodyCompactor {
         while (!pending.isEmpty() && journal.appendPosition() < appendLimit) {
             StoredBody body = pending.peek();
             boolean isNeeded = isNeeded(body);
-            if (!hasRoomFor.test(isNeeded ? body.length(0) : DELETION_LENGTH * body.references().size())) {
+            if (!hasRoomFor.test(
+                    isNeeded
+                            ? body.length(0)
+                            : DELETION_LENGTH * body.references().size())) {
                 return false;
             } else if (!isNeeded) {
                 delete(pending.remove());

@@ -201,7 +201,8 @@ public final class JournalCompactor {
             long writtenBefore = effects.writtenLength();
             boolean isDone = copyLiveMessages(before + limit)
                     && bodyCompactor.step(before + limit, this::hasRoomFor)
-                    && (logStart.isDropped(segmentEnd) || hasRoomFor(history.archive().maxTruncationLength()))
+                    && (logStart.isDropped(segmentEnd)
+                            || hasRoomFor(history.archive().maxTruncationLength()))
                     && retention.archiveOldest(before + limit, copiedLength + journal.appendPosition() - before)
                     && (logStart.isDropped(segmentEnd) || rewriteState());
             copiedLength += journal.appendPosition() - before;

@@ -31,7 +31,7 @@ final class RequeueSpans {
 
     boolean hasAny(String source, long fromStep, long toStep) {
         return Stream.concat(ended.stream(), open.values().stream())
-                .anyMatch(span ->
-                        span.source().equals(source) && span.fromStep() <= toStep && fromStep <= span.toStep());
+                .anyMatch(
+                        span -> span.source().equals(source) && span.fromStep() <= toStep && fromStep <= span.toStep());
     }
 }
