@@ -56,7 +56,7 @@ final class OpenBatchFaults {
     }
 
     /** @param part the type of the results that are observed too */
-    private static <T> T observed(Class<T> type, Object real, Class<?> part, Observer observer) {
+    static <T> T observed(Class<T> type, Object real, Class<?> part, Observer observer) {
         return type.cast(Proxy.newProxyInstance(
                 OpenBatchFaults.class.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
                     Object result;

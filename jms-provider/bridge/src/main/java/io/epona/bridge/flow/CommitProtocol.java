@@ -16,12 +16,15 @@ interface CommitProtocol {
     /** Completes what earlier connections have left in doubt. */
     default void recover(ProviderSession source, ProviderSession target) throws XAException {}
 
+    default void beginBatch() {}
+
+    /** May follow {@link #beginTarget}, if the source's messages join the transaction only when they are acknowledged. */
     default void beginSource(ProviderSession source) throws XAException {}
 
-    /** Takes the place of all further steps if nothing was received. */
-    default void cancelSource(ProviderSession source) throws XAException {}
+    /** Throws if the source has rolled back its open branch, as it does at its transaction timeout. Optional. */
+    default void checkSourceActive(ProviderSession source) throws XAException {}
 
-    /** Rolls back the source's branch if it is begun and not prepared. Called before the connection is closed. */
+    /** Rolls back the source's branch if it is begun and not prepared. Takes the place of all further steps. */
     default void abortSource(ProviderSession source) throws XAException {}
 
     default void beginTarget(ProviderSession target) throws XAException {}

@@ -159,10 +159,13 @@ public final class Flow {
             throws JMSException, XAException, MessageStaysException {
         long lastBatchNs = System.nanoTime();
         while (stopped.getCount() > 0) {
-            protocol.beginSource(connection);
+            protocol.beginBatch();
+            if (!settings.source().defersAcknowledgements()) {
+                protocol.beginSource(connection);
+            }
             List<BatchEntry> batch = receiveAndSend(source);
             if (batch.isEmpty()) {
-                protocol.cancelSource(connection);
+                protocol.abortSource(connection);
                 retryTarget(connected -> connected.connection().checkConnected());
             } else {
                 commit(batch, source, connection);
@@ -216,7 +219,7 @@ public final class Flow {
     private void commit(List<BatchEntry> batch, FlowSource source, ProviderSession connection)
             throws JMSException, XAException, MessageStaysException {
         List<BatchEntry> parked = parked(batch);
-        source.release(batch);
+        release(batch, source, connection);
         protocol.prepareSource(connection);
         while (!tryTarget(connected -> protocol.secureTarget(connected.connection()))) {
             sendInNewTransaction(batch);
@@ -226,6 +229,24 @@ public final class Flow {
             }
         }
         protocol.commit(connection, target.connection());
+    }
+
+    /**
+     * Adds the batch's deletion and its parked copies to the source's transaction. Artemis hides a message until it restarts if that
+     * is acknowledged in a branch that has timed out. So its branch begins only here, after the waits for the target, and is checked
+     * after parking, which a full queue blocks.
+     */
+    private void release(List<BatchEntry> batch, FlowSource source, ProviderSession connection)
+            throws JMSException, XAException, MessageStaysException {
+        boolean isDeferred = settings.source().defersAcknowledgements();
+        if (isDeferred) {
+            protocol.beginSource(connection);
+        }
+        boolean hasParked = source.parkUnsent(batch);
+        if (isDeferred && hasParked) {
+            protocol.checkSourceActive(connection);
+        }
+        source.acknowledge();
     }
 
     private static List<BatchEntry> parked(List<BatchEntry> batch) {

@@ -101,12 +101,12 @@ final class FlowSource {
     }
 
     /**
-     * Adds the batch's deletion to the source's transaction, together with a parked copy of each message that the target's
-     * transaction lacks. The caller commits it once the target's transaction is durable.
+     * Adds to the source's transaction a parked copy of each message that the target's transaction lacks.
      *
+     * @return whether there was such a message
      * @throws MessageStaysException if the transaction must not be committed
      */
-    void release(List<BatchEntry> batch) throws JMSException, MessageStaysException {
+    boolean parkUnsent(List<BatchEntry> batch) throws JMSException, MessageStaysException {
         List<BatchEntry> unsent =
                 batch.stream().filter(entry -> !entry.isSent()).toList();
         if (!unsent.isEmpty()) {
@@ -119,6 +119,14 @@ final class FlowSource {
                 }
             }
         }
+        return !unsent.isEmpty();
+    }
+
+    /**
+     * Adds the batch's deletion to the source's transaction, after {@link #parkUnsent}. The caller commits it once the target's
+     * transaction is durable.
+     */
+    void acknowledge() throws JMSException {
         feed.acknowledge();
     }
 }

@@ -99,6 +99,7 @@ final class ParkingQueue {
         try (ProviderSession connection = provider.connect(isXa, null)) {
             Session session = connection.session();
             CommitProtocol protocol = CommitProtocol.of(settings.guarantee(), flowId);
+            protocol.beginBatch();
             protocol.beginSource(connection);
             producer(session).send(session.createMessage());
             protocol.prepareSource(connection);

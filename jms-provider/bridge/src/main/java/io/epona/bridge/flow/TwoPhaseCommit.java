@@ -74,25 +74,30 @@ final class TwoPhaseCommit implements CommitProtocol {
     }
 
     @Override
-    public void beginSource(ProviderSession source) throws XAException {
+    public void beginBatch() {
         globalId = (flowId + UUID.randomUUID().toString().replace("-", "")).getBytes(StandardCharsets.US_ASCII);
         sourceXid = BranchXid.of(FORMAT_ID, globalId, SOURCE);
         attempt = 0;
+    }
+
+    @Override
+    public void beginSource(ProviderSession source) throws XAException {
         source.resource().start(sourceXid, XAResource.TMNOFLAGS);
         isSourceOpen = true;
     }
 
     @Override
-    public void cancelSource(ProviderSession source) throws XAException {
-        isSourceOpen = false;
-        source.resource().end(sourceXid, XAResource.TMSUCCESS);
-        source.resource().rollback(sourceXid);
+    public void checkSourceActive(ProviderSession source) throws XAException {
+        source.resource().end(sourceXid, XAResource.TMSUSPEND);
+        source.resource().start(sourceXid, XAResource.TMRESUME);
     }
 
     @Override
     public void abortSource(ProviderSession source) throws XAException {
         if (isSourceOpen) {
-            cancelSource(source);
+            isSourceOpen = false;
+            source.resource().end(sourceXid, XAResource.TMSUCCESS);
+            source.resource().rollback(sourceXid);
         }
     }
 

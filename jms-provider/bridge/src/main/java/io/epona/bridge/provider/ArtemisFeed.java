@@ -37,6 +37,9 @@ final class ArtemisFeed implements MessageFeed {
      */
     private final List<Object> unacknowledged = new ArrayList<>();
 
+    /** A message that has been taken from the consumer, and whose check waits for the next batch; otherwise null. */
+    private Object unchecked;
+
     /** Why the broker cannot be browsed with AMQP; null unless that has failed. */
     private String amqpProblem;
 
@@ -74,9 +77,13 @@ final class ArtemisFeed implements MessageFeed {
             } else if (isBrowser) {
                 // Unlike a consumer, a browser moves away from the head, so the check takes the whole queue.
                 check(id, Integer.MAX_VALUE);
+            } else if (!unacknowledged.isEmpty()) {
+                // The check would return the messages of the open batch to the queue too.
+                unchecked = core;
+                return null;
             } else {
                 requeueAndCheck(id, 1 << checkCount);
-                // Other consumers may keep taking the checked messages, and the caller may hold a batch.
+                // Other consumers may keep taking the checked messages.
                 core = round < 2 * MAX_CHECKS ? consume(0) : null;
             }
         }
@@ -109,13 +116,8 @@ final class ArtemisFeed implements MessageFeed {
         return false;
     }
 
-    /**
-     * Returns the messages in flight to the queue, where the check can see them. Closing a consumer counts no failed delivery, and
-     * leaves the transaction as it is.
-     */
+    /** Returns the messages in flight to the queue, where the check can see them. Closing a consumer counts no failed delivery. */
     private void requeueAndCheck(long id, int effort) throws JMSException {
-        // Otherwise the messages of the open batch would return too, and be received twice.
-        acknowledge();
         Object coreSession = call(session, "getCoreSession");
         Object former = consumer;
         call(coreSession, "stop");
@@ -168,6 +170,11 @@ final class ArtemisFeed implements MessageFeed {
     }
 
     private Object consume(long timeoutMs) throws JMSException {
+        if (unchecked != null) {
+            Object core = unchecked;
+            unchecked = null;
+            return core;
+        }
         return timeoutMs == 0 ? call(consumer, "receiveImmediate") : call(consumer, "receive", timeoutMs);
     }
 

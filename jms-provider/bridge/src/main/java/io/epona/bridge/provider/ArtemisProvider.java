@@ -258,6 +258,11 @@ record ArtemisProvider(ForeignClient client) implements ForeignProvider {
     }
 
     @Override
+    public boolean defersAcknowledgements() {
+        return true;
+    }
+
+    @Override
     public boolean keepsOpenBranchOnClose() {
         return true;
     }

@@ -185,6 +185,11 @@ public interface Provider {
         return false;
     }
 
+    /** Whether received messages join a transaction only at {@link MessageFeed#acknowledge}, so that it need not begin earlier. */
+    default boolean defersAcknowledgements() {
+        return false;
+    }
+
     /** Whether the broker rolls back an unprepared XA branch only if its connection fails, and not if that is closed. */
     default boolean keepsOpenBranchOnClose() {
         return false;
