@@ -89,10 +89,10 @@ public enum UriOption {
     /** Whether temporary destinations are created on another shard while shard 0 is unreachable. */
     TEMPORARY_FAILOVER(
             "temporaryFailover",
-            1,
+            0,
             0,
             1,
-            "0: create temporary destinations only on shard 0, even while it is [down](../operations/shards.md#when-a-shard-is-down)"),
+            "1: create temporary destinations on another shard while shard 0 is [down](../operations/shards.md#when-a-shard-is-down)"),
     /** How much of a transaction is buffered for a resend after a reconnect. */
     TRANSACTION_REPLAY_BYTES(
             "transactionReplayBytes",

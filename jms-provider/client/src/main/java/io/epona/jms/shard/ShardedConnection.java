@@ -395,19 +395,22 @@ public final class ShardedConnection {
         return links.stream().anyMatch(link -> link.connection.isConnected());
     }
 
-    /** The registry for a new temporary destination: that of shard 0, or of the next shard while that is unreachable. The handshake must be complete. */
+    /**
+     * The registry for a new temporary destination: that of shard 0 or, with {@link UriOption#TEMPORARY_FAILOVER}, of the next shard while
+     * that is unreachable. The latter blocks until shard 0 has been tried once. The handshake must be complete.
+     */
     public TemporaryDestinationRegistry temporaryNames() {
+        if (target.uri().option(UriOption.TEMPORARY_FAILOVER) == 0) {
+            return topology.links().get(0).temporaryNames();
+        }
+        links.get(0).firstAttempt.await();
         SortedMap<Integer, ResumableConnection> current = topology.links();
         return current.values().stream()
-                .filter(link -> link.isConnected() && (link.shard() == 0 || mayHaveTemporaries(link)))
+                .filter(link -> link.isConnected()
+                        && (link.shard() == 0 || link.protocolVersion() >= Protocol.TEMPORARY_SHARD_VERSION))
                 .findFirst()
                 .orElse(current.get(0))
                 .temporaryNames();
-    }
-
-    private boolean mayHaveTemporaries(ResumableConnection link) {
-        return target.uri().option(UriOption.TEMPORARY_FAILOVER) == 1
-                && link.protocolVersion() >= Protocol.TEMPORARY_SHARD_VERSION;
     }
 
     /** The registry of the shard that has a temporary destination. */

@@ -53,7 +53,10 @@ final class ShardOutage {
         operator.place("topic://bystanders", healthy);
         EponaConnectionFactory factory = scenario.accounts()
                 .factory(
-                        scenario.uri(healthy, "&prefetchMessages=" + Scenario.oneOf(workload.random, List.of(0, 1, 9))),
+                        scenario.uri(
+                                healthy,
+                                "&temporaryFailover=1&prefetchMessages="
+                                        + Scenario.oneOf(workload.random, List.of(0, 1, 9))),
                         Login.APPLICATION)
                 .with(machine.runtime());
         Coroutine thread = Coroutine.start(machine.process(), "bystander", () -> outlast(factory, 1 - healthy));
@@ -72,13 +75,19 @@ final class ShardOutage {
             Connection connection = workload.random.nextBoolean() ? old : factory.createConnection();
             work(connection, "round" + round);
             if (connection != old) {
-                useTemporaryQueue(connection);
+                if (!isFrozen || failed != 0) {
+                    useTemporaryQueue(connection);
+                }
                 connection.close();
             }
         }
         long elapsedMs = TimeUnit.NANOSECONDS.toMillis(workload.scheduler.nowNs() - startNs);
         assertTrue(elapsedMs < DELAY_LIMIT_MS, "a failed shard has delayed another: elapsedMs=" + elapsedMs);
         old.close();
+        try (Connection connection = factory.createConnection()) {
+            // This waits for the connect timeout if shard 0 is frozen.
+            useTemporaryQueue(connection);
+        }
         workload.observer.count(isFrozen ? "bystander of a frozen shard" : "bystander of an absent shard", "");
         Coroutine.delay(OUTAGE_NS);
     }

@@ -26,6 +26,11 @@ final class BackgroundCall {
                 () -> task.isDone() || thread.getState() == Thread.State.TIMED_WAITING, "call blocks or returns");
     }
 
+    /** For a call that blocks without a timeout. */
+    void awaitWaitingOrDone() throws Exception {
+        ShardedJmsTest.await(() -> task.isDone() || thread.getState() == Thread.State.WAITING, "call waits or returns");
+    }
+
     boolean isDone() {
         return task.isDone();
     }

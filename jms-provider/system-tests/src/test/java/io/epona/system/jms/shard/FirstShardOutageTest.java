@@ -8,6 +8,8 @@ import io.epona.jms.admin.MoveOptions;
 import io.epona.jms.destination.EponaQueue;
 import io.epona.jms.destination.EponaTopic;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.wire.WelcomeDecoder;
+import io.epona.system.proxy.FrameProxy;
 import io.epona.testing.Extended;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
@@ -22,6 +24,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Enumeration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -75,7 +78,7 @@ class FirstShardOutageTest extends ShardedJmsTest {
     @Extended
     void shouldReplyToATemporaryQueueDuringAndAfterTheOutage() throws Exception {
         stop(0);
-        Session requester = connectToEither("").createSession();
+        Session requester = connectToEither("&temporaryFailover=1").createSession();
         Session service = connectToEither("").createSession();
         TemporaryQueue replies = requester.createTemporaryQueue();
         MessageConsumer consumer = requester.createConsumer(replies);
@@ -98,7 +101,7 @@ class FirstShardOutageTest extends ShardedJmsTest {
     @Extended
     void shouldNotRemoveAShardThatHasATemporaryDestination() throws Exception {
         stop(0);
-        Session session = connectToEither("").createSession();
+        Session session = connectToEither("&temporaryFailover=1").createSession();
         TemporaryTopic topic = session.createTemporaryTopic();
         MessageConsumer subscriber = session.createConsumer(topic);
         restart(0);
@@ -120,10 +123,32 @@ class FirstShardOutageTest extends ShardedJmsTest {
 
     @Test
     @Extended
-    void shouldKeepTemporaryDestinationsOnShardZeroOnRequest() throws Exception {
+    void shouldKeepTemporaryDestinationsOnShardZeroByDefault() throws Exception {
         stop(0);
-        Session session = connectToEither("&temporaryFailover=0").createSession();
+        Session session = connectToEither("").createSession();
 
         assertFails(ErrorCode.OUTCOME_UNKNOWN, "shard=0", session::createTemporaryQueue);
+    }
+
+    @Test
+    @Extended
+    void shouldNotFailOverWhileShardZeroIsStillConnecting() throws Exception {
+        try (FrameProxy proxy = new FrameProxy(port(0))) {
+            admin.shards().readdress(Map.of(0, proxy.uri()));
+            TemporaryQueue[] replies = new TemporaryQueue[1];
+            Session requester;
+            BackgroundCall creation;
+            try (HeldFrame held = new HeldFrame(proxy, WelcomeDecoder.TEMPLATE_ID)) {
+                requester = connect(uri(1) + "?temporaryFailover=1").createSession();
+                held.await();
+                creation = new BackgroundCall(() -> replies[0] = requester.createTemporaryQueue());
+                creation.awaitWaitingOrDone();
+            }
+            creation.join();
+
+            send(connect(uri(0) + "?shardRouting=0").createSession(), replies[0], null, "reply");
+            assertEquals(List.of("reply"), receive(requester.createConsumer(replies[0]), 1));
+            requester.close();
+        }
     }
 }
