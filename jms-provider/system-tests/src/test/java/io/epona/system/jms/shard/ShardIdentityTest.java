@@ -2,8 +2,31 @@ package io.epona.system.jms.shard;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.BrokerBuilder;
+import io.epona.jms.EponaRuntime;
+import io.epona.jms.EponaXAConnectionFactory;
+import io.epona.protocol.BranchXid;
+import io.epona.protocol.EponaUri;
+import io.epona.protocol.Protocol;
+import io.epona.protocol.wire.BranchVerb;
+import io.epona.protocol.wire.CompleteBranchDecoder;
+import io.epona.protocol.wire.HeartbeatDecoder;
+import io.epona.protocol.wire.ResolveBranchDecoder;
+import io.epona.server.transaction.XaAdminClient;
+import io.epona.system.proxy.FrameProxy;
+import jakarta.jms.XAConnection;
+import jakarta.jms.XASession;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import javax.transaction.xa.XAException;
+import javax.transaction.xa.XAResource;
+import javax.transaction.xa.Xid;
+import org.junit.jupiter.api.function.Executable;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.MoveOptions;
@@ -36,6 +59,7 @@ import org.junit.jupiter.api.Test;
 class ShardIdentityTest extends ShardedJmsTest {
     private static final Queue REMOTE = new EponaQueue("remote");
     private static final Queue LOCAL = new EponaQueue("local");
+    private static final Xid XID = BranchXid.of(1, new byte[] {9}, new byte[] {9});
 
     private UnaryOperator<BrokerBuilder> changes = UnaryOperator.identity();
 
@@ -102,6 +126,135 @@ class ShardIdentityTest extends ShardedJmsTest {
         send(connect(uri(0)).createSession(), LOCAL, null, "m");
         await(() -> admin.shards().isReachable(0), "administrator has reached the shard");
         assertEquals(List.of(1L, 0L), backlogs());
+    }
+
+    @Test
+    void shouldNeitherRecoverNorConsumeUntilABrokerThatMustBeAShardIsOne() throws Exception {
+        // The transaction manager recovers in a new process, which does not know where the branch has its work.
+        XASession working = connect(uri(1) + "?shardRouting=0").createXASession();
+        working.getXAResource().start(XID, XAResource.TMNOFLAGS);
+        send(working, REMOTE, null, "prepared");
+        working.getXAResource().end(XID, XAResource.TMSUCCESS);
+        working.getXAResource().prepare(XID);
+        changes = builder -> builder.shardRequired(true);
+        empty(0);
+        try (EponaRuntime process = new EponaRuntime()) {
+            EponaXAConnectionFactory factory = new EponaXAConnectionFactory(uri(0)).with(process);
+            try (XAConnection connection = factory.createXAConnection(USER, Login.PASSWORD)) {
+                XAResource resource = connection.createXASession().getXAResource();
+                Session session = connection.createSession();
+
+                assertUnavailable(() -> resource.recover(XAResource.TMSTARTRSCAN));
+                assertUnavailable(() -> resource.commit(XID, false));
+                assertUnavailable(() -> resource.rollback(XID));
+                assertUnavailable(() -> resource.forget(XID));
+                assertFails(ErrorCode.WRONG_SHARD, "setting=shardRequired", () -> session.createConsumer(REMOTE));
+                assertFails(
+                        ErrorCode.WRONG_SHARD,
+                        "setting=shardRequired",
+                        () -> session.createBrowser(REMOTE).getEnumeration());
+            }
+            replace(0, 1);
+            try (XAConnection connection = factory.createXAConnection(USER, Login.PASSWORD)) {
+                XAResource resource = connection.createXASession().getXAResource();
+                assertEquals(List.of(XID), List.of(resource.recover(XAResource.TMSTARTRSCAN)));
+                resource.commit(XID, false);
+            }
+        }
+        assertEquals(List.of("prepared"), receive(connect(uri(0)).createSession().createConsumer(REMOTE), 1));
+    }
+
+    private static void assertUnavailable(Executable call) {
+        assertEquals(XAException.XAER_RMFAIL, assertThrows(XAException.class, call).errorCode);
+    }
+
+    @Test
+    @Extended
+    void shouldJoinBrokersThatMustBeShards() throws Exception {
+        changes = builder -> builder.shardRequired(true);
+        connect(uri(0)).createSession().createSharedDurableConsumer(new EponaTopic("news"), "copied").close();
+        empty(2);
+        admin.shards().add(uri(2), MoveOptions.DEFAULT);
+        place("topic://news", 2);
+        Session session = connect(uri(2)).createSession();
+        send(session, new EponaTopic("news"), null, "m");
+        assertEquals(List.of("m"), receive(session.createSharedDurableConsumer(new EponaTopic("news"), "copied"), 1));
+    }
+
+    @Test
+    @Extended
+    void shouldNotTearATransactionBetweenTheShardsThatSurviveItsCoordinator() throws Exception {
+        Queue third = new EponaQueue("third");
+        try (FrameProxy proxy = new FrameProxy(port(2))) {
+            admin.shards().add(proxy.uri(), MoveOptions.DEFAULT);
+            place("queue://third", 2);
+            Connection connection = connect(uri(0));
+            Session session = connection.createSession(Session.SESSION_TRANSACTED);
+            for (Queue queue : List.of(LOCAL, REMOTE, third)) {
+                send(session, queue, null, "m");
+            }
+            // Shard 2 gets the prepare, but no decision.
+            AtomicInteger completions = new AtomicInteger();
+            proxy.rule((isToBroker, template, frame) -> {
+                if (template == CompleteBranchDecoder.TEMPLATE_ID && completions.incrementAndGet() > 1
+                        || template == ResolveBranchDecoder.TEMPLATE_ID) {
+                    frame.putShort(Protocol.LENGTH_PREFIX + Short.BYTES, (short) HeartbeatDecoder.TEMPLATE_ID);
+                }
+                return frame.limit();
+            });
+            BackgroundCall commit = new BackgroundCall(session::commit);
+            await(() -> backlogs().equals(List.of(1L, 1L, 0L)), "shard 1 has committed");
+            stop(2);
+            commit.join();
+            connection.close();
+            empty(0);
+            restart(2);
+
+            JMSException refusal = assertThrows(JMSException.class, () -> replace(0, 1));
+            assertEquals(ErrorCode.ILLEGAL_STATE.label(), refusal.getErrorCode());
+            Matcher named = Pattern.compile("shard=2 xid=(\\S+) shards=\\[0, 1, 2]").matcher(refusal.getMessage());
+            assertTrue(named.find(), refusal.getMessage());
+            for (int shard = 1; shard <= 2; shard++) {
+                XaAdminClient.of(EponaUri.parse(uri(shard) + "?shardRouting=0"), Login.OPERATOR.user(), Login.PASSWORD)
+                        .decide(BranchVerb.OPERATOR_COMMIT, BranchXid.parse(named.group(1)));
+            }
+            replace(0, 1);
+
+            await(() -> admin.shards().isReachable(0), "administrator has reached the shard");
+            assertEquals(List.of(0L, 1L, 1L), backlogs());
+        }
+    }
+
+    @Test
+    @Extended
+    void shouldStoreTheSendsToARemovedShardThatAReplacementBringsBack() throws Exception {
+        Session session = connect(uri(0)).createSession();
+        MessageConsumer consumer = session.createConsumer(REMOTE);
+        send(session, REMOTE, null, "before");
+        assertEquals(List.of("before"), receive(consumer, 1));
+        consumer.close();
+        place("queue://remote", 0);
+        // With this copy, shard 1 is as if shard 0 had been lost before it learned of its removal.
+        stop(1);
+        Path original = directory.resolve("shard1");
+        try (Stream<Path> files = Files.walk(original)) {
+            for (Path file : files.toList()) {
+                Files.copy(file, directory.resolve("copy").resolve(original.relativize(file)));
+            }
+        }
+        restart(1);
+        admin.shards().drain(1, MoveOptions.DEFAULT);
+        send(session, LOCAL, null, "follows the removal");
+        stop(1);
+        start(1, "copy");
+        empty(0);
+        replace(0, 1);
+        await(() -> admin.shards().isReachable(1), "administrator has reached the shard");
+        place("queue://remote", 1);
+
+        send(session, REMOTE, null, "after");
+
+        assertEquals(List.of(0L, 1L), backlogs());
     }
 
     @Test
