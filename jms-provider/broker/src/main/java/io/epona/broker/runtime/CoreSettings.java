@@ -25,7 +25,7 @@ import io.epona.protocol.Protocol;
  * @param queueMemory how the entries of queues are stored and paged
  * @param wholeFrameLimit a message that is sent in a longer frame gets an external body; only tests lower it
  * @param duplicateIdLimit how many duplicate ids all destinations remember together
- * @param isShardRequired whether sends are rejected while the broker is not a shard
+ * @param isShardRequired whether sends, consumers, browsers and XA recovery are rejected while the broker is not a shard
  */
 public record CoreSettings(
         Limits limits,

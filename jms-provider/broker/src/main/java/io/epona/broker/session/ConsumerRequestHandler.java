@@ -289,6 +289,9 @@ public final class ConsumerRequestHandler {
     }
 
     private MessageSelector validate(BrokerConnection connection, OpenRequest request) throws RequestRejectedException {
+        if (!request.isResumed()) {
+            connection.authorizer().shards().checkJoined();
+        }
         MessageSelector selector = SelectorTextParser.parse(request.selector());
         ConsumerKind kind = request.kind();
         destinations.temporaries().checkOwner(connection.sender(), request.destination(), !kind.isTopic());

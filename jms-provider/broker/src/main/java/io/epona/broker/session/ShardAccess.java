@@ -91,12 +91,10 @@ public final class ShardAccess {
         return protocolVersion < Protocol.READDRESS_VERSION && version < shards.addressesSince();
     }
 
-    /** Rejects any send while the broker {@linkplain ShardMembership#isMissing lacks the map} that says where it belongs. */
+    /** Rejects a request while the broker {@linkplain ShardMembership#isMissing lacks the map}, and would pass for the whole deployment. */
     void checkJoined() throws RequestRejectedException {
         if (shards.isMissing()) {
-            throw new RequestRejectedException(
-                    ErrorCode.WRONG_SHARD,
-                    "broker has lost its data or has not joined yet, run epona shards replace or add: setting=shardRequired");
+            throw new RequestRejectedException(ErrorCode.WRONG_SHARD, ShardMembership.MISSING);
         }
     }
 

@@ -194,6 +194,7 @@ public final class XaRequestExecutor {
 
     public void list(BrokerConnection connection, BrokerSession session, long request, boolean isAll) {
         responses.readOnly(connection, request, () -> {
+            connection.authorizer().shards().checkJoined();
             // Any transaction manager may list prepared branches, because it needs them for recovery.
             if (isAll) {
                 connection.authorizer().require(Permission.ADMINISTER, PermissionScope.BROKER);

@@ -244,7 +244,7 @@ public enum ConfigKey {
             "shardRequired",
             "false",
             ConfigValueRule.flag(),
-            "reject sends until the broker is a shard, also after it has [lost its data](../operations/shards.md#when-a-shard-has-lost-its-data)"),
+            "reject sends, consumers, browsers and XA recovery until the broker is a shard, also after it has [lost its data](../operations/shards.md#when-a-shard-has-lost-its-data)"),
     /** Resume grace period. */
     RESUME_GRACE_MS(
             "resumeGraceMs",

@@ -18,6 +18,10 @@ public final class ShardMembership implements JournaledState {
     /** The first effects version with shards. */
     public static final int EFFECTS_VERSION = EffectType.SHARD_MAP_SET.sinceVersion();
 
+    /** The reason for rejecting a request while {@link #isMissing}. */
+    public static final String MISSING =
+            "broker has lost its data or has not joined yet, run epona shards replace or add: setting=shardRequired";
+
     private ShardMap map;
     private ShardMap durableMap;
     private int shard;

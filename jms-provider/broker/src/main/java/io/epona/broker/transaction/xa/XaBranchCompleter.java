@@ -69,7 +69,11 @@ public final class XaBranchCompleter {
 
     public XaBranchResult complete(XaCompleteRequest request) {
         XaBranch branch = store.find(request.xid());
-        if (request.firstPart() != null) {
+        if (branch == null && membership.isMissing()) {
+            // The branch may be prepared on another shard. After XAER_NOTA, its transaction manager would forget it.
+            return new XaBranchResult(
+                    XAException.XAER_RMFAIL, ErrorCode.WRONG_SHARD.label() + " " + ShardMembership.MISSING);
+        } else if (request.firstPart() != null) {
             XaBranchResult absent = branches.earlyStarts().checkPresent(request, branch);
             if (absent != null) {
                 return absent;
