@@ -5,6 +5,7 @@ import io.epona.jms.link.MinVersion;
 import io.epona.jms.shard.ShardedConnection;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.report.ShardBacklogRow;
 import io.epona.protocol.shard.ShardMap;
 import jakarta.jms.JMSException;
 import java.util.ArrayList;
@@ -56,6 +57,7 @@ final class ShardRepair {
         AdminSession joiner = links.at(address);
         if (!map.blankPredecessor().equals(ShardState.read(joiner).map())) {
             ShardState.requireJoinable(joiner, address, first);
+            requireNoneInDoubt(map, shard);
             new DefinitionCopier(List.of(shards.on(0)), (name, isQueue) -> true).copyTo(List.of(joiner));
             joiner.call(BrokerRequests.setShardMap(shard, map.blankPredecessor()));
         }
@@ -76,6 +78,7 @@ final class ShardRepair {
         }
         joiner.require(MinVersion.of(Protocol.READDRESS_VERSION));
         ShardState.requireJoinable(joiner, address, ShardState.read(others.get(0)));
+        requireNoneInDoubt(survey.newest(), 0);
         new DefinitionCopier(others, (name, isQueue) -> true).copyTo(List.of(joiner));
         ShardMap skipped = survey.newest().withAddresses(Map.of());
         ShardMap next = skipped.withAddresses(Map.of());
@@ -83,6 +86,38 @@ final class ShardRepair {
             survey.publish(map);
         }
         joiner.call(BrokerRequests.setShardMap(0, next));
+    }
+
+    /**
+     * The replacement would answer that the lost shard's transactions were rolled back, although one of the other shards may have
+     * committed its part. That shard may have forgotten the outcome by now, so an operator must decide. A transaction's coordinator is
+     * its lowest shard.
+     */
+    private void requireNoneInDoubt(ShardMap map, int lost) throws JMSException {
+        SortedMap<Integer, String> participants = map.addresses().tailMap(lost + 1);
+        if (participants.size() < 2) {
+            return;
+        }
+        List<String> inDoubt = new ArrayList<>();
+        for (Map.Entry<Integer, String> each : participants.entrySet()) {
+            for (String transaction : coordinatedBy(lost, reach(each.getKey(), each.getValue()))) {
+                inDoubt.add("shard=" + each.getKey() + " " + transaction);
+            }
+        }
+        if (!inDoubt.isEmpty()) {
+            throw refusal("transactions of the lost shard are in doubt, and another shard may have committed them; decide each"
+                    + " with epona tx commit or rollback and the URI option shardRouting=0, first on its shards that are not named"
+                    + " here, and then the same way on the others: " + String.join("; ", inDoubt));
+        }
+    }
+
+    private static List<String> coordinatedBy(int lost, AdminSession broker) throws JMSException {
+        if (broker.session().protocolVersion() < Protocol.READDRESS_VERSION) {
+            // An older shard reports only how many cross-shard transactions it has.
+            long count = ShardState.read(broker).inDoubt();
+            return count == 0 ? List.of() : List.of("inDoubt=" + count);
+        }
+        return ShardState.backlog(broker, ShardBacklogRow.COORDINATOR + lost);
     }
 
     /** See {@link Shards#readdress}. */

@@ -50,13 +50,13 @@ record ShardState(
     /**
      * Describes the open transactions and the backlogs that keep a move from ending.
      *
-     * @param lastMessage the last message number that counts; empty for all that the broker has
+     * @param about the last message number that counts; empty for all that the broker has; or the report's {@code coordinator=N}
      */
-    static List<String> backlog(AdminSession broker, String lastMessage) throws JMSException {
+    static List<String> backlog(AdminSession broker, String about) throws JMSException {
         return broker
                 .session()
                 .administration()
-                .page(ReportType.SHARD_BACKLOG.name(), lastMessage, 0, Short.MAX_VALUE)
+                .page(ReportType.SHARD_BACKLOG.name(), about, 0, Short.MAX_VALUE)
                 .rows()
                 .stream()
                 .map(ReportType.SHARD_BACKLOG::read)

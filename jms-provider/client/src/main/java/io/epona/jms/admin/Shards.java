@@ -160,7 +160,8 @@ public final class Shards {
     /**
      * Accepts that a shard has lost its data, and makes the new broker or cluster at its address that shard. This loses the shard's
      * messages, and its part of every unfinished transaction. It does not finish an interrupted move. To replace shard 0, this
-     * connection must have reached another shard, and a broker must respond at every address.
+     * connection must have reached another shard, and a broker must respond at every address. It changes nothing, and names them, while
+     * transactions that the shard has coordinated for two or more others are in doubt.
      */
     public void replace(int shard, MoveOptions options) throws JMSException {
         try (DirectLinks links = new DirectLinks(connection)) {

@@ -7,4 +7,8 @@ import io.epona.protocol.row.Row;
  *
  * @param kind {@code transaction}, {@code backlog}, {@code schedule} or {@code temporary}
  */
-public record ShardBacklogRow(String kind, String subject) implements Row {}
+public record ShardBacklogRow(String kind, String subject) implements Row {
+    /** With a shard's number, asks the report for the prepared transactions on three or more shards that it coordinates. */
+    public static final String COORDINATOR = "coordinator=";
+
+}

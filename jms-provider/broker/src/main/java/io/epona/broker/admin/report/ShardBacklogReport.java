@@ -20,6 +20,7 @@ import io.epona.protocol.message.EncodedMessage;
 import io.epona.protocol.report.ShardBacklogRow;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.ShardRule;
+import io.epona.protocol.shard.ShardSets;
 
 /**
  * Reports what keeps a move from ending on this shard: the open transactions and the queues that have messages of the moving rule from
@@ -44,7 +45,10 @@ public final class ShardBacklogReport implements Report<ShardBacklogRow> {
     @Override
     public void fill(ReportPageBuilder<ShardBacklogRow> page, String about, long after)
             throws RequestRejectedException {
-        if (!about.matches("\\d{0,18}")) {
+        if (about.matches(ShardBacklogRow.COORDINATOR + "\\d{1,2}")) {
+            addCoordinatedBy(page, Integer.parseInt(about.substring(ShardBacklogRow.COORDINATOR.length())));
+            return;
+        } else if (!about.matches("\\d{0,18}")) {
             throw new RequestRejectedException(ErrorCode.ILLEGAL_STATE, "not a message number: about=" + about);
         }
         long last = about.isEmpty() ? ALL : Long.parseLong(about);
@@ -74,6 +78,15 @@ public final class ShardBacklogReport implements Report<ShardBacklogRow> {
             state.schedules().all().forEach(schedule -> add(page, "schedule", "name=" + schedule.name()));
             if (map != null && state.destinations().shards().shard() != 0) {
                 connections.withTemporaries().forEach(connection -> add(page, "temporary", connection));
+            }
+        }
+    }
+
+    /** Adds the prepared transactions that a shard coordinates, and that a third shard may have committed. */
+    private void addCoordinatedBy(ReportPageBuilder<ShardBacklogRow> page, int shard) {
+        for (XaBranch branch : state.branches().all()) {
+            if (Integer.bitCount(branch.shards()) > 2 && ShardSets.lowest(branch.shards()) == shard) {
+                add(page, "transaction", "xid=" + branch.xid() + " shards=" + ShardSets.list(branch.shards()));
             }
         }
     }

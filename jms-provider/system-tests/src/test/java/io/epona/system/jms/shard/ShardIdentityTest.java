@@ -212,7 +212,7 @@ class ShardIdentityTest extends ShardedJmsTest {
 
             JMSException refusal = assertThrows(JMSException.class, () -> replace(0, 1));
             assertEquals(ErrorCode.ILLEGAL_STATE.label(), refusal.getErrorCode());
-            Matcher named = Pattern.compile("shard=2 xid=(\\S+) shards=\\[0, 1, 2]").matcher(refusal.getMessage());
+            Matcher named = Pattern.compile("shard=2 transaction xid=(\\S+) shards=\\[0, 1, 2]").matcher(refusal.getMessage());
             assertTrue(named.find(), refusal.getMessage());
             for (int shard = 1; shard <= 2; shard++) {
                 XaAdminClient.of(EponaUri.parse(uri(shard) + "?shardRouting=0"), Login.OPERATOR.user(), Login.PASSWORD)
