@@ -16,6 +16,7 @@ import io.epona.protocol.UriOption;
 import io.epona.protocol.loop.ClientLoop;
 import io.epona.protocol.loop.EventLoops;
 import io.epona.protocol.shard.BranchResolution;
+import io.epona.protocol.shard.ShardRule;
 import jakarta.jms.JMSException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -179,6 +180,22 @@ public final class ResumableConnection implements XaSessionTransport {
      * @param sibling the same JMS session on another shard, whose lock and producer id this one shares; null for none
      */
     public ClientSession addSession(boolean isTransacted, ClientSession sibling) {
+        return addSession(isTransacted, sibling, sibling == null ? newProducerId() : sibling.producerId());
+    }
+
+    /**
+     * Like {@link #addSession}, on a shard that may remember an earlier part of the session, and would discard the new part's sends as
+     * duplicates. So the part gets another producer id, which has the same slot.
+     */
+    public ClientSession addSessionAgain(boolean isTransacted, ClientSession sibling) {
+        long id = newProducerId();
+        while (ShardRule.slotOfProducer(id) != ShardRule.slotOfProducer(sibling.producerId())) {
+            id = newProducerId();
+        }
+        return addSession(isTransacted, sibling, id);
+    }
+
+    private ClientSession addSession(boolean isTransacted, ClientSession sibling, long producerId) {
         int number = routingTable.nextSession();
         SessionLock lock = sibling == null ? new SessionLock(loop, resources.platform()) : sibling.lock();
         ClientSession session = new ClientSession(
@@ -187,7 +204,7 @@ public final class ResumableConnection implements XaSessionTransport {
                 uri,
                 writer,
                 new SessionLink(lock, uri.option(UriOption.REQUEST_TIMEOUT_MS), lifecycle.silence()),
-                sibling == null ? newProducerId() : sibling.producerId(),
+                producerId,
                 isTransacted);
         ErrorCodeAndText failure = lifecycle.failure();
         if (failure != null) {

@@ -31,6 +31,8 @@ public final class SessionShards {
     private volatile List<ResumableConnection> links;
     private volatile List<ClientSession> opened;
     private volatile boolean isClosing;
+    /** The set of shards that were removed with a part. Replacing shard 0 can bring one back with its data. Guarded by the lock. */
+    private int removed;
 
     SessionShards(ResumableConnection firstLink, boolean isTransacted) {
         this.isTransacted = isTransacted;
@@ -117,7 +119,10 @@ public final class SessionShards {
             if (found != null) {
                 found.discard();
             }
-            ClientSession added = topology.links().get(shard).addSession(isTransacted, first);
+            ResumableConnection link = topology.links().get(shard);
+            ClientSession added = ShardSets.contains(removed, shard)
+                    ? link.addSessionAgain(isTransacted, first)
+                    : link.addSession(isTransacted, first);
             added.receiving().setStarted(first.receiving().isStarted());
             added.link().setSharded();
             opened = Stream.concat(opened.stream().filter(each -> each != found), Stream.of(added))
@@ -201,6 +206,7 @@ public final class SessionShards {
         topology = next;
         links = List.copyOf(next.links().values());
         opened = List.copyOf(byKept.get(true));
+        byKept.get(false).forEach(session -> removed |= ShardSets.of(session.shard()));
         return byKept.get(false);
     }
 
