@@ -57,6 +57,7 @@ services:
     environment:
       EPONA_CLUSTER_MEMBERS: epona-shard1-0:7670,epona-shard1-1:7670,epona-shard1-2:7670
       EPONA_JAVA_OPTS: -XX:MaxRAMPercentage=40
+      EPONA_SHARD_REQUIRED: "true"
     hostname: epona-shard1-0
     command: [run, --host=0.0.0.0, --cluster-node=0]
     volumes: [data-shard1-0:/var/lib/epona]
@@ -76,6 +77,7 @@ services:
     environment:
       EPONA_CLUSTER_MEMBERS: epona-shard2-0:7670,epona-shard2-1:7670,epona-shard2-2:7670
       EPONA_JAVA_OPTS: -XX:MaxRAMPercentage=40
+      EPONA_SHARD_REQUIRED: "true"
     hostname: epona-shard2-0
     command: [run, --host=0.0.0.0, --cluster-node=0]
     volumes: [data-shard2-0:/var/lib/epona]

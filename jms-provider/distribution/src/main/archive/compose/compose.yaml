@@ -30,18 +30,23 @@ services:
   epona-shard1:
     <<: *broker
     profiles: [shards-2, shards-3, shards-4]
+    environment: &shard
+      EPONA_JAVA_OPTS: -XX:MaxRAMPercentage=40
+      EPONA_SHARD_REQUIRED: "true"
     command: [run, --host=0.0.0.0, --port=7677]
     ports: [127.0.0.1:7677:7677]
     volumes: [data-shard1:/var/lib/epona]
   epona-shard2:
     <<: *broker
     profiles: [shards-3, shards-4]
+    environment: *shard
     command: [run, --host=0.0.0.0, --port=7687]
     ports: [127.0.0.1:7687:7687]
     volumes: [data-shard2:/var/lib/epona]
   epona-shard3:
     <<: *broker
     profiles: [shards-4]
+    environment: *shard
     command: [run, --host=0.0.0.0, --port=7697]
     ports: [127.0.0.1:7697:7697]
     volumes: [data-shard3:/var/lib/epona]

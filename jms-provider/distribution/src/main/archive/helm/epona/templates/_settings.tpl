@@ -14,6 +14,10 @@ EPONA_DATA: /var/lib/epona/epona-data
 EPONA_PROBE_HOST: 0.0.0.0
 EPONA_PROBE_PORT: "7669"
 EPONA_PROBE_METRICS: {{ .Values.metrics.enabled | quote }}
+{{- /* Shard 0 may be in use before it joins, and would reject its clients until then. */}}
+{{- if .Shard }}
+EPONA_SHARD_REQUIRED: "true"
+{{- end }}
 {{- if .Values.users.enabled }}
 EPONA_USERS: /etc/epona/users/users.txt
 {{- if .Values.users.permissions }}
