@@ -250,8 +250,8 @@ public final class BrokerBuilder {
     }
 
     /**
-     * Sets whether the broker rejects sends until it is a shard. A shard that has lost its data directory then cannot be taken for a broker
-     * without shards. The default is false.
+     * Sets whether the broker rejects sends, consumers, browsers and XA recovery until it is a shard. A shard that has lost its data
+     * directory then cannot be taken for a broker without shards. The default is false.
      */
     public BrokerBuilder shardRequired(boolean isRequired) {
         isShardRequired = isRequired;

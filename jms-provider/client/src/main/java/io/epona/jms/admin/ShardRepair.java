@@ -105,9 +105,10 @@ final class ShardRepair {
             }
         }
         if (!inDoubt.isEmpty()) {
-            throw refusal("transactions of the lost shard are in doubt, and another shard may have committed them; decide each"
-                    + " with epona tx commit or rollback and the URI option shardRouting=0, first on its shards that are not named"
-                    + " here, and then the same way on the others: " + String.join("; ", inDoubt));
+            throw refusal(
+                    "transactions of the lost shard are in doubt, and another shard may have committed them; decide each"
+                            + " with epona tx commit or rollback and the URI option shardRouting=0, first on its shards that are not named"
+                            + " here, and then the same way on the others: " + String.join("; ", inDoubt));
         }
     }
 

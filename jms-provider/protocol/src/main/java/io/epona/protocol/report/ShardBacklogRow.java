@@ -10,5 +10,4 @@ import io.epona.protocol.row.Row;
 public record ShardBacklogRow(String kind, String subject) implements Row {
     /** With a shard's number, asks the report for the prepared transactions on three or more shards that it coordinates. */
     public static final String COORDINATOR = "coordinator=";
-
 }

@@ -6,10 +6,17 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.BrokerBuilder;
+import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.EponaRuntime;
 import io.epona.jms.EponaXAConnectionFactory;
+import io.epona.jms.admin.EponaAdmin;
+import io.epona.jms.admin.MoveOptions;
+import io.epona.jms.admin.ShardStatus;
+import io.epona.jms.destination.EponaQueue;
+import io.epona.jms.destination.EponaTopic;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.EponaUri;
+import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.BranchVerb;
 import io.epona.protocol.wire.CompleteBranchDecoder;
@@ -17,23 +24,6 @@ import io.epona.protocol.wire.HeartbeatDecoder;
 import io.epona.protocol.wire.ResolveBranchDecoder;
 import io.epona.server.transaction.XaAdminClient;
 import io.epona.system.proxy.FrameProxy;
-import jakarta.jms.XAConnection;
-import jakarta.jms.XASession;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
-import javax.transaction.xa.XAException;
-import javax.transaction.xa.XAResource;
-import javax.transaction.xa.Xid;
-import org.junit.jupiter.api.function.Executable;
-import io.epona.jms.EponaConnectionFactory;
-import io.epona.jms.admin.EponaAdmin;
-import io.epona.jms.admin.MoveOptions;
-import io.epona.jms.admin.ShardStatus;
-import io.epona.jms.destination.EponaQueue;
-import io.epona.jms.destination.EponaTopic;
-import io.epona.protocol.ErrorCode;
 import io.epona.testing.Extended;
 import io.epona.testing.production.Login;
 import io.epona.testing.production.ProductionConditions;
@@ -44,15 +34,25 @@ import jakarta.jms.MessageConsumer;
 import jakarta.jms.MessageProducer;
 import jakarta.jms.Queue;
 import jakarta.jms.Session;
+import jakarta.jms.XAConnection;
+import jakarta.jms.XASession;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import javax.transaction.xa.XAException;
+import javax.transaction.xa.XAResource;
+import javax.transaction.xa.Xid;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 
 /** Shard 0 has lost its data, or a broker has other users than the shards. */
 @Tag("slow")
@@ -161,7 +161,8 @@ class ShardIdentityTest extends ShardedJmsTest {
                 resource.commit(XID, false);
             }
         }
-        assertEquals(List.of("prepared"), receive(connect(uri(0)).createSession().createConsumer(REMOTE), 1));
+        assertEquals(
+                List.of("prepared"), receive(connect(uri(0)).createSession().createConsumer(REMOTE), 1));
     }
 
     private static void assertUnavailable(Executable call) {
@@ -172,7 +173,10 @@ class ShardIdentityTest extends ShardedJmsTest {
     @Extended
     void shouldJoinBrokersThatMustBeShards() throws Exception {
         changes = builder -> builder.shardRequired(true);
-        connect(uri(0)).createSession().createSharedDurableConsumer(new EponaTopic("news"), "copied").close();
+        connect(uri(0))
+                .createSession()
+                .createSharedDurableConsumer(new EponaTopic("news"), "copied")
+                .close();
         empty(2);
         admin.shards().add(uri(2), MoveOptions.DEFAULT);
         place("topic://news", 2);
@@ -212,7 +216,8 @@ class ShardIdentityTest extends ShardedJmsTest {
 
             JMSException refusal = assertThrows(JMSException.class, () -> replace(0, 1));
             assertEquals(ErrorCode.ILLEGAL_STATE.label(), refusal.getErrorCode());
-            Matcher named = Pattern.compile("shard=2 transaction xid=(\\S+) shards=\\[0, 1, 2]").matcher(refusal.getMessage());
+            Matcher named = Pattern.compile("shard=2 transaction xid=(\\S+) shards=\\[0, 1, 2]")
+                    .matcher(refusal.getMessage());
             assertTrue(named.find(), refusal.getMessage());
             for (int shard = 1; shard <= 2; shard++) {
                 XaAdminClient.of(EponaUri.parse(uri(shard) + "?shardRouting=0"), Login.OPERATOR.user(), Login.PASSWORD)
