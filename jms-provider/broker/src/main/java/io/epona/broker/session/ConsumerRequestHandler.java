@@ -391,6 +391,9 @@ public final class ConsumerRequestHandler {
         }
         // During a move, the target would lack a subscription that is created or replaced here.
         connection.authorizer().shards().checkRead(request.destination(), false);
+        if (known != null) {
+            connection.authorizer().shards().checkRead(known.topic().name(), false);
+        }
         connection
                 .authorizer()
                 .checkRoomFor(ObjectSizeEstimates.ofDestination(key.name())

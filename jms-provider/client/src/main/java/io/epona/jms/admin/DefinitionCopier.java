@@ -1,9 +1,12 @@
 package io.epona.jms.admin;
 
+import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.link.AdminRequestSender.ListingRow;
+import io.epona.protocol.ErrorCode;
 import io.epona.protocol.report.ReportType;
 import io.epona.protocol.wire.DestinationKind;
 import jakarta.jms.JMSException;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,16 +30,51 @@ final class DefinitionCopier {
                             (known, other) -> known.properties().isEmpty() ? other : known);
                 }
             });
-            source.report(ReportType.SUBSCRIPTIONS.name(), "", row -> {
-                DurableSubscriptionInfo info = DurableSubscriptions.info(ReportType.SUBSCRIPTIONS.read(row));
+            for (DurableSubscriptionInfo info : subscriptionsOf(source)) {
                 if (isWanted.test(info.topic(), false)) {
-                    subscriptions.putIfAbsent(List.of(info.clientId(), info.name()), info);
+                    subscriptions.putIfAbsent(keyOf(info), info);
                 }
-            });
+            }
         }
     }
 
+    private static List<DurableSubscriptionInfo> subscriptionsOf(AdminSession shard) throws JMSException {
+        List<DurableSubscriptionInfo> infos = new ArrayList<>();
+        shard.report(
+                ReportType.SUBSCRIPTIONS.name(),
+                "",
+                row -> infos.add(DurableSubscriptions.info(ReportType.SUBSCRIPTIONS.read(row))));
+        return infos;
+    }
+
+    private static List<Object> keyOf(DurableSubscriptionInfo info) {
+        return List.of(info.clientId(), info.name());
+    }
+
+    private static String definitionOf(DurableSubscriptionInfo info) {
+        return "topic=" + info.topic() + " shared=" + info.isShared() + " noLocal=" + info.isNoLocal() + " selector="
+                + info.selector();
+    }
+
+    /** The target would not keep the subscription's messages. Nothing tells which definition is the newer, so neither is replaced. */
+    private void requireNoOtherDefinition(AdminSession target) throws JMSException {
+        for (DurableSubscriptionInfo found : subscriptionsOf(target)) {
+            String wanted = definitionOf(subscriptions.getOrDefault(keyOf(found), found));
+            if (!wanted.equals(definitionOf(found))) {
+                throw JmsExceptionFactory.of(
+                        ErrorCode.ILLEGAL_STATE,
+                        "durable subscription differs between shards, open it with its current definition from a client"
+                                + " that routes, or delete it: clientId=" + found.clientId() + " subscription="
+                                + found.name() + " one=(" + wanted + ") other=(" + definitionOf(found) + ")");
+            }
+        }
+    }
+
+    /** Fails before it changes anything if a target has another definition of a subscription. */
     void copyTo(List<AdminSession> targets) throws JMSException {
+        for (AdminSession target : targets) {
+            requireNoOtherDefinition(target);
+        }
         for (AdminSession target : targets) {
             DefinitionCopier own = new DefinitionCopier(List.of(target), isWanted);
             for (Map.Entry<List<Object>, ListingRow> each : destinations.entrySet()) {

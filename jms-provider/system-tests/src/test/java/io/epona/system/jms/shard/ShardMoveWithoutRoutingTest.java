@@ -16,6 +16,8 @@ import java.util.List;
 import org.apache.qpid.jms.JmsConnectionFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Moves a whole destination with a backlog, whose clients cannot route. */
 class ShardMoveWithoutRoutingTest extends ShardedJmsTest {
@@ -64,6 +66,27 @@ class ShardMoveWithoutRoutingTest extends ShardedJmsTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"sports,", "news,old = true"})
+    void shouldRejectAMoveToAShardWithAnotherDefinitionOfASubscription(String topic, String selector) throws Exception {
+        Session routing = connect(uri(0)).createSession();
+        routing.createSharedDurableConsumer(routing.createTopic(topic), "archive", selector)
+                .close();
+        Session source = connect(uri(0) + "?shardRouting=0").createSession();
+        Topic news = source.createTopic("news");
+        source.createSharedDurableConsumer(news, "archive").close();
+
+        assertFails(ErrorCode.ILLEGAL_STATE, "subscription=archive one=(topic=news", () -> place("topic://news", 1));
+
+        send(source, news, null, "before");
+        try (MessageConsumer archive = routing.createSharedDurableConsumer(news, "archive")) {
+            assertEquals(List.of("before"), receive(archive, 1));
+        }
+        place("topic://news", 1);
+        send(routing, news, null, "after");
+        assertEquals(List.of("after"), receive(routing.createSharedDurableConsumer(news, "archive"), 1));
+    }
+
     @Test
     void shouldServeOnlyExistingDurableSubscriptionsOnTheOldShard() throws Exception {
         Session source = connect(uri(0) + "?shardRouting=0").createSession();
@@ -79,6 +102,7 @@ class ShardMoveWithoutRoutingTest extends ShardedJmsTest {
                 () -> source.createConsumer(news),
                 () -> source.createSharedDurableConsumer(news, "other"),
                 () -> source.createSharedDurableConsumer(news, "archive", "changed = true"),
+                () -> source.createSharedDurableConsumer(source.createTopic("unmoved"), "archive"),
                 () -> source.unsubscribe("archive"))) {
             assertFails(ErrorCode.NOT_SUPPORTED, "several shards", wouldMissMessages);
         }
