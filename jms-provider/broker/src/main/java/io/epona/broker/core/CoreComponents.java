@@ -316,7 +316,7 @@ final class CoreComponents {
         ShardConnections shardConnections = shardConnections();
         ShardMapHandler shardMaps = new ShardMapHandler(state, effects.versions(), shardConnections, isDurable);
         reports.with(ReportType.SHARD, new ShardReport(state, shardMaps, shardConnections, access))
-                .with(ReportType.SHARD_BACKLOG, new ShardBacklogReport(state, shardConnections));
+                .with(ReportType.SHARD_BACKLOG, new ShardBacklogReport(state, shardConnections, catchUp));
         return new AdminRequestDecoder(
                 responses,
                 new DestinationAdminHandler(

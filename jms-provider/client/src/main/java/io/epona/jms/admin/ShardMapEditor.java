@@ -8,6 +8,7 @@ import io.epona.jms.shard.ShardedConnection;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.report.ReportType;
 import io.epona.protocol.report.ScheduleRow;
+import io.epona.protocol.report.ShardBacklogRow;
 import io.epona.protocol.shard.MovePhase;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.ShardRule;
@@ -155,14 +156,17 @@ final class ShardMapEditor {
         return map;
     }
 
-    /** A transaction that has sent before the slots were closed numbers its messages when it commits. */
+    /**
+     * A transaction that has sent before the slots were closed numbers its messages when it commits, and a catch-up may number its
+     * copies as it makes them. The last number that counts is therefore known only after both.
+     */
     private void awaitDrained(AdminSession source) throws JMSException {
         String what = "shard " + source.shard() + " has earlier messages";
         String closedAt = Long.toString(ShardState.read(source).lastMessage());
         await(
                 what,
                 () -> ShardState.backlog(source, closedAt).stream()
-                        .filter(line -> line.startsWith("transaction"))
+                        .filter(line -> line.startsWith("transaction") || line.endsWith(ShardBacklogRow.CATCHING_UP))
                         .toList());
         String committedAt = Long.toString(ShardState.read(source).lastMessage());
         await(what, () -> ShardState.backlog(source, committedAt));

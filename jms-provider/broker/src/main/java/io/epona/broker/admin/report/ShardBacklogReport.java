@@ -2,6 +2,7 @@ package io.epona.broker.admin.report;
 
 import io.epona.broker.destination.SendDestination;
 import io.epona.broker.destination.Topic;
+import io.epona.broker.history.catchup.SubscriptionCatchUpCoordinator;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueIterator;
 import io.epona.broker.message.queue.QueueName;
@@ -23,18 +24,21 @@ import io.epona.protocol.shard.ShardRule;
 import io.epona.protocol.shard.ShardSets;
 
 /**
- * Reports what keeps a move from ending on this shard: the open transactions and the queues that have messages of the moving rule from
- * before a message number. Without a number, it reports all that keeps the shard from being empty. One page, which may leave rows out.
+ * Reports what keeps a move from ending on this shard: the moving rule's open transactions, its subscriptions that are reading history,
+ * and its queues that have messages from before a message number, in that order. Without a number, it reports all that keeps the shard
+ * from being empty. One page, which may leave the last rows out.
  */
 public final class ShardBacklogReport implements Report<ShardBacklogRow> {
     private static final long ALL = Long.MAX_VALUE - 1;
 
     private final BrokerState state;
     private final ShardConnections connections;
+    private final SubscriptionCatchUpCoordinator catchUp;
 
-    public ShardBacklogReport(BrokerState state, ShardConnections connections) {
+    public ShardBacklogReport(BrokerState state, ShardConnections connections, SubscriptionCatchUpCoordinator catchUp) {
         this.state = state;
         this.connections = connections;
+        this.catchUp = catchUp;
     }
 
     @Override
@@ -64,14 +68,15 @@ public final class ShardBacklogReport implements Report<ShardBacklogRow> {
                 add(page, "transaction", "xid=" + branch.xid());
             }
         }
+        // The rest of such a subscription's backlog is only in the journal.
         state.destinations()
                 .queuesAndSubscriptions()
-                .filter(queue -> queue.messageCount() > 0 && !page.isFull())
-                .filter(queue -> moving == null
-                        || moving.concerns(
-                                queue.fullName().destination(),
-                                !queue.fullName().isTopic()))
-                .filter(queue -> hasMessageUpTo(queue, last))
+                .filter(queue -> catchUp.isReadingHistory(queue) && isMoving(moving, queue))
+                .forEach(queue -> add(page, "backlog", describe(queue) + ShardBacklogRow.CATCHING_UP));
+        state.destinations()
+                .queuesAndSubscriptions()
+                .filter(queue -> queue.messageCount() > 0 && !page.isFull() && !catchUp.isReadingHistory(queue))
+                .filter(queue -> isMoving(moving, queue) && hasMessageUpTo(queue, last))
                 .forEach(queue -> add(page, "backlog", describe(queue)));
         if (last == ALL) {
             state.branches().outcomes().pinned().forEach(outcome -> add(page, "transaction", "xid=" + outcome.xid()));
@@ -89,6 +94,12 @@ public final class ShardBacklogReport implements Report<ShardBacklogRow> {
                 add(page, "transaction", "xid=" + branch.xid() + " shards=" + ShardSets.list(branch.shards()));
             }
         }
+    }
+
+    /** @param moving null if all queues count */
+    private static boolean isMoving(ShardRule moving, MessageQueue queue) {
+        QueueName name = queue.fullName();
+        return moving == null || moving.concerns(name.destination(), !name.isTopic());
     }
 
     private static boolean concerns(ShardRule rule, SendDestination target) {

@@ -1,0 +1,76 @@
+package io.epona.system.jms.shard;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.epona.broker.BrokerBuilder;
+import io.epona.broker.settings.Budgets;
+import io.epona.jms.admin.MoveOptions;
+import io.epona.protocol.ErrorCode;
+import io.epona.testing.Extended;
+import jakarta.jms.JMSException;
+import jakarta.jms.MessageConsumer;
+import jakarta.jms.MessageProducer;
+import jakarta.jms.Session;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
+
+/** Moves a topic whose history does not fit the heap budget, so that a catch-up stalls until its backlog shrinks. */
+@Extended
+class ShardMoveCatchUpTest extends ShardedJmsTest {
+    private static final long SMALL_HEAP = 1024 * 1024;
+    private static final int HISTORY = 50_000;
+    private static final int BATCH = 1_000;
+
+    @Override
+    BrokerBuilder configure(BrokerBuilder builder) {
+        return builder.budgets(Budgets.ofProcess().withHeap(SMALL_HEAP)).queueCache(SMALL_HEAP);
+    }
+
+    private void publishHistory() throws JMSException {
+        try (Session session = connect(uri(0)).createSession(Session.SESSION_TRANSACTED)) {
+            MessageProducer producer = session.createProducer(session.createTopic("news"));
+            for (int sent = 1; sent <= HISTORY; sent++) {
+                producer.send(session.createTextMessage("before"));
+                if (sent % BATCH == 0) {
+                    session.commit();
+                }
+            }
+        }
+    }
+
+    /** With an age limit, the copies get new numbers. */
+    @Test
+    void shouldHoldNewMessagesUntilASubscriptionHasConsumedItsHistory() throws Exception {
+        admin.setTopicProperties("news", true, Map.of("retentionMs", "86400000", "maxAgeMs", "86400000"));
+        publishHistory();
+        Session session = connect(uri(0)).createSession(Session.SESSION_TRANSACTED);
+        MessageConsumer late = session.createSharedDurableConsumer(session.createTopic("news?from=start"), "late");
+
+        assertFails(ErrorCode.ILLEGAL_STATE, "catchingUp=true", () -> moveUntilAssigned("topic://news"));
+        send(session, session.createTopic("news"), null, "after");
+        session.commit();
+        AtomicBoolean isWaiting = new AtomicBoolean();
+        MoveOptions options = new MoveOptions(Duration.ofMinutes(1), false, line -> {
+            if (line.startsWith("waiting")) {
+                isWaiting.set(true);
+            }
+        });
+        BackgroundCall move = new BackgroundCall(() -> admin.shards().resume(options));
+        await(isWaiting::get, "the move waits");
+
+        for (int left = HISTORY; left > 0; left -= BATCH) {
+            if (left == BATCH) {
+                isWaiting.set(false);
+                await(isWaiting::get, "the move waits for the last copies");
+            }
+            assertEquals(Collections.nCopies(BATCH, "before"), receive(late, BATCH));
+            session.commit();
+        }
+        move.join();
+        assertEquals(List.of("after"), receive(late, 1));
+    }
+}
