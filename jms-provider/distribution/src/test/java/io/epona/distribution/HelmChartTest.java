@@ -118,7 +118,8 @@ class HelmChartTest {
                         .map(set -> set.text("spec", "selector", "matchLabels", "app.kubernetes.io/instance"))
                         .toList());
         for (YamlNode set : three.all("StatefulSet").subList(1, 3)) {
-            YamlNode broker = set.at("spec", "template", "spec", "containers").items().get(0);
+            YamlNode broker =
+                    set.at("spec", "template", "spec", "containers").items().get(0);
             assertEquals("true", broker.at("env").named("EPONA_SHARD_REQUIRED").text("value"));
         }
         List<String> uris = three.all("ConfigMap").stream()
