@@ -1,7 +1,9 @@
 package io.epona.broker.simulation;
 
+import io.epona.broker.effects.BatchAgreedDecoder;
 import io.epona.broker.message.queue.QueueMemory;
 import io.epona.journal.Journal;
+import io.epona.journal.JournalCursor;
 import io.epona.journal.JournalRecordView;
 import io.epona.journal.SimulatedCrash;
 import io.epona.protocol.ErrorCode;
@@ -356,16 +358,37 @@ final class BrokerSimulation implements FaultDriver {
     @Override
     public void checkLogIsBounded(long retainedLength) {
         broker.drainPipeline();
-        // Longer than the three sweeps that release the last pin. A leader that a timer wakes confirms its leadership.
-        broker.idle(45_000);
+        broker.idle(30_000);
         Journal journal = broker.journal();
         long appended = journal.appendPosition();
         broker.idle(CLOCK_CHECK_MS);
+        if (hasOnlyEmptyBatchFrom(appended)) {
+            // A leader that a rare timer wakes confirms its leadership. It must not do so again in the next second.
+            appended = journal.appendPosition();
+            broker.idle(CLOCK_CHECK_MS);
+        }
+        checkNothingWrittenFrom(appended);
+        checkLogLength(retainedLength);
+    }
+
+    private boolean hasOnlyEmptyBatchFrom(long position) {
+        JournalRecordView record = new JournalRecordView();
+        JournalCursor cursor =
+                broker.journal().cursor(position, broker.journal().appendPosition());
+        return cursor.next(record) && record.type() == BatchAgreedDecoder.TEMPLATE_ID && !cursor.next(record);
+    }
+
+    private void checkNothingWrittenFrom(long appended) {
+        Journal journal = broker.journal();
         ModelViolation.unless(appended == journal.appendPosition(), "idle broker writes", () -> {
             JournalRecordView record = new JournalRecordView();
             journal.cursor(appended, journal.appendPosition()).next(record);
             return "position=" + appended + " recordType=" + record.type();
         });
+    }
+
+    private void checkLogLength(long retainedLength) {
+        Journal journal = broker.journal();
         long bound = 2
                         * (journal.liveLength()
                                 + retainedLength
