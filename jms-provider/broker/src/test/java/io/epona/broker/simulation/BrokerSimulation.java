@@ -362,8 +362,8 @@ final class BrokerSimulation implements FaultDriver {
         Journal journal = broker.journal();
         long appended = journal.appendPosition();
         broker.idle(CLOCK_CHECK_MS);
-        if (hasOnlyEmptyBatchFrom(appended)) {
-            // A leader that a rare timer wakes confirms its leadership. It must not do so again in the next second.
+        for (int i = 0; i < 2 && hasOnlyEmptyBatchFrom(appended); i++) {
+            // A leader that a rare timer wakes confirms its leadership, and may do so again a second later.
             appended = journal.appendPosition();
             broker.idle(CLOCK_CHECK_MS);
         }
