@@ -49,7 +49,8 @@ final class JournalMaintenance {
         if (!settings.isDurable()) {
             return;
         }
-        if (!gracePeriod.isActive()) {
+        // The reserve may depend on segments that a crash has brought back. Their state is in the later log already.
+        if (!gracePeriod.isActive() || reserve.isInUse() && compactor.isOldestDropped()) {
             maintain();
         }
         reserve.resume(loop.nanoTime());
@@ -63,7 +64,7 @@ final class JournalMaintenance {
         journal.endCycle();
         boolean isRetentionDue = retention.step();
         boolean isReclaimDue = compactor.step();
-        boolean isCheckpointDue = checkpoints.step();
+        boolean isCheckpointDue = !gracePeriod.isActive() && checkpoints.step();
         if ((isRetentionDue || isReclaimDue || isCheckpointDue) && !isUpkeepScheduled) {
             isUpkeepScheduled = true;
             loop.schedule(UPKEEP_PAUSE_MS, () -> isUpkeepScheduled = false);

@@ -182,6 +182,12 @@ public final class JournalCompactor {
         return isOutOfRoom;
     }
 
+    /** Whether the oldest segment was dropped before the broker stopped, but its file was not removed. */
+    public boolean isOldestDropped() {
+        return journal.oldestEndPosition() != journal.oldestPosition()
+                && logStart.isDropped(journal.oldestEndPosition());
+    }
+
     private boolean compact() {
         history.segments().markNewSegment(effects);
         isOutOfRoom = false;

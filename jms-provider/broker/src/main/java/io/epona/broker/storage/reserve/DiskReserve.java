@@ -164,7 +164,9 @@ public final class DiskReserve {
 
     /** Whether compaction can start on a segment with so much to copy. A copy that stops halfway would only take space. */
     public boolean hasRoomToCompact(long length) {
-        long margin = Math.min(length, journal.segmentLength() / MARGIN_DIVISOR);
+        // If dropped segments await their removal, it is better to wait for them: after a crash they are back.
+        boolean isRemovalDue = journal.capacity() - journal.logLength() > journal.freeLength();
+        long margin = Math.min(length, journal.segmentLength() / (isRemovalDue ? MIN_FREE_DIVISOR : MARGIN_DIVISOR));
         return !journal.isFull() || length + margin < journal.freeLength();
     }
 
