@@ -167,6 +167,11 @@ class ClientBrokerSimulationTest {
         }
     }
 
+    @Test
+    void shouldKeepTheReserveOfAFullDiskOverAKillAfterADrop() throws IOException {
+        check(Seeds.fixed(934_608_363_675L));
+    }
+
     private void check(long seed) throws IOException {
         if (Seeds.isReplay()) {
             replay(seed);
