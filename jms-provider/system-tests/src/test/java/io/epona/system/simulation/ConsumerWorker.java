@@ -58,7 +58,7 @@ final class ConsumerWorker implements Worker {
         untilClose = 1 + random.nextInt(60);
         if (workload.scenario.has(Feature.SHARDS)) {
             // A consumer that fetches on demand returns what the other shards have sent, and a move reopens consumers.
-            workload.history.onRequeue(Feature.SHARDS, source.origin());
+            workload.history.onRequeue(source, source.origin());
         }
         try {
             if (isListening) {
