@@ -69,6 +69,8 @@ public final class IdleDestinationsModel {
                 && topology.sourcesOf(name).stream().allMatch(source -> source.size() == 0)
                 && !transactions.involves(name)
                 && topology.destinations().stream().allMatch(other -> other.routes.isEmpty())
+                // The default dead-letter queue of a name is kept even while no destination has that name.
+                && (name.isTopic() || !name.name().startsWith("DLQ."))
                 && topology.destinations.keySet().stream()
                         .map(topology::policy)
                         .noneMatch(other -> name.equals(other.queueOf("deadLetterQueue"))
