@@ -95,7 +95,11 @@ final class ModelDispatchRules {
                 && isSamePriority(first, second)
                 && !topology.unordered.contains(first);
         boolean isAwaited = first.source.released.contains(first) && first.sharesGroupWith(second);
-        return ModelMessageCopy.DELIVERY_ORDER.compare(first, second) < 0
+        boolean isOrderUnknown = first.arrival.isOrderUnknown
+                && first.enteredStep == second.enteredStep
+                && isSamePriority(first, second);
+        return !isOrderUnknown
+                && ModelMessageCopy.DELIVERY_ORDER.compare(first, second) < 0
                 && (first.readyStep < topology.step || cameBefore || isAwaited);
     }
 

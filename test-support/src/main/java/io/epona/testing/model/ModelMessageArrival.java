@@ -21,7 +21,7 @@ final class ModelMessageArrival {
     boolean isMarkOptional;
 
     boolean isCancelled;
-    /** The broker added it together with others, and it left before a browser could see their order. */
+    /** The broker added it together with others, and a browser could not see their order: it had left, or was delayed. */
     boolean isOrderUnknown;
 
     ModelMessageArrival(ModelMessage message, String cause, boolean isReplayed, long dueMs) {
