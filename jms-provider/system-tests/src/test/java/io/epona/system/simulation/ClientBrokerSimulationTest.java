@@ -172,6 +172,11 @@ class ClientBrokerSimulationTest {
         check(Seeds.fixed(934_608_363_675L));
     }
 
+    @Test
+    void shouldSkipNoHeartbeatAfterAPauseOfTheEventLoop() throws IOException {
+        check(Seeds.fixed(961_932_807_364L));
+    }
+
     private void check(long seed) throws IOException {
         if (Seeds.isReplay()) {
             replay(seed);

@@ -31,6 +31,7 @@ import io.epona.protocol.transport.FrameStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.EpochClock;
 
@@ -82,6 +83,7 @@ public final class ClientSocketHandler {
     private int silentHeartbeats;
     private long lastReadNs;
     private boolean hasSent;
+    private long scheduledNs;
 
     ClientSocketHandler(
             ConnectionAcceptor acceptor,
@@ -288,7 +290,7 @@ public final class ClientSocketHandler {
             connection.setProtocolVersion(version);
             connection.authorizer().shards().setRouting(routing != null);
             heartbeatMs = Math.max(MIN_HEARTBEAT_MS, wantedMs);
-            timer = loop.schedule(heartbeatMs, this::heartbeat);
+            scheduleHeartbeat();
             socket.onHandshakeComplete(Protocol.maxFrameLength(settings.limits().messageSize()));
             if (version >= Protocol.FRAGMENT_VERSION) {
                 socket.enableFragments(connection.consumers()::sessionOf);
@@ -333,6 +335,11 @@ public final class ClientSocketHandler {
         }
     }
 
+    private void scheduleHeartbeat() {
+        scheduledNs = loop.nanoTime();
+        timer = loop.schedule(heartbeatMs, this::heartbeat);
+    }
+
     private void heartbeat() {
         if (state != State.OPEN) {
             return;
@@ -344,11 +351,13 @@ public final class ClientSocketHandler {
         if (++silentHeartbeats > SILENT_HEARTBEATS) {
             fail(ErrorCode.PEER_SILENT, "nothing received: silentMs=" + SILENT_HEARTBEATS * heartbeatMs);
         } else {
-            if (!hasSent) {
+            // After a pause of the event loop, the last frame may be too old to stand in for a heartbeat.
+            boolean isLate = TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - scheduledNs) > heartbeatMs * 5L / 4;
+            if (!hasSent || isLate) {
                 frames.heartbeat(socket);
             }
             hasSent = false;
-            timer = loop.schedule(heartbeatMs, this::heartbeat);
+            scheduleHeartbeat();
             if (FlightRecorderDetector.isOn()) {
                 SlowConsumerEvent.emitFor(connection, clock.time());
             }
