@@ -104,7 +104,9 @@ final class GatewayApplications {
         GatewayConnection connection = null;
         try {
             int node = scenario.has(Feature.CLUSTER) ? random.nextInt(2) : 0;
-            BlockingSocket socket = network.connect(path, process, protocol.port(worker.shard()) + node);
+            // A move may change the worker's shard while it connects.
+            int shard = worker.shard();
+            BlockingSocket socket = network.connect(path, process, protocol.port(shard) + node);
             long silenceNs =
                     scenario.isHealthy() ? ClientWire.FOREVER_NS : VirtualScheduler.ms(3L * scenario.heartbeatMs());
             ClientWire wire = new ClientWire(socket, workload.scheduler, silenceNs);
@@ -113,7 +115,7 @@ final class GatewayApplications {
                     protocol,
                     protocol.newClient(wire, random, isOld),
                     wire,
-                    shards.get(worker.shard()).sideOf(socket.socket()));
+                    shards.get(shard).sideOf(socket.socket()));
             connections.add(connection);
             connection.open(worker.login());
             worker.work(connection);
