@@ -38,6 +38,7 @@ class ClientBrokerSimulationTest {
     private static final int MAX_SEED_COUNT = 400;
     /** Only about one seed in 300 leaves a cross-shard transaction for the shards to resolve. */
     private static final long IN_DOUBT_SEED = 365;
+
     private static final int SOAK_MINUTES = 60;
 
     /** The outcomes that applications must observe in some run of the fixed seeds. */
