@@ -70,6 +70,9 @@ public final class IdleDestinationSweeper implements DestinationListener {
 
         long idleSinceNs;
 
+        /** Whether it has been idle for long enough, but could not be deleted. Its idle time starts again once it can. */
+        boolean isKept;
+
         Candidate(int number) {
             this.number = number;
         }
@@ -170,14 +173,20 @@ public final class IdleDestinationSweeper implements DestinationListener {
             QueueName name = nameOf(candidate.number);
             long idleMs = idleMs(candidate.number, name);
             long remainingMs = idleMs == NEVER ? Long.MAX_VALUE : remainingMs(candidate, idleMs);
-            boolean isDeleted = remainingMs == 0 && tryDelete(candidate, name, dependents);
+            if (remainingMs == 0 || candidate.isKept && remainingMs != Long.MAX_VALUE) {
+                remainingMs = checkDependents(candidate, name, idleMs, dependents);
+            }
+            boolean isDeleted = remainingMs == 0;
+            if (isDeleted) {
+                delete(candidate.number, name);
+            }
             if (isDeleted || idleMs == NEVER) {
                 candidateNumbers.remove(candidate.number);
             } else {
                 candidates.add(candidate);
             }
             deletedCount += isDeleted ? 1 : 0;
-            nextMs = remainingMs == 0 ? nextMs : Math.min(nextMs, Math.max(INTERVAL_MS, remainingMs));
+            nextMs = isDeleted ? nextMs : Math.min(nextMs, Math.max(INTERVAL_MS, remainingMs));
         }
         return deletedCount == MAX_DELETIONS ? 1 : nextMs;
     }
@@ -255,21 +264,33 @@ public final class IdleDestinationSweeper implements DestinationListener {
         return isUnused ? topic.activity() : -1;
     }
 
-    private boolean tryDelete(Candidate candidate, QueueName name, DestinationDependents dependents) {
-        int number = candidate.number;
-        boolean mayHaveHistory = number <= lastRecovered
-                || destinations.sendDestinations().hasJournaled(name.destination(), !name.isTopic());
-        if (!canBeRecreated(name) || dependents.isNeeded(number, name, mayHaveHistory)) {
-            candidate.activity = -1;
-            return false;
+    /** Returns like {@link #remainingMs}. A destination that must be kept counts as in use, and so needs no timer. */
+    private long checkDependents(Candidate candidate, QueueName name, long idleMs, DestinationDependents dependents) {
+        boolean wasKept = candidate.isKept;
+        candidate.isKept = !canBeRecreated(name)
+                || dependents.isNeeded(candidate.number, name, mayHaveHistory(candidate.number, name));
+        if (candidate.isKept) {
+            return Long.MAX_VALUE;
+        } else if (wasKept) {
+            candidate.idleSinceNs = loop.nanoTime();
+            return Math.max(1, idleMs);
         }
+        return 0;
+    }
+
+    private boolean mayHaveHistory(int number, QueueName name) {
+        return number <= lastRecovered
+                || destinations.sendDestinations().hasJournaled(name.destination(), !name.isTopic());
+    }
+
+    private void delete(int number, QueueName name) {
+        boolean mayHaveHistory = mayHaveHistory(number, name);
         if (name.isTopic()) {
             deleter.remove(destinations.topicByNumber(number), mayHaveHistory);
         } else {
             deleter.remove(destinations.queueByNumber(number), mayHaveHistory);
         }
         SecurityAuditLog.log("deleted", null, "broker", "destination", name.uri(), "reason", "idle");
-        return true;
     }
 
     /** A producer that may not create the destination would fail, and its unconfirmed sends would be dropped. */

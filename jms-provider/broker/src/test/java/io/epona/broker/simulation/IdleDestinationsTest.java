@@ -151,6 +151,19 @@ class IdleDestinationsTest {
     }
 
     @Test
+    void shouldLeaveAClusterIdleUntilAKeptQueueIsNoLongerNeeded() {
+        start(Map.of("autoDeleteAfterMs", "1000"), ModelTestFeature.REPLICATION);
+        use(IDLE);
+        admin.setProperties(ORDERS, Map.of("deadLetterQueue", "idle"));
+
+        simulation.checkLogIsBounded(0);
+        assertLeftAfter(5, ORDERS, IDLE);
+
+        admin.setProperties(ORDERS, Map.of("deadLetterQueue", "other"));
+        assertLeftAfter(5, ORDERS);
+    }
+
+    @Test
     void shouldKeepADestinationThatRetainsMessages() {
         start(Map.of("autoDeleteAfterMs", "10000", "retentionMs", "3600000"));
         List.of(ORDERS, PRICES).forEach(this::use);
