@@ -60,12 +60,17 @@ final class GatewayErrors {
         return ErrorCode.of(Integer.parseInt(error.substring("EPONA-".length(), error.indexOf(':'))));
     }
 
+    /** Whether the core has rejected a request for lack of space. An eviction has the same code. */
+    private static boolean isRejection(String error) {
+        return error.contains("no room for the message") || Observer.CAUSES.stream().anyMatch(error::contains);
+    }
+
     /** @param hasBeenSilent whether nothing has arrived from the client for its whole idle timeout */
     void onError(String error, boolean hasBeenSilent) {
         hasAny = true;
         ErrorCode code = codeOf(error);
         observer.count(protocol + " error " + code, error);
-        if (code == ErrorCode.RESOURCES_EXHAUSTED && Observer.CAUSES.stream().noneMatch(error::contains)) {
+        if (code == ErrorCode.RESOURCES_EXHAUSTED && !isRejection(error)) {
             boolean mayBeStalled =
                     scenario.has(Feature.LONG_OUTAGE) || !Collections.disjoint(scenario.faults(), STALLING);
             if (!hasStalled && !mayBeStalled) {
