@@ -29,6 +29,11 @@ class CoreSimulationMoreSeedsTest {
     }
 
     @Test
+    void shouldLeaveALeaderIdleWhileItKeepsAnUnusedDestination() {
+        check.run(Seeds.fixed(101_574_497_038L));
+    }
+
+    @Test
     void shouldWaitForRoomToRewriteAScheduleThatIsLargerThanASegment() {
         check.run(Seeds.fixed(717_525_729_408L));
     }
