@@ -126,7 +126,7 @@ public final class HistoryArchive implements JournaledState {
         new HistoryArchiveRecordEncoder(effects).truncated(destinations, starts);
     }
 
-    /** What it takes to journal a new start for every destination. */
+    /** The length of a truncation record that names every destination. */
     public long maxTruncationLength() {
         return (long) (Integer.BYTES + Long.BYTES) * byNumber.size();
     }

@@ -149,7 +149,7 @@ class ShardReaddressTest extends ShardedJmsTest {
         }
     }
 
-    /** Has the client's hello name the last protocol version before new addresses. */
+    /** Rewrites the client's hello to the last protocol version that cannot follow a changed address. */
     private static int asOldClient(boolean isToBroker, int template, ByteBuffer frame) {
         if (template == HelloDecoder.TEMPLATE_ID) {
             int offset = Protocol.LENGTH_PREFIX + Protocol.HEADER_LENGTH + HelloDecoder.protocolVersionEncodingOffset();
