@@ -29,6 +29,7 @@ import io.epona.protocol.Protocol;
 import io.epona.protocol.gateway.GatewayPlatform;
 import io.epona.protocol.gateway.GatewaySettings;
 import io.epona.protocol.loop.NettyThreadLocalCleaner;
+import io.epona.protocol.shard.SupervisedShard;
 import io.epona.protocol.tls.ReloadingSslContext;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -79,6 +80,9 @@ public final class EponaBroker implements AutoCloseable {
     private volatile Journal journal;
     /** Null if there is no users file. */
     private volatile UsersAndPermissionsReloader reloader;
+
+    /** Null until the journal is recovered. */
+    private volatile SupervisedShard supervisedShard;
 
     private int port;
     /** Equal to the main port if TLS has no port of its own; 0 without TLS. */
@@ -157,6 +161,7 @@ public final class EponaBroker implements AutoCloseable {
                 reloader.start(core::changeUsers);
             }
             core.setReloadErrors(() -> reloadErrors.errors(reloader == null ? "" : reloader.error()));
+            supervisedShard = core.supervisedShard();
             transport.start(core);
             core.startScrubber(config.storage().scrubRate());
             if (reloader != null) {
@@ -388,6 +393,11 @@ public final class EponaBroker implements AutoCloseable {
         transport.sampleMetrics(interval.toMillis());
     }
 
+    /** Returns the argument for a {@code ShardSupervisor}, which an embedded broker does not run by itself. */
+    public SupervisedShard supervisedShard() {
+        return supervisedShard;
+    }
+
     /** Returns the TCP port; 0 if TCP is disabled. */
     public int port() {
         return port;
@@ -469,6 +479,9 @@ public final class EponaBroker implements AutoCloseable {
     private void stop(ErrorCode code, String reason) {
         if (isClosed.compareAndSet(false, true)) {
             try {
+                if (supervisedShard != null) {
+                    supervisedShard.stop();
+                }
                 transport.stop(code, reason);
                 // After the core, whose Disconnect frames tell the gateways' clients why.
                 gateways.close();

@@ -15,6 +15,8 @@ public enum Login {
     CHECKING_APPLICATION("producer", "consumer", "checker"),
     /** Administers the broker and all destinations, and cannot consume from a queue. */
     OPERATOR("operator"),
+    /** The supervisor of a shard. */
+    SUPERVISOR("supervisor"),
     /** Reads the status and the reports. */
     MONITOR("monitor"),
     /** Takes backups. */

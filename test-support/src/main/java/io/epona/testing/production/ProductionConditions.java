@@ -35,6 +35,9 @@ public final class ProductionConditions {
             # To read messages, and to create durable subscriptions.
             allow  operator,backup    browse                  queue://#
             allow  operator,backup    receive                 topic://#
+
+            allow  supervisor         administer              broker
+            allow  supervisor         administer,create       queue://# topic://#
             """;
 
     private static final Path USERS_FILE = SharedFiles.write(
@@ -58,11 +61,14 @@ public final class ProductionConditions {
         return PASSWORD_FILE;
     }
 
-    /** The lines of a broker's configuration that enable logins, permissions and TLS. */
+    /** The lines of a broker's configuration that enable logins, permissions and TLS, also for its supervisor. */
     public static List<String> configLines() {
         return Stream.of(
                         "users=" + USERS_FILE,
                         "rights=" + PERMISSIONS_FILE,
+                        "shards.user=" + Login.SUPERVISOR.user(),
+                        "shards.passwordFile=" + PASSWORD_FILE,
+                        "shards.tls.trust=" + LoopbackTls.trust(),
                         "tls.certificate=" + LoopbackTls.certificateAndKey())
                 .map(line -> line.replace('\\', '/'))
                 .toList();

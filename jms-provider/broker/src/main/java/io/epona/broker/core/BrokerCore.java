@@ -27,6 +27,7 @@ import io.epona.journal.JournalOpenException;
 import io.epona.journal.JournalRecoveryHandler;
 import io.epona.journal.timing.FlightRecorderDetector;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.shard.SupervisedShard;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
@@ -65,6 +66,7 @@ public final class BrokerCore {
     private final ClusterLeaderControl leadership;
     private final List<Runnable> startupTasks;
     private final LongFunction<JournalCorruptionScanner> scrubberFactory;
+    private final SupervisedShard supervisedShard;
     private IntSupplier commonVersion = () -> EffectsSchemaVersions.SUPPORTED;
 
     /**
@@ -94,6 +96,7 @@ public final class BrokerCore {
         leadership = components.leadership;
         startupTasks = components.startupTasks();
         scrubberFactory = components::newScrubber;
+        supervisedShard = components.state.destinations().shards().supervised();
     }
 
     /** Opens the journal and replays every record to the handler. */
@@ -139,6 +142,11 @@ public final class BrokerCore {
     /** Sets the source of the status report's {@code reloadError}, which must not block. */
     public void setReloadErrors(Supplier<String> errors) {
         access.setReloadErrors(errors);
+    }
+
+    /** The state that the broker shares with its supervisor. Any thread. */
+    public SupervisedShard supervisedShard() {
+        return supervisedShard;
     }
 
     /** Caps the effects version at the one that all cluster nodes support. Called on a leader before {@link #start}. */

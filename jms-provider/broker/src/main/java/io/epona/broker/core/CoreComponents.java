@@ -102,6 +102,7 @@ final class CoreComponents {
     final ConnectionAcceptor acceptor;
     final ConnectionRegistry connections;
     final Checkpointer checkpoints;
+    final BrokerState state;
     final ConsistencyCheck check;
     final IdleDestinationSweeper sweeper;
     final MetricsHistorySampler metrics;
@@ -112,7 +113,6 @@ final class CoreComponents {
     private final CoreSettings settings;
     private final BrokerEventLoop loop;
     private final EpochClock clock;
-    private final BrokerState state;
     private final SubscriptionCatchUpCoordinator catchUp;
     private final TemporaryDestinationHandler temporaryRequests;
     private final CrossShardResolver resolver;

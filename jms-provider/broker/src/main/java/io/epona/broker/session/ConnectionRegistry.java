@@ -21,14 +21,18 @@ import io.epona.broker.users.User;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.ConnectionEnding;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.shard.ShardMap;
+import io.epona.protocol.shard.SupervisedShard;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -58,6 +62,9 @@ public final class ConnectionRegistry implements JournaledState {
     private final Map<String, BrokerConnection> byClientId = new HashMap<>();
     private final NavigableMap<Integer, BrokerConnection> byNumber = new TreeMap<>();
     private final Map<BrokerConnection, BrokerEventLoop.Timer> graceTimers = new HashMap<>();
+    /** Those of the shards' supervisors, which count neither against the limit nor as applications in a move. */
+    private final Set<BrokerConnection> supervisors = new HashSet<>();
+
     private int lastNumber;
     private int gatewayCount;
 
@@ -142,11 +149,17 @@ public final class ConnectionRegistry implements JournaledState {
             known = null;
         }
         if (known == null) {
-            checkRoom(clientSocket.isGateway());
+            boolean isSupervisor = isSupervisor(clientSocket, name);
+            if (!isSupervisor) {
+                checkRoom(clientSocket.isGateway());
+            }
             totals.admitConnection(user, clientSocket);
             freeClientId(clientId);
             BrokerConnection connection = newConnection(user, id, clientId, clientSocket.gatewayProtocol());
             gatewayCount += connection.isGateway() ? 1 : 0;
+            if (isSupervisor) {
+                supervisors.add(connection);
+            }
             byId.put(id, connection);
             byNumber.put(connection.number(), connection);
             if (!clientId.isEmpty()) {
@@ -190,10 +203,24 @@ public final class ConnectionRegistry implements JournaledState {
                 sessionFactory);
     }
 
+    /** Any client can claim the name, so the room is bounded: each shard's supervisor, and that of its former leader. */
+    private boolean isSupervisor(ClientSocket socket, String name) {
+        ShardMap map = destinations.shards().map();
+        return map != null
+                && !socket.isGateway()
+                && name.equals(SupervisedShard.CONNECTION_NAME)
+                && supervisors.size() < 2 * map.addresses().size();
+    }
+
+    /** Whether a connection is that of a shard's supervisor. */
+    boolean isSupervisor(BrokerConnection connection) {
+        return supervisors.contains(connection);
+    }
+
     /** The gateways' connections are counted apart, so that they cannot lock out JMS clients and administrators. */
     private void checkRoom(boolean isGateway) throws RequestRejectedException {
         int limit = settings.limits().connections();
-        int count = isGateway ? gatewayCount : byId.size() - gatewayCount;
+        int count = isGateway ? gatewayCount : byId.size() - gatewayCount - supervisors.size();
         if (count >= limit) {
             String kind = isGateway ? "AMQP and STOMP connections" : "connections";
             throw new RequestRejectedException(
@@ -281,6 +308,7 @@ public final class ConnectionRegistry implements JournaledState {
         if (byId.remove(connection.id(), connection) && connection.isGateway()) {
             gatewayCount--;
         }
+        supervisors.remove(connection);
         byNumber.remove(connection.number(), connection);
         byClientId.remove(connection.clientId(), connection);
     }

@@ -8,6 +8,7 @@ import io.epona.jms.link.BrokerUriAndCredentials;
 import io.epona.jms.link.Credentials;
 import io.epona.jms.link.MinVersion;
 import io.epona.jms.link.SharedClientResources;
+import io.epona.jms.session.SessionLink;
 import io.epona.jms.shard.ShardedConnection;
 import io.epona.jms.shard.ShardedSession;
 import io.epona.protocol.EponaUri;
@@ -92,6 +93,18 @@ public final class EponaAdmin implements AutoCloseable {
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(ErrorCode.INVALID_URI.label() + " " + e.getMessage(), e);
         }
+    }
+
+    ShardedConnection connection() {
+        return connection;
+    }
+
+    ShardFanOut fanOut() {
+        return shards;
+    }
+
+    SessionLink link() {
+        return session.link();
     }
 
     /** Gives access to the shards, to add and drain them and to move destinations between them. */

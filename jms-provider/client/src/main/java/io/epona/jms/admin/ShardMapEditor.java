@@ -13,6 +13,7 @@ import io.epona.protocol.shard.MovePhase;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.ShardRule;
 import io.epona.protocol.shard.ShardSets;
+import io.epona.protocol.shard.SupervisorState;
 import jakarta.jms.JMSException;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,14 +23,18 @@ import java.util.function.Supplier;
 
 /**
  * Takes the shard map from one version to the next, and a move through its {@linkplain MovePhase phases}. All that it needs is in the map,
- * so any client can continue where another has stopped. For one thread; methods block.
+ * so any client can continue where another has stopped, or beside it: each next version is the same for all. For one thread; methods block.
  */
 final class ShardMapEditor {
     /** How long senders wait at the fence for a connection that does not confirm it. That one's sends are then rejected. */
     private static final long FENCE_NS = TimeUnit.SECONDS.toNanos(5);
 
+    /** Starts the progress lines that repeat while something blocks. */
+    static final String WAITING = "waiting, ";
+
     private static final long REPORT_NS = TimeUnit.SECONDS.toNanos(1);
     private static final long MAX_POLL_MS = 200;
+    private static final long RACE_POLL_MS = 10;
     private static final int REPORTED_BLOCKERS = 3;
 
     private final ShardedConnection connection;
@@ -37,6 +42,10 @@ final class ShardMapEditor {
     private final SessionLink link;
     private final SessionLock lock;
     private final MoveOptions options;
+    /** While a change is being finished, its last map that shard 0 has; otherwise null. */
+    private ShardMap accepted;
+    /** Whether shard 0 has rejected the last map, since another client was first. */
+    private boolean hasLostRace;
 
     /** Describes what is being waited for; empty once there is nothing. */
     interface Blockers {
@@ -60,21 +69,70 @@ final class ShardMapEditor {
         }
     }
 
-    /** Gives all shards the map of shard 0, finishes its move, and returns the resulting map. */
-    ShardMap resume() throws JMSException {
+    /** The map of shard 0. */
+    ShardMap current() throws JMSException {
         ShardMap map = ShardState.read(shards.on(0)).map();
         if (map == null) {
             throw JmsExceptionFactory.of(
                     ErrorCode.ILLEGAL_STATE, "broker has no shards, add one first with epona shards add");
         }
+        return map;
+    }
+
+    /** Gives all shards the map of shard 0, finishes its move, and returns the resulting map. Fails if the move is cancelled. */
+    ShardMap resume() throws JMSException {
+        ShardMap map = current();
         for (int shard : ShardSets.list(map.shards() & ~map.shardsWithSlots())) {
             if (!shards.isReachable(shard)) {
                 // After an interrupted add it has no map, and rejects clients that route.
                 setDirectly(shard, map.addresses().get(shard), map);
             }
         }
-        publish(map);
-        return finishMove(map);
+        return finishUncancelled(map);
+    }
+
+    private ShardMap finishUncancelled(ShardMap start) throws JMSException {
+        ShardRule wanted = start.moving();
+        ShardMap end = finish(start);
+        if (wanted != null && end.ruleOf(wanted.destinations()).finalShards() != wanted.finalShards()) {
+            throw JmsExceptionFactory.of(
+                    ErrorCode.ILLEGAL_STATE, "move was cancelled: destinations=" + wanted.destinations());
+        }
+        return end;
+    }
+
+    /** Gives all shards a map that shard 0 has, and finishes its move. If another client changes the map meanwhile, it goes on from there. */
+    ShardMap finish(ShardMap start) throws JMSException {
+        ShardMap map = start;
+        while (true) {
+            accepted = map;
+            try {
+                publish(map);
+                return finishMove(map);
+            } catch (JMSException e) {
+                map = successorOf(accepted, e);
+            } finally {
+                accepted = null;
+            }
+        }
+    }
+
+    /** Returns the newer map that explains a failure, and throws that if there is none. */
+    ShardMap successorOf(ShardMap known, JMSException failure) throws JMSException {
+        if (Thread.currentThread().isInterrupted() || !shards.isReachable(0)) {
+            throw failure;
+        }
+        long startNs = lock.nowNs();
+        ShardMap map = current();
+        // A shard reports a map only once that is durable.
+        while (map.version() <= known.version() && hasLostRace && lock.nowNs() - startNs < FENCE_NS) {
+            pause(RACE_POLL_MS);
+            map = current();
+        }
+        if (map.version() <= known.version()) {
+            throw failure;
+        }
+        return map;
     }
 
     /** Sets the map of a broker to which the connection has no link. */
@@ -84,9 +142,22 @@ final class ShardMapEditor {
         }
     }
 
+    private void offer(ShardMap map) throws JMSException {
+        try {
+            shards.on(0).call(BrokerRequests.setShardMap(0, map));
+            hasLostRace = false;
+        } catch (JMSException e) {
+            hasLostRace = ErrorCode.WRONG_SHARD.label().equals(e.getErrorCode());
+            throw e;
+        }
+        if (accepted != null) {
+            accepted = map;
+        }
+    }
+
     /** Shard 0 is first, and rejects the map if another client has changed it meanwhile. */
     void publish(ShardMap map) throws JMSException {
-        shards.on(0).call(BrokerRequests.setShardMap(0, map));
+        offer(map);
         long startNs = lock.nowNs();
         // A shard that has just joined, or whose leader is being elected, is reachable shortly.
         await("shards are unreachable", () -> lock.nowNs() - startNs > FENCE_NS ? List.of() : unreachable(map));
@@ -114,9 +185,15 @@ final class ShardMapEditor {
                 await("connections have not reached all shards", this::behind);
             }
             new DefinitionCopier(shards.all(), rule::concerns).copyTo(shards.all());
+            SupervisorState supervisor = ShardState.read(shards.on(0)).supervisor();
+            if (!supervisor.isConnected() && !supervisor.equals(SupervisorState.CONNECTING)) {
+                options.progress()
+                        .accept("warning: shard 0 has no working supervisor, so the move stops if this command does: state="
+                                + supervisor);
+            }
         }
-        publish(next);
-        return finishMove(next);
+        offer(next);
+        return finishUncancelled(next);
     }
 
     /** A schedule sends on its own shard. */
@@ -211,17 +288,23 @@ final class ShardMapEditor {
                     + (found.size() > REPORTED_BLOCKERS ? "; and more" : "");
             if (Thread.currentThread().isInterrupted()) {
                 throw JmsExceptionFactory.of(ErrorCode.INTERRUPTED, "interrupted while " + text);
+            } else if (accepted != null && shards.map().version() > accepted.version()) {
+                throw JmsExceptionFactory.of(ErrorCode.WRONG_SHARD, "a shard has a newer map than shard 0, and " + text);
             } else if (!options.timeout().isZero()
                     && lock.nowNs() - startNs >= options.timeout().toNanos()) {
                 throw JmsExceptionFactory.of(
                         ErrorCode.ILLEGAL_STATE, "blocked, repeat the command to continue: " + text);
             } else if (lock.nowNs() - reportedNs >= REPORT_NS) {
                 reportedNs = lock.nowNs();
-                options.progress().accept("waiting, " + text);
+                options.progress().accept(WAITING + text);
             }
             pause(pollMs);
             pollMs = Math.min(MAX_POLL_MS, 2 * pollMs);
         }
+    }
+
+    long nowNs() {
+        return lock.nowNs();
     }
 
     private void pause(long ms) throws JMSException {

@@ -7,6 +7,7 @@ import io.epona.protocol.Protocol;
 import io.epona.protocol.report.ReportType;
 import io.epona.protocol.report.ShardRow;
 import io.epona.protocol.shard.ShardMap;
+import io.epona.protocol.shard.SupervisorState;
 import jakarta.jms.JMSException;
 import java.util.List;
 
@@ -19,6 +20,7 @@ import java.util.List;
  * @param behind how many connections have yet to apply the map
  * @param firstBehind describes one of them
  * @param accessHash of its users, roles and permissions; 0 if it is too old to report that
+ * @param supervisor the state of its own connection to the other shards
  */
 record ShardState(
         int shard,
@@ -29,7 +31,8 @@ record ShardState(
         long inDoubt,
         long behind,
         String firstBehind,
-        long accessHash) {
+        long accessHash,
+        SupervisorState supervisor) {
     static ShardState read(AdminSession broker) throws JMSException {
         broker.require(MinVersion.of(Protocol.SHARD_VERSION));
         ShardRow row =
@@ -44,7 +47,8 @@ record ShardState(
                 row.inDoubt(),
                 row.behind(),
                 row.firstBehind(),
-                row.accessHash());
+                row.accessHash(),
+                SupervisorState.parse(row.supervisor()));
     }
 
     /**

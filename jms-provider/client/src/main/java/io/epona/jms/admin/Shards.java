@@ -11,10 +11,12 @@ import io.epona.protocol.shard.ShardRule;
 import io.epona.protocol.shard.ShardSets;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Enumeration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -105,7 +107,8 @@ public final class Shards {
     /**
      * Adds a broker or cluster without messages as a shard, and copies the definitions to it. It must have the users, roles and permissions
      * of shard 0, and has no slots until a {@link #move}. If there are no shards yet, the broker that this connection's URI names becomes
-     * shard 0, under that address.
+     * shard 0, under that address. It changes nothing if a shard's {@linkplain ShardSupervisor supervisor} has settings with which it cannot
+     * log in to the new one, or the other way round.
      *
      * @param address the URI under which all clients reach it, without options
      * @return its number; that of an existing shard if it has this address
@@ -128,7 +131,7 @@ public final class Shards {
             AdminSession joiner = links.at(canonical);
             if (shard < 0) {
                 first.requireFit(current.addresses().get(0));
-                shard = join(editor, current, first, joiner, canonical);
+                shard = join(options, current, first, joiner, canonical);
             } else {
                 joiner.call(BrokerRequests.setShardMap(shard, current));
             }
@@ -137,10 +140,11 @@ public final class Shards {
         return shard;
     }
 
-    private int join(ShardMapEditor editor, ShardMap known, ShardState first, AdminSession joiner, String address)
+    private int join(MoveOptions options, ShardMap known, ShardState first, AdminSession joiner, String address)
             throws JMSException {
         ShardMapEditor.valid(() -> known.withShard(address));
         ShardState.requireJoinable(joiner, address, first);
+        checkSupervisors(known, joiner, address, options.progress());
         if (first.map() == null) {
             shards.on(0).call(BrokerRequests.setShardMap(0, known));
             // One broker under two addresses would be shard 0 and lack shard 1 for good.
@@ -149,12 +153,26 @@ public final class Shards {
                         ErrorCode.ILLEGAL_STATE, "this is another address of shard 0: address=" + address);
             }
         }
-        ShardMap current = editor.resume();
+        ShardMap current = new ShardMapEditor(connection, shards, session.link(), options).resume();
         new DefinitionCopier(shards.all(), (name, isQueue) -> true).copyTo(List.of(joiner));
         ShardMap next = ShardMapEditor.valid(() -> current.withShard(address));
         shards.on(0).call(BrokerRequests.setShardMap(0, next));
         joiner.call(BrokerRequests.setShardMap(current.nextShard(), next));
         return current.nextShard();
+    }
+
+    private void checkSupervisors(ShardMap map, AdminSession joiner, String address, Consumer<String> progress)
+            throws JMSException {
+        Map<String, AdminSession> members = new LinkedHashMap<>();
+        for (int shard : map.addresses().keySet()) {
+            // The caller's next step deals with a shard that is down.
+            if (isReachable(shard)) {
+                members.put(map.addresses().get(shard), shards.on(shard));
+            }
+        }
+        ShardMapEditor waits =
+                new ShardMapEditor(connection, shards, session.link(), new MoveOptions(Duration.ZERO, false, progress));
+        new SupervisorCheck(waits, connection.newId(), progress).run(members, joiner, address);
     }
 
     /**
@@ -218,11 +236,7 @@ public final class Shards {
                     "no such shard: wanted=" + targets + " shards="
                             + map.addresses().keySet());
         }
-        ShardRule unplaced = ShardMapEditor.valid(() -> ShardRule.onFirstShard(destinations));
-        ShardRule rule = map.rules().stream()
-                .filter(each -> each.destinations().equals(destinations))
-                .findFirst()
-                .orElse(unplaced);
+        ShardRule rule = ShardMapEditor.valid(() -> map.ruleOf(destinations));
         editor.move(map, rule.moveTo(ShardSets.of(targets), isUnordered));
     }
 

@@ -390,6 +390,11 @@ public final class ShardedConnection {
         return link != null && link.isConnected();
     }
 
+    /** Whether the connection has failed permanently. */
+    public boolean hasFailed() {
+        return failure != null;
+    }
+
     /** Whether the link to any shard is established. */
     public boolean isConnected() {
         return links.stream().anyMatch(link -> link.connection.isConnected());

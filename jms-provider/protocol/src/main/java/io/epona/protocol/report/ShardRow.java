@@ -11,6 +11,7 @@ import io.epona.protocol.row.Row;
  * @param behind how many connections have yet to apply the map
  * @param firstBehind describes one of them
  * @param accessHash equal on shards with the same users, roles and permissions
+ * @param supervisor the text of its {@link io.epona.protocol.shard.SupervisorState}, or of the result of a {@link #CHECK}
  */
 public record ShardRow(
         int shard,
@@ -21,5 +22,9 @@ public record ShardRow(
         long inDoubt,
         long behind,
         String firstBehind,
-        long accessHash)
-        implements Row {}
+        long accessHash,
+        String supervisor)
+        implements Row {
+    /** With a number that identifies the request, a space and an address, asks that the supervisor log in there. */
+    public static final String CHECK = "check=";
+}

@@ -149,6 +149,18 @@ public final class ShardMap {
         return rules;
     }
 
+    /**
+     * The rule for exactly this pattern; if there is none, one with shard 0 alone.
+     *
+     * @throws IllegalArgumentException if the pattern is invalid
+     */
+    public ShardRule ruleOf(String destinations) {
+        return rules.stream()
+                .filter(rule -> rule.destinations().equals(destinations))
+                .findFirst()
+                .orElseGet(() -> ShardRule.onFirstShard(destinations));
+    }
+
     /** The rule whose slots are moving; null if there is none. */
     public ShardRule moving() {
         return moving;

@@ -11,6 +11,7 @@ import io.epona.server.config.ConfigKey;
 import io.epona.server.config.ServerConfiguration;
 import io.epona.server.console.ConsoleRoutes;
 import io.epona.server.http.ManagementHttpServer;
+import io.epona.server.shard.SupervisorThread;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandErrorReporter;
 import io.epona.server.shell.CommandFailedException;
@@ -18,6 +19,8 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.lang.management.ManagementFactory;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -93,14 +96,18 @@ record BrokerProcessRunner(ServerConfiguration configuration, boolean isUntilStd
             PrintWriter out,
             PrintWriter err)
             throws CommandFailedException, InterruptedException {
+        AtomicReference<SupervisorThread> supervisor = new AtomicReference<>();
         BrokerNode node;
         try {
-            node = ClusterNodeConfigurer.start(configuration, builder, broker -> announceReady(broker, http, out));
+            node = ClusterNodeConfigurer.start(configuration, builder, broker -> {
+                supervisor.set(SupervisorThread.start(broker, configuration));
+                announceReady(broker, http, out);
+            });
         } catch (IllegalArgumentException | IllegalStateException e) {
             throw new CommandFailedException(CliExitCode.START_REFUSED, e.getMessage(), e);
         }
         http.ifPresent(httpServer -> httpServer.onStarted(node));
-        BrokerShutdown stop = new BrokerShutdown(closing(http, node::close), node::failure, out, err);
+        BrokerShutdown stop = new BrokerShutdown(closing(http, supervisor::get, node::close), node::failure, out, err);
         signals.attach(stop, () -> reload(node.serving()));
         if (isUntilStdinEnds) {
             stop.armForEndOf(System.in);
@@ -123,7 +130,8 @@ record BrokerProcessRunner(ServerConfiguration configuration, boolean isUntilStd
             PrintWriter err)
             throws CommandFailedException, InterruptedException {
         EponaBroker broker = start(builder);
-        BrokerShutdown stop = new BrokerShutdown(closing(http, broker::close), broker::failure, out, err);
+        SupervisorThread supervisor = SupervisorThread.start(broker, configuration);
+        BrokerShutdown stop = new BrokerShutdown(closing(http, () -> supervisor, broker::close), broker::failure, out, err);
         signals.attach(stop, () -> reload(Optional.of(broker)));
         if (isUntilStdinEnds) {
             stop.armForEndOf(System.in);
@@ -134,10 +142,13 @@ record BrokerProcessRunner(ServerConfiguration configuration, boolean isUntilStd
         return stop.report();
     }
 
-    private static Runnable closing(Optional<ManagementHttpServer> http, Runnable close) {
+    /** @param supervisor supplies null on a node that has never been the leader */
+    private static Runnable closing(
+            Optional<ManagementHttpServer> http, Supplier<SupervisorThread> supervisor, Runnable close) {
         return () -> {
             try {
                 http.ifPresent(ManagementHttpServer::onStopping);
+                Optional.ofNullable(supervisor.get()).ifPresent(SupervisorThread::close);
             } finally {
                 close.run();
             }

@@ -245,6 +245,42 @@ public enum ConfigKey {
             "false",
             ConfigValueRule.flag(),
             "reject sends, consumers, browsers and XA recovery until the broker is a shard, also after it has [lost its data](../operations/shards.md#when-a-shard-has-lost-its-data)"),
+    /** User of the supervisor. */
+    SHARDS_USER(
+            "shards.user",
+            "",
+            ConfigValueRule.text(),
+            "the user as whom a shard's [supervisor](../operations/shards.md#supervisors) logs in to all shards"),
+    /** Password of the supervisor. */
+    SHARDS_PASSWORD_FILE(
+            "shards.passwordFile",
+            "",
+            ConfigValueRule.path(),
+            "file whose first line is the password of `shards.user`"),
+    /** Trusted CAs for the shards. */
+    SHARDS_TLS_TRUST(
+            "shards.tls.trust",
+            "",
+            ConfigValueRule.path(),
+            "truststore: the CAs that may issue the shards' certificates, instead of the JDK's"),
+    /** Certificate of the supervisor. */
+    SHARDS_TLS_CERTIFICATE(
+            "shards.tls.certificate",
+            "",
+            ConfigValueRule.path(),
+            "the supervisor's client certificate file"),
+    /** Key of the supervisor. */
+    SHARDS_TLS_KEY(
+            "shards.tls.key",
+            "",
+            ConfigValueRule.path(),
+            "private key file, if the key is not in `shards.tls.certificate`"),
+    /** Password of the supervisor's keys and stores. */
+    SHARDS_TLS_PASSWORD_FILE(
+            "shards.tls.passwordFile",
+            "",
+            ConfigValueRule.path(),
+            "file whose first line is the password of the supervisor's encrypted keys and keystores"),
     /** Resume grace period. */
     RESUME_GRACE_MS(
             "resumeGraceMs",

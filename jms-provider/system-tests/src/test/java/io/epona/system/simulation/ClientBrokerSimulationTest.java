@@ -77,6 +77,8 @@ class ClientBrokerSimulationTest {
             "xa resume XA_OK",
             "xa join XA_OK",
             "xa recovery",
+            "shards with supervisors",
+            "shards without supervisors",
             "shard added",
             "slots moved",
             "shard replaced",

@@ -73,6 +73,7 @@ final class Simulation implements AutoCloseable {
         workload = new Workload(scenario, scheduler, new Observer(scheduler, scenario, trace, occurred));
         coordinator = new XaCoordinator(workload);
         gateways = new GatewayApplications(workload, network);
+        ShardSupervisors supervisors = new ShardSupervisors(workload, network);
         CoreSettings settings = scenario.drawCoreSettings(random);
         for (int shard = 0; shard < scenario.brokerCount(); shard++) {
             brokers.add(new SimulatedBroker(
@@ -85,6 +86,7 @@ final class Simulation implements AutoCloseable {
                     scenario.has(Feature.CLUSTER)));
             brokers.get(shard).setDiskSize(scenario.drawDiskSize(random));
             gateways.install(brokers.get(shard));
+            supervisors.install(brokers.get(shard));
         }
         operator = machine(100_000, NetworkPath.FAST_BYTES_PER_S);
         shardOperator = new ShardOperator(workload, operator);

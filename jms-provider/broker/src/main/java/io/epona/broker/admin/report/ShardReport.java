@@ -4,15 +4,25 @@ import io.epona.broker.admin.ShardMapHandler;
 import io.epona.broker.destination.policy.ShardMembership;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.recovery.BrokerState;
+import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.runtime.report.Report;
 import io.epona.broker.runtime.report.ReportPageBuilder;
 import io.epona.broker.security.access.AccessControl;
 import io.epona.broker.session.ShardConnections;
+import io.epona.broker.users.Permission;
+import io.epona.broker.users.PermissionScope;
+import io.epona.protocol.ErrorCode;
 import io.epona.protocol.report.ShardRow;
+import io.epona.protocol.shard.SupervisedShard;
+import io.epona.protocol.shard.SupervisorState;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Reports this broker as a shard, in one row. The map is empty if it is none. */
 public final class ShardReport implements Report<ShardRow> {
+    private static final Pattern CHECK = Pattern.compile(ShardRow.CHECK + "(\\d{1,18}) (epona(\\+tls)?://[^?\\s]+)");
+
     private final BrokerState state;
     private final ShardMapHandler maps;
     private final ShardConnections connections;
@@ -26,7 +36,7 @@ public final class ShardReport implements Report<ShardRow> {
     }
 
     @Override
-    public void fill(ReportPageBuilder<ShardRow> page, String about, long after) {
+    public void fill(ReportPageBuilder<ShardRow> page, String about, long after) throws RequestRejectedException {
         ShardMembership shards = state.destinations().shards();
         List<String> behind = connections.behind();
         page.add(new ShardRow(
@@ -43,6 +53,22 @@ public final class ShardReport implements Report<ShardRow> {
                         .count(),
                 behind.size(),
                 behind.isEmpty() ? "" : behind.get(0),
-                access.users().accessHash()));
+                access.users().accessHash(),
+                supervisor(page, about).toString()));
+    }
+
+    private SupervisorState supervisor(ReportPageBuilder<ShardRow> page, String about) throws RequestRejectedException {
+        SupervisedShard supervised = state.destinations().shards().supervised();
+        if (!about.startsWith(ShardRow.CHECK)) {
+            return supervised.state();
+        }
+        // The supervisor presents its credentials there, as it would to a shard that this user has added.
+        page.authorizer().require(Permission.ADMINISTER, PermissionScope.BROKER);
+        Matcher check = CHECK.matcher(about);
+        if (!check.matches()) {
+            throw new RequestRejectedException(
+                    ErrorCode.ILLEGAL_STATE, "a check needs a number and a TCP URI without options");
+        }
+        return supervised.request(new SupervisedShard.Check(Long.parseLong(check.group(1)), check.group(2)));
     }
 }

@@ -10,6 +10,7 @@ import io.epona.broker.storage.effect.ShardMapRecordEncoder;
 import io.epona.protocol.Durability;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.ShardRule;
+import io.epona.protocol.shard.SupervisedShard;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -22,6 +23,7 @@ public final class ShardMembership implements JournaledState {
     public static final String MISSING =
             "broker has lost its data or has not joined yet, run epona shards replace or add: setting=shardRequired";
 
+    private final SupervisedShard supervised = new SupervisedShard();
     private ShardMap map;
     private ShardMap durableMap;
     private int shard;
@@ -76,6 +78,12 @@ public final class ShardMembership implements JournaledState {
 
     public void onDurable(ShardMap recorded) {
         durableMap = recorded;
+        supervised.setMap(shard, recorded);
+    }
+
+    /** The state that the broker shares with its supervisor. Any thread. */
+    public SupervisedShard supervised() {
+        return supervised;
     }
 
     /** Whether a queue must not deliver, because the shards that its slots come from may still have earlier messages. */
@@ -93,7 +101,7 @@ public final class ShardMembership implements JournaledState {
     /** Sets the map during recovery. */
     public void restore(ShardMapSetDecoder effect, long position) {
         adopt(effect.shard(), ShardMap.parse(effect.text()));
-        durableMap = map;
+        onDurable(map);
         recordedAt = position;
     }
 

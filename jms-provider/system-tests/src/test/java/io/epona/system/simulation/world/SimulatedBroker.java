@@ -13,9 +13,11 @@ import io.epona.journal.JournalRecoveryHandler;
 import io.epona.journal.SimulatedCrash;
 import io.epona.journal.SimulatedStore;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.shard.SupervisedShard;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
 
 /**
  * The real transport, core and journal on a simulated loop and disk, as one broker or as the leader of a {@link
@@ -40,6 +42,7 @@ public final class SimulatedBroker {
     /** Null for none. */
     private SimulatedGateways gateways;
 
+    private BiConsumer<SimulatedProcess, SupervisedShard> onStart = (started, shard) -> {};
     private int node;
     private SimulatedProcess process;
     private SimulatedEventLoop loop;
@@ -112,6 +115,11 @@ public final class SimulatedBroker {
         gateways = newGateways;
     }
 
+    /** Runs a program in each process of the broker, once that listens. */
+    public void onStart(BiConsumer<SimulatedProcess, SupervisedShard> program) {
+        onStart = program;
+    }
+
     private SimulatedStore store() {
         return nodes.get(node);
     }
@@ -147,6 +155,7 @@ public final class SimulatedBroker {
         if (gateways != null) {
             gateways.start(started, node, transport.endpoint(), () -> users);
         }
+        onStart.accept(started, core.supervisedShard());
     }
 
     private Journal openJournal(JournalRecoveryHandler handler) throws JournalOpenException {

@@ -1,0 +1,68 @@
+package io.epona.protocol.shard;
+
+import java.util.Locale;
+
+/**
+ * The state of a shard's supervisor, or the result of its check of an address. The shard report carries it as the text of
+ * {@link #toString}.
+ *
+ * @param cause empty if there is no problem; never contains a secret
+ */
+public record SupervisorState(Kind kind, String cause) {
+    /** See {@link Kind#ABSENT}. */
+    public static final SupervisorState ABSENT = new SupervisorState(Kind.ABSENT, "");
+
+    /** See {@link Kind#CONNECTING}. */
+    public static final SupervisorState CONNECTING = new SupervisorState(Kind.CONNECTING, "");
+
+    /** See {@link Kind#CONNECTED}. */
+    public static final SupervisorState CONNECTED = new SupervisorState(Kind.CONNECTED, "");
+
+    private static final String SEPARATOR = ": ";
+    private static final int MAX_CAUSE_LENGTH = 1_000;
+
+    /** Only a connected supervisor does all of its work. */
+    public enum Kind {
+        /** The broker is embedded, or of an older release. */
+        ABSENT,
+        /** The first attempt has not ended. */
+        CONNECTING,
+        /** It has reached all shards, and may administer them. */
+        CONNECTED,
+        /** It relays between the shards that it has reached, but not all. */
+        PARTIAL,
+        /** It cannot connect, and the broker lacks the settings for it. */
+        UNCONFIGURED,
+        /** It cannot connect with its settings, or its work fails. */
+        FAILED
+    }
+
+    public SupervisorState {
+        cause = cause.substring(0, Math.min(cause.length(), MAX_CAUSE_LENGTH));
+    }
+
+    /** Parses the text of {@link #toString}. An older shard reports none, and a kind of a later release counts as a failure. */
+    public static SupervisorState parse(String text) {
+        String[] parts = text.split(SEPARATOR, 2);
+        for (Kind kind : Kind.values()) {
+            if (label(kind).equals(parts[0])) {
+                return new SupervisorState(kind, parts.length == 1 ? "" : parts[1]);
+            }
+        }
+        return text.isEmpty() ? ABSENT : new SupervisorState(Kind.FAILED, text);
+    }
+
+    private static String label(Kind kind) {
+        return kind.name().toLowerCase(Locale.ROOT);
+    }
+
+    /** Whether the supervisor does all of its work. */
+    public boolean isConnected() {
+        return kind == Kind.CONNECTED;
+    }
+
+    @Override
+    public String toString() {
+        return cause.isEmpty() ? label(kind) : label(kind) + SEPARATOR + cause;
+    }
+}
