@@ -24,6 +24,8 @@ users:
   permissions: false
   # Required for several shards: a Secret with the keys username and password of an administrator, who joins them.
   adminSecret: ""
+  # A Secret with the same keys, for the user as whom the shards log in to each other. If empty, adminSecret.
+  supervisorSecret: ""
 
 tls:
   # false leaves the traffic of clients and between nodes in plaintext.

@@ -13,6 +13,13 @@ saved=/var/lib/epona/last-ready-settings
 # This outlives the container, but not the pod. ready.sh reads it.
 state=/tmp/epona-start
 
+# Shard 0 must serve until it has joined if it has data from before the release had shards. On an empty volume, it is either new or has
+# lost its data, and must not pose as the whole deployment.
+if [ -n "${SECOND_SHARD:-}" ]; then
+    [ -e "$EPONA_DATA" ] || touch /var/lib/epona/shard-required
+    [ ! -e /var/lib/epona/shard-required ] || export EPONA_SHARD_REQUIRED=true
+fi
+
 names=()
 for name in "${!EPONA_@}"; do
     [[ $secrets == *" $name "* ]] || names+=("$name")

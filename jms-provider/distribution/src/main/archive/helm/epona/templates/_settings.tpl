@@ -14,7 +14,7 @@ EPONA_DATA: /var/lib/epona/epona-data
 EPONA_PROBE_HOST: 0.0.0.0
 EPONA_PROBE_PORT: "7669"
 EPONA_PROBE_METRICS: {{ .Values.metrics.enabled | quote }}
-{{- /* Shard 0 may be in use before it joins, and would reject its clients until then. */}}
+{{- /* Shard 0 may be in use before it joins, and would reject its clients until then. See start.sh. */}}
 {{- if .Shard }}
 EPONA_SHARD_REQUIRED: "true"
 {{- end }}
@@ -23,12 +23,16 @@ EPONA_USERS: /etc/epona/users/users.txt
 {{- if .Values.users.permissions }}
 EPONA_RIGHTS: /etc/epona/users/rights.txt
 {{- end }}
+{{- if include "epona.supervisorSecret" . }}
+EPONA_SHARDS_PASSWORD_FILE: /etc/epona/supervisor/password
+{{- end }}
 {{- else }}
 EPONA_ANONYMOUS: "true"
 {{- end }}
 {{- if .Values.tls.enabled }}
 EPONA_TLS_CERTIFICATE: /etc/epona/tls/tls.crt
 EPONA_TLS_KEY: /etc/epona/tls/tls.key
+EPONA_SHARDS_TLS_TRUST: /etc/epona/tls/ca.crt
 {{- end }}
 {{- if gt (int .Values.replicas) 1 }}
 EPONA_CLUSTER_MEMBERS: {{ include "epona.members" . }}

@@ -32,6 +32,11 @@ which the Job then looks for in the shard map.
 {{- if or (gt (int .Values.shards) 1) .Values.users.adminSecret }}true{{ end -}}
 {{- end }}
 
+{{/* The Secret with which the shards log in to each other, if any. It does not depend on their number, which then changes no pod. */}}
+{{- define "epona.supervisorSecret" -}}
+{{- if .Values.users.enabled }}{{ .Values.users.supervisorSecret | default .Values.users.adminSecret | default "" }}{{ end -}}
+{{- end }}
+
 {{/* The labels of the pod that joins the shards. */}}
 {{- define "epona.joinSelector" -}}
 app.kubernetes.io/name: epona-join

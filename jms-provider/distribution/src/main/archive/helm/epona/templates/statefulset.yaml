@@ -93,6 +93,23 @@ spec:
             - name: {{ $name }}
               value: {{ $value | quote }}
             {{- end }}
+            {{- with include "epona.supervisorSecret" . }}
+            - name: EPONA_SHARDS_USER
+              valueFrom:
+                secretKeyRef:
+                  name: {{ . | quote }}
+                  key: username
+                  optional: true
+            {{- end }}
+            {{- if not .Shard }}
+            # Tells start.sh whether the release has several shards.
+            - name: SECOND_SHARD
+              valueFrom:
+                configMapKeyRef:
+                  name: {{ include "epona.onShard" (list .Root "epona.uncheckedName" 1) }}
+                  key: uri
+                  optional: true
+            {{- end }}
             {{- with .Values.extraEnv }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
@@ -161,6 +178,11 @@ spec:
               readOnly: true
             {{- end }}
             {{- end }}
+            {{- if include "epona.supervisorSecret" . }}
+            - name: supervisor
+              mountPath: /etc/epona/supervisor
+              readOnly: true
+            {{- end }}
       volumes:
         - name: tmp
           emptyDir: {}
@@ -185,6 +207,13 @@ spec:
             # 0440, since YAML versions disagree on octal numbers.
             defaultMode: 288
         {{- end }}
+        {{- end }}
+        {{- with include "epona.supervisorSecret" . }}
+        - name: supervisor
+          secret:
+            secretName: {{ . | quote }}
+            defaultMode: 288
+            optional: true
         {{- end }}
   volumeClaimTemplates:
     - metadata:

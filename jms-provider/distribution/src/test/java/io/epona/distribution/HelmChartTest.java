@@ -107,11 +107,14 @@ class HelmChartTest {
 
     @Test
     void shouldAddShardsWithoutChangingTheFirstAndJoinThem() throws Exception {
-        RenderedChart one = RenderedChart.of(directory, REQUIRED);
+        RenderedChart one = RenderedChart.of(directory, REQUIRED + ",users.adminSecret=admin");
         RenderedChart three = RenderedChart.of(directory, REQUIRED + ",shards=3,users.adminSecret=admin");
 
-        assertTrue(three.manifests().containsAll(one.manifests()));
-        assertEquals(3 * one.manifests().size() + 1, three.manifests().size());
+        List<YamlNode> first = one.manifests().stream()
+                .filter(manifest -> !manifest.text("kind").equals("Job"))
+                .toList();
+        assertTrue(three.manifests().containsAll(first));
+        assertEquals(3 * first.size() + 1, three.manifests().size());
         assertEquals(
                 List.of("epona", "epona-shard1", "epona-shard2"),
                 three.all("StatefulSet").stream()
@@ -133,6 +136,27 @@ class HelmChartTest {
                 .get(0);
         assertTrue(join.at("env").named("EPONA_URL").text("value").startsWith(one.uri() + "?"));
         assertEquals(uris.subList(1, 3), join.at("args").value());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"users.adminSecret=admin, admin", "'users.adminSecret=admin,users.supervisorSecret=own', own"})
+    void shouldGiveEachShardTheLoginAndTrustOfItsSupervisor(String values, String secret) throws Exception {
+        RenderedChart chart = RenderedChart.of(directory, REQUIRED + ",shards=2," + values);
+
+        assertEquals(2, chart.all("StatefulSet").size());
+        for (YamlNode set : chart.all("StatefulSet")) {
+            YamlNode pod = set.at("spec", "template", "spec");
+            YamlNode broker = pod.at("containers").items().get(0);
+            YamlNode variables = broker.at("env");
+            assertEquals(secret, variables.named("EPONA_SHARDS_USER").text("valueFrom", "secretKeyRef", "name"));
+            assertEquals(secret, pod.at("volumes").named("supervisor").text("secret", "secretName"));
+            assertEquals(
+                    broker.at("volumeMounts").named("supervisor").text("mountPath") + "/password",
+                    variables.named("EPONA_SHARDS_PASSWORD_FILE").text("value"));
+            assertEquals(
+                    broker.at("volumeMounts").named("tls").text("mountPath") + "/ca.crt",
+                    variables.named("EPONA_SHARDS_TLS_TRUST").text("value"));
+        }
     }
 
     @Test

@@ -126,6 +126,28 @@ class HelmReleaseSystemTest {
     }
 
     @Test
+    void shouldRequireAShardMapOfShardZeroOnlyOnAnEmptyVolume() throws Exception {
+        Path admin = Files.createDirectory(directory.resolve("admin"));
+        Files.writeString(admin.resolve("username"), "ops");
+        Files.writeString(admin.resolve("password"), "correct horse");
+        Path volume = directory.resolve("data-epona-0");
+        try (SandboxRelease release = install("replicas=1")) {
+            release.startAll();
+            release.upgrade("replicas=1,shards=2,users.adminSecret=admin");
+            release.recreate(0);
+            release.awaitReady();
+            String withData = Files.readString(volume.resolve("last-ready-settings"));
+            release.delete(0);
+            Files.move(volume.resolve("epona-data"), directory.resolve("lost"));
+            release.startAll();
+            String emptied = Files.readString(volume.resolve("last-ready-settings"));
+
+            assertTrue(withData.contains("EPONA_SHARDS_USER=ops") && !withData.contains("REQUIRED"), withData);
+            assertTrue(emptied.contains("EPONA_SHARD_REQUIRED=true"), emptied);
+        }
+    }
+
+    @Test
     void shouldNotSaveAVariableFromASecret() throws Exception {
         String variable = "replicas=1,extraEnv[0].name=EPONA_RESUME_GRACE_MS,"
                 + "extraEnv[0].valueFrom.secretKeyRef.name=grace,extraEnv[0].valueFrom.secretKeyRef.key=ms";

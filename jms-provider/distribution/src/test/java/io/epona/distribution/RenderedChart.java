@@ -119,10 +119,17 @@ record RenderedChart(List<YamlNode> manifests) {
                 mounts);
     }
 
-    private static String value(YamlNode variable, int index, Path directory) throws IOException {
+    private String value(YamlNode variable, int index, Path directory) throws IOException {
         YamlNode secret = variable.at("valueFrom", "secretKeyRef");
         if (secret.isPresent()) {
             return Files.readString(directory.resolve(secret.text("name")).resolve(secret.text("key")));
+        } else if (variable.at("valueFrom", "configMapKeyRef").isPresent()) {
+            YamlNode reference = variable.at("valueFrom", "configMapKeyRef");
+            return all("ConfigMap").stream()
+                    .filter(map -> map.text("metadata", "name").equals(reference.text("name")))
+                    .map(map -> map.text("data", reference.text("key")))
+                    .findFirst()
+                    .orElse("");
         } else if (variable.at("valueFrom").isPresent()) {
             assertEquals(
                     "metadata.labels['apps.kubernetes.io/pod-index']",

@@ -66,6 +66,7 @@ public final class ShardAccess {
         ShardMap map = shards.map();
         String problem = null;
         if (map == null) {
+            shards.onExpectedAs(shard);
             problem = "broker is not a shard: its data directory is new, or it has not joined yet";
         } else if (map.id() != mapId) {
             problem = "broker is a shard of another deployment, or was restored from another backup than the others";

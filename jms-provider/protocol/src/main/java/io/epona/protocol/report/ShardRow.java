@@ -11,6 +11,7 @@ import io.epona.protocol.row.Row;
  * @param behind how many connections have yet to apply the map
  * @param firstBehind describes one of them
  * @param accessHash equal on shards with the same users, roles and permissions
+ * @param missing the sign that the broker should be a shard and is none; usually empty
  * @param supervisor the text of its {@link io.epona.protocol.shard.SupervisorState}, or of the result of a {@link #CHECK}
  */
 public record ShardRow(
@@ -23,6 +24,7 @@ public record ShardRow(
         long behind,
         String firstBehind,
         long accessHash,
+        String missing,
         String supervisor)
         implements Row {
     /** With a number that identifies the request, a space and an address, asks that the supervisor log in there. */

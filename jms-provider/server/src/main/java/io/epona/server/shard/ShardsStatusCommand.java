@@ -2,8 +2,10 @@ package io.epona.server.shard;
 
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.ShardStatus;
+import io.epona.protocol.report.ReportType;
 import io.epona.server.monitor.ShardOverview;
 import io.epona.server.shell.AdminCommandOptions;
+import io.epona.server.shell.BrokerReports;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandFailedException;
 import io.epona.server.text.CliTextTable;
@@ -33,12 +35,19 @@ final class ShardsStatusCommand implements Callable<Integer> {
     @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
         ShardOverview overview;
+        String whyMissing;
         try (EponaAdmin admin = options.connect()) {
             overview = ShardOverview.of(admin);
+            whyMissing = overview.status().version() == 0
+                    ? BrokerReports.list(admin, ReportType.SHARD, "").get(0).missing()
+                    : "";
         }
         try (PrintWriter out = options.output()) {
             if (options.isJson()) {
                 out.println(JsonWriter.of(overview.row()));
+            } else if (!whyMissing.isEmpty()) {
+                out.println("broker has no shard map, but " + whyMissing + ": it has lost its data or has not joined yet");
+                out.println("ask another shard with --url; if this one is lost, restore it or run epona shards replace");
             } else if (overview.status().version() == 0) {
                 out.println("broker has no shards, add one with epona shards add");
             } else {

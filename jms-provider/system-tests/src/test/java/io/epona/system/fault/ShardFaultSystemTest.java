@@ -8,7 +8,11 @@ import io.epona.jms.admin.MoveOptions;
 import io.epona.jms.admin.ShardStatus;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.report.ReportType;
+import io.epona.protocol.report.ShardRow;
+import io.epona.protocol.shard.SupervisorState;
 import io.epona.server.cli.CliProcess;
+import io.epona.server.shell.BrokerReports;
 import io.epona.system.model.ModelBroker;
 import io.epona.testing.Extended;
 import io.epona.testing.production.Login;
@@ -189,7 +193,21 @@ class ShardFaultSystemTest {
             assertTrue(shard.isReachable() && shard.inDoubt() == 0, shard::toString);
         }
         for (FaultTestCluster group : groups) {
+            group.cluster.await("the leaders' supervisors are connected", () -> areSupervised(admin));
             NodeJournalChecks.awaitReplication(group.cluster, group.traffic);
+        }
+    }
+
+    private static boolean areSupervised(EponaAdmin admin) {
+        try {
+            List<ShardRow> rows = new ArrayList<>();
+            for (int shard : BOTH) {
+                rows.addAll(BrokerReports.list(admin.shards(), shard, ReportType.SHARD));
+            }
+            return rows.stream()
+                    .allMatch(row -> SupervisorState.parse(row.supervisor()).isConnected());
+        } catch (JMSException e) {
+            throw new AssertionError("shards cannot be read", e);
         }
     }
 }

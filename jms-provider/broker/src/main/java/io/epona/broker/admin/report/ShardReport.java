@@ -54,6 +54,7 @@ public final class ShardReport implements Report<ShardRow> {
                 behind.size(),
                 behind.isEmpty() ? "" : behind.get(0),
                 access.users().accessHash(),
+                shards.whyMissing(),
                 supervisor(page, about).toString()));
     }
 

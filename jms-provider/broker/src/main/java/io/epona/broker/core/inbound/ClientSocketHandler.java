@@ -379,11 +379,13 @@ public final class ClientSocketHandler {
             if (state == State.HALF_OPEN && LOGIN_REFUSALS.contains(code)) {
                 auditRejectedLogin(reason);
             }
-            LOGGER.warn(
-                    "connection rejected or closed: peer={} code={} reason={}",
-                    socket.remoteAddress(),
-                    code.label(),
-                    reason);
+            if (state != State.HALF_OPEN || acceptor.shouldLogRejection(code)) {
+                LOGGER.warn(
+                        "connection rejected or closed: peer={} code={} reason={}",
+                        socket.remoteAddress(),
+                        code.label(),
+                        reason);
+            }
             frames.disconnect(socket, code, reason);
             socket.close();
             onClosed();

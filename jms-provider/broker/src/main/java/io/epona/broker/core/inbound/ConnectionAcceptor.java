@@ -26,6 +26,8 @@ public final class ConnectionAcceptor {
     /** How many handshakes may be pending even if the heap budget is exhausted. */
     private static final int GUARANTEED_HANDSHAKES = 1024;
 
+    private static final long WRONG_SHARD_LOG_INTERVAL_MS = 60_000;
+
     private final CoreSettings settings;
     private final AccessControl access;
     private final BrokerEventLoop loop;
@@ -47,6 +49,7 @@ public final class ConnectionAcceptor {
 
     private final DestinationCpuPrefetcher destinationCpuPrefetcher;
     private final long runId = new SecureRandom().nextLong();
+    private long wrongShardLoggedMs = -WRONG_SHARD_LOG_INTERVAL_MS;
 
     public ConnectionAcceptor(
             CoreSettings settings,
@@ -127,6 +130,17 @@ public final class ConnectionAcceptor {
         return pendingCount < GUARANTEED_HANDSHAKES
                 || (pendingCount + 1L) * ObjectSizeEstimates.CONNECTION
                         <= (heap.limit() - heap.used()) / (isGateway ? 2 : 1);
+    }
+
+    /** Whether to log a rejected handshake. Every client keeps trying a shard that has lost its data, so that is logged once a minute. */
+    boolean shouldLogRejection(ErrorCode code) {
+        if (code != ErrorCode.WRONG_SHARD) {
+            return true;
+        } else if (Math.abs(clock.time() - wrongShardLoggedMs) < WRONG_SHARD_LOG_INTERVAL_MS) {
+            return false;
+        }
+        wrongShardLoggedMs = clock.time();
+        return true;
     }
 
     /** Stops counting a socket as half-open, because its handshake completed or it closed. */

@@ -30,6 +30,7 @@ public final class ShardMembership implements JournaledState {
     private long recordedAt;
     private long addressesSince;
     private boolean isRequired;
+    private int expectedShard = -1;
 
     /** Sets whether the broker is configured to serve only as a shard. */
     public void setRequired(boolean isShardRequired) {
@@ -39,6 +40,19 @@ public final class ShardMembership implements JournaledState {
     /** Whether the broker must be a shard, and has not joined yet or has lost its data. */
     public boolean isMissing() {
         return isRequired && map == null;
+    }
+
+    /** Notes that a client's map has a shard at this broker's address. Any client can claim that, so it only serves as advice. */
+    public void onExpectedAs(int number) {
+        expectedShard = number;
+    }
+
+    /** The sign that this broker should be a shard and is none; empty if there is no such sign. */
+    public String whyMissing() {
+        if (map == null && expectedShard >= 0) {
+            return "clients expect shard " + expectedShard + " at its address";
+        }
+        return isMissing() ? "shardRequired is set" : "";
     }
 
     /** The map that the broker enforces; null if it is not a shard. */

@@ -1,0 +1,276 @@
+package io.epona.server.shard;
+
+import static io.epona.server.shard.SupervisedShards.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import io.epona.broker.core.inbound.ClientSocketHandler;
+import io.epona.jms.EponaConnectionFactory;
+import io.epona.jms.admin.EponaAdmin;
+import io.epona.jms.admin.MoveOptions;
+import io.epona.logging.AsyncLogger;
+import io.epona.protocol.report.ShardRow;
+import io.epona.protocol.shard.ShardMap;
+import io.epona.protocol.shard.SupervisorState.Kind;
+import io.epona.protocol.wire.CompleteBranchDecoder;
+import io.epona.system.proxy.FrameProxy;
+import io.epona.testing.Extended;
+import io.epona.testing.production.Login;
+import io.epona.testing.production.LoopbackTls;
+import jakarta.jms.Connection;
+import jakarta.jms.JMSException;
+import jakarta.jms.JMSSecurityException;
+import jakarta.jms.MessageConsumer;
+import jakarta.jms.ResourceAllocationException;
+import jakarta.jms.Session;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
+
+/** The shards' own connections to each other. */
+class ShardSupervisorTest {
+    @TempDir
+    private Path directory;
+
+    private SupervisedShards shards;
+
+    @AfterEach
+    void stopShards() {
+        shards.close();
+    }
+
+    private static void assertLine(List<String> lines, String regex) {
+        assertTrue(lines.stream().anyMatch(Pattern.compile(regex).asPredicate()), regex + " in " + lines);
+    }
+
+    private static Connection connect(String uri) throws JMSException {
+        return new EponaConnectionFactory(uri).createConnection(Login.APPLICATION.user(), Login.PASSWORD);
+    }
+
+    private boolean hasMoved(int shard) {
+        ShardMap map = shards.broker(shard).supervisedShard().map();
+        return map.moving() == null && !map.rules().isEmpty();
+    }
+
+    /** Starts a move, whose command dies in a phase. */
+    private void abandonMove(String phase) throws JMSException {
+        MoveOptions dying = new MoveOptions(Duration.ZERO, false, line -> {
+            if (line.endsWith(phase)) {
+                throw new CancellationException();
+            }
+        });
+        try (EponaAdmin admin = EponaAdmin.connect(shards.uri(0), Login.OPERATOR.user(), Login.PASSWORD)) {
+            assertThrows(
+                    CancellationException.class, () -> admin.shards().move("queue://orders", List.of(1), false, dying));
+        }
+    }
+
+    @Test
+    void shouldFinishAMoveWhoseCommandHasDied() throws Exception {
+        shards = new SupervisedShards(directory, true);
+        shards.startTwo();
+
+        abandonMove("assigned");
+
+        await("move has ended", () -> hasMoved(0) && hasMoved(1));
+        assertEquals("connected", shards.report(0).supervisor());
+    }
+
+    @Test
+    @Extended
+    void shouldFinishAFencedMoveWithItsMessagesAfterAnOutage() throws Exception {
+        shards = new SupervisedShards(directory, true);
+        shards.startTwo();
+        shards.run(0, "send queue://orders --count 3");
+        abandonMove("fenced");
+        shards.stop(1);
+        await("outage shows", () -> shards.state(0).kind() == Kind.PARTIAL);
+        shards.start(1);
+
+        try (Connection connection = connect(shards.uri(0))) {
+            connection.start();
+            Session session = connection.createSession();
+            await("fence is lifted", () -> !shards.report(0).map().contains("FENCED"));
+            MessageConsumer consumer = session.createConsumer(session.createQueue("orders"));
+            for (int i = 0; i < 3; i++) {
+                assertNotNull(consumer.receive(30_000), "message " + i);
+            }
+            await("move has ended", () -> hasMoved(0) && hasMoved(1));
+        }
+    }
+
+    @Test
+    @Extended
+    void shouldSettleAHalfDoneCommitWithoutAnyClient() throws Exception {
+        shards = new SupervisedShards(directory, false);
+        shards.startTwo();
+        shards.run(0, "shards move queue://remote --to 1");
+        AtomicInteger requests = new AtomicInteger();
+        try (FrameProxy proxy = new FrameProxy(shards.port(1));
+                Connection connection = connect(proxy.uri() + "?resumeTimeoutMs=1000&requestTimeoutMs=0")) {
+            Session session = connection.createSession(Session.SESSION_TRANSACTED);
+            for (String queue : List.of("local", "remote")) {
+                session.createProducer(session.createQueue(queue)).send(session.createMessage());
+            }
+            // Shard 1 gets the prepare, and nothing from the commit on.
+            proxy.rule((isToBroker, template, frame) ->
+                    requests.addAndGet(template == CompleteBranchDecoder.TEMPLATE_ID ? 1 : 0) > 1 ? 0 : frame.limit());
+            try {
+                session.commit();
+            } catch (JMSException e) {
+                assertEquals("EPONA-4003", e.getErrorCode());
+            }
+        }
+        assertTrue(requests.get() > 1, "commit was withheld");
+        assertEquals(1, shards.report(0).messages());
+
+        await("commit is settled", () -> shards.report(1).inDoubt() == 0);
+        assertEquals(1, shards.report(1).messages());
+    }
+
+    @Test
+    void shouldNeedNoSettingsWithoutUsersAndLeaveTheConnectionLimitToApplications() throws Exception {
+        shards = new SupervisedShards(directory, false);
+        for (int shard = 0; shard < 2; shard++) {
+            shards.start(shard, "users", "rights", "shards.", "limits.connections=2");
+        }
+        try (EponaAdmin admin = EponaAdmin.connect(shards.uri(0))) {
+            admin.shards().add(shards.address(1), MoveOptions.DEFAULT);
+            shards.awaitConnected(0, 1);
+
+            try (EponaAdmin second = EponaAdmin.connect(shards.uri(0))) {
+                assertTrue(second.shards().isReachable(1));
+                assertThrows(
+                        ResourceAllocationException.class,
+                        () -> EponaAdmin.connect(shards.uri(0) + "&connectTimeoutMs=1000"));
+            }
+        }
+    }
+
+    @Test
+    void shouldWarnAndWorkAsBeforeWithoutCredentials() throws Exception {
+        shards = new SupervisedShards(directory, false);
+        shards.start(0, "shards.");
+        shards.start(1, "shards.");
+
+        assertLine(shards.run(0, "shards add " + shards.address(1)).err(), "^warning: .*unconfigured.*set shards.user");
+        await("state shows", () -> shards.state(0).kind() == Kind.UNCONFIGURED);
+        assertLine(shards.run(0, "shards move queue://orders --to 1").err(), "^warning: shard 0 has no working");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    @Extended
+    void shouldRefuseToAddAShardWhileEitherSideHasWrongSettings(int wrong) throws Exception {
+        shards = new SupervisedShards(directory, true);
+        Path password = Files.writeString(directory.resolve("password"), "wrong-secret");
+        String add = "shards add " + shards.address(1);
+        String from = "cannot log in.* from=" + Pattern.quote(shards.address(wrong)) + ".*";
+        shards.start(1 - wrong);
+
+        shards.start(wrong, "shards.tls.trust");
+        assertLine(shards.run(1, add).err(), from + "EPONA-10");
+        shards.stop(wrong);
+        shards.start(wrong, "shards.user=" + Login.MONITOR.user());
+        assertLine(shards.run(1, add).err(), from + "EPONA-6003");
+        shards.stop(wrong);
+        shards.start(wrong, "shards.passwordFile=" + shards.path("password"));
+        List<String> refusal = shards.run(1, add).err();
+        assertLine(refusal, from + "EPONA-6001");
+        assertFalse(refusal.toString().contains("wrong-secret"));
+        assertEquals("", shards.report(0).map() + shards.report(1).map());
+
+        Files.writeString(password, Login.PASSWORD);
+        shards.run(0, add);
+        shards.awaitConnected(0, 1);
+    }
+
+    @Test
+    void shouldCheckAnAddressOnlyForAnAdministrator() throws Exception {
+        shards = new SupervisedShards(directory, false);
+        shards.start(0);
+
+        try (EponaAdmin monitor = EponaAdmin.connect(shards.uri(0), Login.MONITOR.user(), Login.PASSWORD);
+                EponaAdmin operator = EponaAdmin.connect(shards.uri(0), Login.OPERATOR.user(), Login.PASSWORD)) {
+            String check = ShardRow.CHECK + "1 " + shards.address(0);
+            assertThrows(JMSSecurityException.class, () -> monitor.forEachRow("shard", check, row -> {}));
+            assertThrows(
+                    jakarta.jms.IllegalStateException.class,
+                    () -> operator.forEachRow("shard", check + "?tlsTrust=" + LoopbackTls.trust(), row -> {}));
+        }
+    }
+
+    @Test
+    @Extended
+    void shouldFollowAnAddedAndARemovedShardAndStopWithItsBroker() throws Exception {
+        shards = new SupervisedShards(directory, false);
+        shards.startTwo();
+        shards.start(2);
+        shards.run(0, "shards add " + shards.address(2));
+        shards.run(0, "shards readdress 1 " + shards.address(1).replace("127.0.0.1", "localhost"));
+        shards.awaitConnected(0, 1, 2);
+
+        shards.run(0, "shards drain 2");
+        await("removed shard has disconnected", () -> countSupervisors() == 2);
+        shards.stop(2);
+        shards.awaitConnected(0, 1);
+
+        // As a node does that has lost the leadership.
+        shards.broker(1).close();
+        await("stopped shard has disconnected", () -> countSupervisors() == 1);
+    }
+
+    private long countSupervisors() {
+        return shards.run(0, "connections list --url " + shards.uri(0) + "&shardRouting=0").out().stream()
+                .filter(line -> line.contains("epona-shard-supervisor"))
+                .count();
+    }
+
+    @Test
+    @Extended
+    void shouldTellAnEmptiedShardFromANewBrokerAndLogItOnce() throws Exception {
+        shards = new SupervisedShards(directory, false);
+        shards.startTwo();
+        shards.stop(0);
+        Logger logger = (Logger) LoggerFactory.getLogger(ClientSocketHandler.class);
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.start();
+        logger.addAppender(log);
+        try {
+            shards.start(0, "data=" + shards.path("emptied"));
+            for (int i = 0; i < 3; i++) {
+                shards.run(4, "shards status --url " + shards.uri(1));
+            }
+            AsyncLogger.flush();
+        } finally {
+            logger.detachAppender(log);
+        }
+
+        List<String> status = shards.run(0, "shards status").out();
+        assertLine(status, "clients expect shard 0 at its address");
+        assertFalse(status.toString().contains("shards add"), status::toString);
+        assertEquals(
+                1,
+                log.list.stream()
+                        .filter(event -> event.getFormattedMessage().contains("EPONA-1019"))
+                        .count());
+        shards.run(0, "shards replace 0 --url " + shards.uri(1));
+        shards.awaitConnected(0, 1);
+    }
+}
