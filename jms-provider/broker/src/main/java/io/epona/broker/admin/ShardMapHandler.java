@@ -44,7 +44,7 @@ public final class ShardMapHandler {
         ShardMap map = request.get(() -> validate(shard, text));
         ShardMap previous = shards.map();
         if (!map.equals(previous)) {
-            if (previous != null && previous.moving() != null && map.moving() == null) {
+            if (previous != null && previous.moving() != null && map.moving() == null && !cancels(map)) {
                 recordHistoryGaps(previous.moving(), shard);
             }
             destinations.setShardMap(shard, map);
@@ -111,15 +111,20 @@ public final class ShardMapHandler {
         } else if (current != null && !current.equals(map) && map.version() != current.version() + 1) {
             throw wrongShard("map was changed meanwhile, or a shard was restored without the others: shard=" + shard
                     + " version=" + current.version() + " offered=" + map.version());
-        } else if (shard == 0
-                && map.moving() != null
-                && map.moving().phase() == MovePhase.FENCED
-                && !map.equals(current)) {
-            // Check only on shard 0 and in the first phase of a move. A rejection at a later step would leave the move
-            // stuck.
+        } else if (shard == 0 && !map.equals(current) && (isFenced(map) || cancels(map))) {
+            // Check only on shard 0 and when a move starts or is cancelled. A rejection at another step would leave
+            // the move stuck.
             checkPartitionable(map);
         }
         return map;
+    }
+
+    private static boolean isFenced(ShardMap map) {
+        return map != null && map.moving() != null && map.moving().phase() == MovePhase.FENCED;
+    }
+
+    private boolean cancels(ShardMap next) {
+        return isFenced(shards.map()) && next.moving() == null;
     }
 
     private static RequestRejectedException wrongShard(String text) {

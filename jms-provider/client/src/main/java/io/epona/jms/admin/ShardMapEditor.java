@@ -142,7 +142,8 @@ final class ShardMapEditor {
         }
     }
 
-    private void offer(ShardMap map) throws JMSException {
+    /** Gives only shard 0 a map. */
+    void offer(ShardMap map) throws JMSException {
         try {
             shards.on(0).call(BrokerRequests.setShardMap(0, map));
             hasLostRace = false;
@@ -179,7 +180,7 @@ final class ShardMapEditor {
     ShardMap move(ShardMap map, ShardRule rule) throws JMSException {
         ShardMap next = valid(() -> map.with(rule));
         if (rule.phase() != MovePhase.NONE) {
-            checkSchedules(rule);
+            checkSchedules(rule, rule.shards() & ~rule.finalShards());
             if (!options.isForced()) {
                 // Their non-durable subscribers would miss what the targets accept.
                 await("connections have not reached all shards", this::behind);
@@ -196,9 +197,9 @@ final class ShardMapEditor {
         return finishUncancelled(next);
     }
 
-    /** A schedule sends on its own shard. */
-    private void checkSchedules(ShardRule rule) throws JMSException {
-        for (int shard : ShardSets.list(rule.shards() & ~rule.finalShards())) {
+    /** A schedule sends on its own shard, which therefore cannot leave the rule. */
+    void checkSchedules(ShardRule rule, int leavingShards) throws JMSException {
+        for (int shard : ShardSets.list(leavingShards)) {
             for (ScheduleRow schedule : shards.on(shard).rows(ReportType.SCHEDULES, "")) {
                 EponaDestination destination = EponaDestination.parse(schedule.destination());
                 if (rule.concerns(destination.name(), destination.isQueue())) {

@@ -240,6 +240,17 @@ public final class Shards {
         editor.move(map, rule.moveTo(ShardSets.of(targets), isUnordered));
     }
 
+    /**
+     * Cancels the move in progress, so that its destinations are on the shards that had them. A move that is already assigned is first
+     * finished and then reversed, which keeps each group in order. If this call fails before the reversal has begun, the move stands.
+     *
+     * @return the destinations of the move
+     * @throws jakarta.jms.IllegalStateException if no move is in progress
+     */
+    public String cancel(MoveOptions options) throws JMSException {
+        return new MoveCanceller(new ShardMapEditor(connection, shards, session.link(), options)).cancel();
+    }
+
     /** Finishes a change that was interrupted, if there is one. */
     public void resume(MoveOptions options) throws JMSException {
         new ShardMapEditor(connection, shards, session.link(), options).resume();

@@ -269,6 +269,15 @@ public final class ShardRule {
         };
     }
 
+    /** Returns the rule in the previous phase of a move that is not assigned yet. */
+    public ShardRule retreat() {
+        return switch (phase) {
+            case FENCED -> new ShardRule(destinations, isUnordered, MovePhase.NONE, sourceSlots, sourceSlots);
+            case CLOSED -> new ShardRule(destinations, isUnordered, MovePhase.FENCED, sourceSlots, targetSlots);
+            case ASSIGNED, NONE -> throw new IllegalStateException("move cannot retreat: phase=" + phase);
+        };
+    }
+
     static ShardRule parse(String line) {
         String[] fields = line.split(" ", FIELD_COUNT);
         if (fields.length < FIELD_COUNT || !isSlots(fields[2]) || !isSlots(fields[3])) {

@@ -13,7 +13,7 @@ final class ShardChangeOptions {
             names = "--timeout",
             paramLabel = "MS",
             description = "Fail when one step is blocked this long, in milliseconds (default: no limit)."
-                    + " Repeat the command to continue.")
+                    + " A move continues; repeat the command to wait for it.")
     private long timeoutMs;
 
     @Option(

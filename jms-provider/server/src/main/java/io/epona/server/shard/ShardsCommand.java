@@ -10,6 +10,7 @@ import picocli.CommandLine.Command;
             ShardsStatusCommand.class,
             ShardsAddCommand.class,
             ShardsMoveCommand.class,
+            ShardsCancelCommand.class,
             ShardsDrainCommand.class,
             ShardsReplaceCommand.class,
             ShardsReaddressCommand.class,

@@ -85,6 +85,8 @@ class ClientBrokerSimulationTest {
             "shard readdressed",
             "shard drained",
             "move interrupted",
+            "move ended without a command",
+            "move cancelled",
             "backup hold ended",
             "bystander of a frozen shard",
             "bystander of an absent shard",

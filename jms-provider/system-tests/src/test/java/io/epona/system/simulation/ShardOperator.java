@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.MoveOptions;
+import io.epona.jms.admin.ShardStatus;
 import io.epona.jms.admin.Shards;
 import io.epona.jms.admin.SimulatedAdmins;
 import io.epona.jms.link.BackupRequestSender;
@@ -24,6 +25,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
 
 /** Sets up the shards of a scenario that has them, changes them while the applications run, and checks that nothing stays in doubt. */
@@ -42,6 +44,7 @@ final class ShardOperator {
     private final Workload workload;
     private final Scenario scenario;
     private final ClientMachine machine;
+    private final boolean isSupervised;
     private Coroutine changes;
     private int entryShard;
 
@@ -49,7 +52,8 @@ final class ShardOperator {
         void run(Shards shards) throws JMSException;
     }
 
-    ShardOperator(Workload workload, ClientMachine machine) {
+    ShardOperator(Workload workload, ClientMachine machine, boolean isSupervised) {
+        this.isSupervised = isSupervised;
         this.workload = workload;
         this.scenario = workload.scenario;
         this.machine = machine;
@@ -130,7 +134,11 @@ final class ShardOperator {
                 String queue = "queue://"
                         + (workload.uses(Feature.COMPETING_CONSUMERS, 3) ? Source.COMPETED : Source.SOLO).label();
                 List<Integer> targets = Scenario.oneOf(workload.random, LATER_PLACEMENTS);
-                repeat("slots moved", shards -> shards.move(queue, targets, false, options()));
+                switch (workload.random.nextInt(4)) {
+                    case 0 -> abandonMove(queue, targets);
+                    case 1 -> cancelMove(queue, targets);
+                    default -> repeat("slots moved", shards -> shards.move(queue, targets, false, options()));
+                }
                 holdForBackup(workload.random.nextInt(THIRD + 1));
                 if (workload.random.nextInt(3) == 0) {
                     readdress(workload.random.nextInt(2));
@@ -143,6 +151,59 @@ final class ShardOperator {
                         shards.drain(THIRD, options());
                     }
                 });
+            }
+        });
+    }
+
+    /** Starts a move whose command dies in any phase, unless nothing has to move. */
+    private void startMove(String queue, List<Integer> targets) {
+        String phase = Scenario.oneOf(workload.random, List.of("fenced", "closed", "assigned"));
+        MoveOptions dying = new MoveOptions(Duration.ofSeconds(20), false, line -> {
+            workload.observer.trace(line);
+            if (line.endsWith(phase)) {
+                throw new CancellationException();
+            }
+        });
+        repeat("move started", shards -> {
+            try {
+                shards.move(queue, targets, false, dying);
+            } catch (CancellationException e) {
+                workload.observer.count("command died", phase);
+            }
+        });
+    }
+
+    private void abandonMove(String queue, List<Integer> targets) {
+        startMove(queue, targets);
+        if (!isSupervised) {
+            repeat("move resumed", shards -> shards.resume(options()));
+            return;
+        }
+        repeat("move ended without a command", shards -> {
+            while (isChanging(shards.status())) {
+                Coroutine.delay(VirtualScheduler.ms(500));
+            }
+        });
+    }
+
+    private static boolean isChanging(ShardStatus status) {
+        return status.rules().stream().anyMatch(rule -> !rule.move().isEmpty())
+                || status.shards().stream()
+                        .anyMatch(shard -> shard.isReachable() && shard.version() != status.version());
+    }
+
+    /** The cancel may race with the supervisor, and come too late. */
+    private void cancelMove(String queue, List<Integer> targets) {
+        startMove(queue, targets);
+        Coroutine.delay(VirtualScheduler.ms(Scenario.oneOf(workload.random, List.of(0, 0, 1_000, 6_000))));
+        repeat("cancel ended", shards -> {
+            try {
+                shards.cancel(options());
+                workload.observer.count("move cancelled", "");
+            } catch (JMSException e) {
+                if (!e.getMessage().contains("no move is in progress")) {
+                    throw e;
+                }
             }
         });
     }

@@ -89,7 +89,7 @@ final class Simulation implements AutoCloseable {
             supervisors.install(brokers.get(shard));
         }
         operator = machine(100_000, NetworkPath.FAST_BYTES_PER_S);
-        shardOperator = new ShardOperator(workload, operator);
+        shardOperator = new ShardOperator(workload, operator, supervisors.isEnabled());
         trace.accept(scenario + " " + settings.limits());
         scenario.features().forEach(feature -> occurred.add(feature.name()));
     }

@@ -1,0 +1,62 @@
+package io.epona.jms.admin;
+
+import io.epona.jms.errors.JmsExceptionFactory;
+import io.epona.protocol.ErrorCode;
+import io.epona.protocol.shard.MovePhase;
+import io.epona.protocol.shard.ShardMap;
+import io.epona.protocol.shard.ShardRule;
+import jakarta.jms.JMSException;
+
+/**
+ * Returns the slots of a move to their sources, with maps that any release can follow.
+ *
+ * <p>Until shard 0 has the assigned phase, no target has a message of the move, and the phases are undone one by one. From then on, a
+ * key's older messages may be on the source and its newer ones on the target. They must first be on one shard again, so that move is
+ * finished and then reversed. For one thread; methods block.
+ */
+final class MoveCanceller {
+    private final ShardMapEditor editor;
+
+    MoveCanceller(ShardMapEditor editor) {
+        this.editor = editor;
+    }
+
+    /** Returns the destinations of the move. */
+    String cancel() throws JMSException {
+        ShardMap map = editor.current();
+        ShardRule move = map.moving();
+        if (move == null) {
+            // An interrupted cancel may have reached only shard 0.
+            editor.finish(map);
+            throw JmsExceptionFactory.of(ErrorCode.ILLEGAL_STATE, "no move is in progress");
+        }
+        editor.checkSchedules(move, move.shards() & ~move.initialShards());
+        while (isUnassigned(map.moving(), move)) {
+            map = retreat(map);
+        }
+        map = editor.finish(map);
+        if (map.ruleOf(move.destinations()).finalShards() == move.finalShards()) {
+            editor.move(map, map.ruleOf(move.destinations()).moveTo(move.initialShards(), move.isUnordered()));
+        }
+        return move.destinations();
+    }
+
+    private static boolean isUnassigned(ShardRule current, ShardRule move) {
+        return current != null
+                && current.phase() != MovePhase.ASSIGNED
+                && current.destinations().equals(move.destinations())
+                && current.finalShards() == move.finalShards();
+    }
+
+    /** Returns the next map of shard 0, which is another client's if that was first. */
+    private ShardMap retreat(ShardMap map) throws JMSException {
+        try {
+            editor.publish(map);
+            ShardMap next = map.with(map.moving().retreat());
+            editor.offer(next);
+            return next;
+        } catch (JMSException e) {
+            return editor.successorOf(map, e);
+        }
+    }
+}
