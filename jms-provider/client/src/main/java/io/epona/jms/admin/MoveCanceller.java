@@ -30,8 +30,8 @@ final class MoveCanceller {
             editor.finish(map);
             throw JmsExceptionFactory.of(ErrorCode.ILLEGAL_STATE, "no move is in progress");
         }
-        editor.checkSchedules(move, move.shards() & ~move.initialShards());
         while (isUnassigned(map.moving(), move)) {
+            editor.checkSchedules(move, move.shards() & ~move.initialShards());
             map = retreat(map);
         }
         map = editor.finish(map);
