@@ -3,9 +3,8 @@ package io.epona.gateway.core;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Decides when a socket is left unread for a {@linkplain PauseLength few} milliseconds, so that the sends and settlements
- * of a client that writes each one separately reach the core in batches. Otherwise each wakes up the gateway, the core and
- * the journal.
+ * Decides when a socket is left unread until the next millisecond, so that the sends and settlements of a client that
+ * writes each one separately reach the core in batches. Otherwise each wakes up the gateway, the core and the journal.
  *
  * <p>A pause must not make the client wait. Each message therefore comes with its <em>window</em>: how many such messages
  * the client writes before it needs a response. A socket pauses only while a millisecond's messages are a small part of
@@ -26,8 +25,6 @@ public final class ReadBatching {
     /** A client that has waited for a response is expected to do so again for this long. */
     static final long WINDOW_MEMORY_NS = TimeUnit.SECONDS.toNanos(1);
 
-    private final PauseLength pauseLength = new PauseLength();
-
     // Since the last flush.
     private int newMessages;
     private long newBytes;
@@ -38,15 +35,6 @@ public final class ReadBatching {
     private long tickMessages;
     private long tickBytes;
     private boolean wasLastTickFull;
-    /** How many ticks' input this tick reads: more than one after a long pause, or if the event loop is late. */
-    private long tickSpan = 1;
-
-    /** Whether nothing has been read since the pause that began in {@link #pauseTick}. */
-    private boolean isPaused;
-
-    private long pauseTick;
-    /** Whether a pause may ever have held up something that the client waited for. All later ones are short. */
-    private boolean hasDelayedRequest;
 
     private long window = Long.MAX_VALUE;
     private long windowSinceNs;
@@ -76,9 +64,12 @@ public final class ReadBatching {
 
     /** Returns how long to pause reading, now that the input so far has gone to the core; 0 for no pause. */
     public long onFlushed(long nowNs) {
-        advanceTo(Math.floorDiv(nowNs, TICK_NS));
-        if (isPaused && newBytes > 0) {
-            onResumed();
+        long newTick = Math.floorDiv(nowNs, TICK_NS);
+        if (newTick != tick) {
+            wasLastTickFull = newTick == tick + 1 && isTickFull();
+            tick = newTick;
+            tickMessages = 0;
+            tickBytes = 0;
         }
         if (newWindow <= window || newMessages > 0 && nowNs - windowSinceNs > WINDOW_MEMORY_NS) {
             window = newWindow;
@@ -86,39 +77,15 @@ public final class ReadBatching {
         }
         tickMessages += newMessages;
         tickBytes += newBytes;
-        pauseLength.onMessages(newMessages);
         boolean isStreaming = newBytes > 0 && tickMessages >= MIN_MESSAGES && !endsWithLoneSend;
         newMessages = 0;
         newBytes = 0;
         newWindow = Long.MAX_VALUE;
         endsWithLoneSend = false;
-        if (!isStreaming || isTickFull() || wasLastTickFull) {
-            return 0;
-        }
-        isPaused = true;
-        pauseTick = tick;
-        int ticks = pauseLength.begin(tick, !hasDelayedRequest && tickMessages >= MIN_MESSAGES * tickSpan);
-        return (tick + ticks) * TICK_NS - nowNs;
-    }
-
-    private void advanceTo(long newTick) {
-        if (newTick != tick) {
-            wasLastTickFull = newTick == tick + 1 && isTickFull();
-            tick = newTick;
-            tickMessages = 0;
-            tickBytes = 0;
-            tickSpan = 1;
-        }
-    }
-
-    private void onResumed() {
-        isPaused = false;
-        tickSpan = Math.max(tickSpan, Math.min(tick - pauseTick, PauseLength.LONG_TICKS));
-        // A lone send that comes with settlements may be a blocking one, whatever its session has pipelined before.
-        hasDelayedRequest |= newWindow == 1 || endsWithLoneSend && newMessages > 1;
+        return isStreaming && !isTickFull() && !wasLastTickFull ? TICK_NS - Math.floorMod(nowNs, TICK_NS) : 0;
     }
 
     private boolean isTickFull() {
-        return tickMessages > window / TICKS_PER_WINDOW * tickSpan || tickBytes > MAX_BYTES * tickSpan;
+        return tickMessages > window / TICKS_PER_WINDOW || tickBytes > MAX_BYTES;
     }
 }

@@ -14,9 +14,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ReadBatchingTest {
     private static final int WINDOW = 256;
 
-    /** Outside the trials of {@link PauseLength}, so that a new stream's pauses are short. */
-    private static final long START_NS = PauseLength.LONG_TICKS * TICK_NS;
-
     private final ReadBatching batching = new ReadBatching();
 
     /** Reads so many pipelined sends at once, and returns the pause. */
@@ -25,7 +22,7 @@ class ReadBatchingTest {
         for (int i = 0; i < count; i++) {
             batching.onSend(window, false);
         }
-        return batching.onFlushed(START_NS + nowNs);
+        return batching.onFlushed(nowNs);
     }
 
     @ParameterizedTest
@@ -47,15 +44,6 @@ class ReadBatchingTest {
         assertEquals(0, read(TICK_NS, limit + 1, WINDOW));
         assertEquals(0, read(2 * TICK_NS, MIN_MESSAGES, WINDOW));
         assertEquals(TICK_NS, read(3 * TICK_NS, MIN_MESSAGES, WINDOW));
-    }
-
-    @Test
-    void shouldNotTakeTheBacklogOfALateReadForOneTick() {
-        int limit = PauseLength.LONG_TICKS * WINDOW / TICKS_PER_WINDOW;
-
-        assertEquals(TICK_NS, read(0, MIN_MESSAGES, WINDOW));
-        assertEquals(TICK_NS, read(5 * TICK_NS, limit, WINDOW));
-        assertEquals(0, read(10 * TICK_NS, limit + 1, WINDOW));
     }
 
     @Test
@@ -92,7 +80,7 @@ class ReadBatchingTest {
     }
 
     private void assertResumesOnlyAfterAWhile() {
-        batching.onFlushed(START_NS);
+        batching.onFlushed(0);
         assertEquals(0, read(WINDOW_MEMORY_NS, MIN_MESSAGES, WINDOW));
         assertEquals(TICK_NS, read(WINDOW_MEMORY_NS + 2 * TICK_NS, MIN_MESSAGES, WINDOW));
     }

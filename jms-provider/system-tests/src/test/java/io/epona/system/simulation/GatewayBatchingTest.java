@@ -44,10 +44,8 @@ class GatewayBatchingTest {
     private static final int COUNT = 2_000;
     private static final int WINDOW = 256;
     private static final long INTERVAL_NS = 50_000;
-    /** The steps take 100 ms, so this needs pauses of more than 1 ms. */
-    private static final int MAX_ACKNOWLEDGEMENT_BATCHES = 85;
-    /** More, since a stall that uses up the smaller window interrupts the batching. */
-    private static final int MAX_SEND_BATCHES = COUNT / 6;
+    /** A millisecond has 20 messages, which take two or three buffers. */
+    private static final int MAX_BATCHES = COUNT / 4;
 
     private static final long SECOND_NS = TimeUnit.SECONDS.toNanos(1);
 
@@ -84,7 +82,6 @@ class GatewayBatchingTest {
         JournalConfig.Builder journal =
                 JournalConfig.builder(Path.of("simulated")).segmentLength(Scenario.MIB);
         broker = new SimulatedBroker(scheduler, network, Scenario.port(0), settings, journal, 0, false);
-        path.joinSegments();
         broker.host(gateways);
         broker.start();
     }
@@ -105,7 +102,7 @@ class GatewayBatchingTest {
             sendBurst(WINDOW);
         });
 
-        assertFewBatches(MAX_SEND_BATCHES, () -> sentCount - confirmedCount < WINDOW, this::send);
+        assertFewBatches(() -> sentCount - confirmedCount < WINDOW, this::send);
         wire.socket().shutDownOutput();
 
         run(() -> {
@@ -125,11 +122,11 @@ class GatewayBatchingTest {
             subscribe();
         });
 
-        assertFewBatches(MAX_ACKNOWLEDGEMENT_BATCHES, () -> !deliveries.isEmpty(), this::acknowledge);
+        assertFewBatches(() -> !deliveries.isEmpty(), this::acknowledge);
     }
 
     /** Repeats a step at a steady rate, once the gateway has forgotten the requests that opened the connection. */
-    private void assertFewBatches(int limit, BooleanSupplier isReady, Executable step) {
+    private void assertFewBatches(BooleanSupplier isReady, Executable step) {
         scheduler.run(2 * SECOND_NS);
         long before = handoverCount();
         for (int i = 0; i < COUNT; i++) {
@@ -142,7 +139,7 @@ class GatewayBatchingTest {
             assertDoesNotThrow(step);
         }
         long count = handoverCount() - before;
-        assertTrue(count <= limit, "batches=" + count);
+        assertTrue(count <= MAX_BATCHES, "batches=" + count);
     }
 
     private long handoverCount() {

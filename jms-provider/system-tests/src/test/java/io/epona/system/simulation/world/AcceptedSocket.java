@@ -15,7 +15,6 @@ public final class AcceptedSocket {
     private Consumer<String> onError = text -> {};
     private boolean isLinked;
     private long handoverCount;
-    private long lastHandoverNs;
     /** When the core closed its connection; 0 unless it did so while the broker was running. */
     private long unlinkedMs;
 
@@ -44,12 +43,11 @@ public final class AcceptedSocket {
         isLinked = true;
     }
 
-    void onHandover(long nowNs) {
-        handoverCount += nowNs == lastHandoverNs ? 0 : 1;
-        lastHandoverNs = nowNs;
+    void onHandover() {
+        handoverCount++;
     }
 
-    /** How often the gateway has passed frames of this connection to the core. Buffers that arrive together count once. */
+    /** How often the gateway has passed frames of this connection to the core. */
     public long handoverCount() {
         return handoverCount;
     }

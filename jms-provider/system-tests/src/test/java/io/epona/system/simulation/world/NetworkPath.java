@@ -11,7 +11,6 @@ public final class NetworkPath {
     private long slowBytesPerS;
     private long slowUntilNs;
     private long partitionedUntilNs;
-    private boolean joinsSegments;
 
     /** @param windowLength how many unread bytes the kernel buffers of one direction of a socket hold */
     public NetworkPath(VirtualScheduler scheduler, long latencyNs, int windowLength, long bytesPerS) {
@@ -31,15 +30,6 @@ public final class NetworkPath {
 
     long bytesPerS() {
         return scheduler.nowNs() < slowUntilNs ? slowBytesPerS : normalBytesPerS;
-    }
-
-    /** From now on a read takes all that has arrived, as from a kernel, instead of one segment. */
-    public void joinSegments() {
-        joinsSegments = true;
-    }
-
-    boolean joinsSegments() {
-        return joinsSegments;
     }
 
     public void slowDown(long bytesPerS, long durationNs) {

@@ -164,7 +164,7 @@ public final class SimulatedGateways implements GatewayPlatform {
 
         @Override
         public void onFramesEnd() {
-            side.onHandover(scheduler.nowNs());
+            side.onHandover();
             core.onFramesEnd();
         }
 

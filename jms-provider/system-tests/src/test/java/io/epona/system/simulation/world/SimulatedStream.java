@@ -2,7 +2,6 @@ package io.epona.system.simulation.world;
 
 import io.epona.shaded.io.netty.buffer.ByteBuf;
 import io.epona.shaded.io.netty.buffer.Unpooled;
-import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
@@ -140,15 +139,7 @@ public final class SimulatedStream {
     }
 
     private void receive(byte[] bytes) {
-        if (path.joinsSegments() && !received.isEmpty()) {
-            byte[] unread = received.removeLast();
-            received.add(ByteBuffer.allocate(unread.length + bytes.length)
-                    .put(unread)
-                    .put(bytes)
-                    .array());
-        } else {
-            received.add(bytes);
-        }
+        received.add(bytes);
         arrivedLength += bytes.length;
         longestGapNs = longestSilenceNs();
         lastArrivalNs = scheduler.nowNs();
