@@ -63,7 +63,8 @@ public final class ShardConnections {
 
     /** Describes the connections that have yet to apply the current map. */
     public List<String> behind() {
-        return describe(connection -> connection.authorizer().shards().isBehind() && !connections.isSupervisor(connection));
+        return describe(
+                connection -> connection.authorizer().shards().isBehind() && !connections.isSupervisor(connection));
     }
 
     /** Describes the connections with an open transaction whose sends match. */

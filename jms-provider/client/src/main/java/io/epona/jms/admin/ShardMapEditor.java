@@ -189,8 +189,9 @@ final class ShardMapEditor {
             SupervisorState supervisor = ShardState.read(shards.on(0)).supervisor();
             if (!supervisor.isConnected() && !supervisor.equals(SupervisorState.CONNECTING)) {
                 options.progress()
-                        .accept("warning: shard 0 has no working supervisor, so the move stops if this command does: state="
-                                + supervisor);
+                        .accept(
+                                "warning: shard 0 has no working supervisor, so the move stops if this command does: state="
+                                        + supervisor);
             }
         }
         offer(next);
@@ -290,7 +291,8 @@ final class ShardMapEditor {
             if (Thread.currentThread().isInterrupted()) {
                 throw JmsExceptionFactory.of(ErrorCode.INTERRUPTED, "interrupted while " + text);
             } else if (accepted != null && shards.map().version() > accepted.version()) {
-                throw JmsExceptionFactory.of(ErrorCode.WRONG_SHARD, "a shard has a newer map than shard 0, and " + text);
+                throw JmsExceptionFactory.of(
+                        ErrorCode.WRONG_SHARD, "a shard has a newer map than shard 0, and " + text);
             } else if (!options.timeout().isZero()
                     && lock.nowNs() - startNs >= options.timeout().toNanos()) {
                 throw JmsExceptionFactory.of(

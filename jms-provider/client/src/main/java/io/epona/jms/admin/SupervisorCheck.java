@@ -59,8 +59,9 @@ final class SupervisorCheck {
                         "a supervisor cannot log in, correct its shards.* settings: from=" + from + " to=" + to + " ("
                                 + result.cause() + ")");
             } else if (!result.isConnected()) {
-                warnings.accept("warning: shard has no working supervisor, so commits may need a client to settle: address="
-                        + from + " state=" + result);
+                warnings.accept(
+                        "warning: shard has no working supervisor, so commits may need a client to settle: address="
+                                + from + " state=" + result);
                 return;
             }
         }

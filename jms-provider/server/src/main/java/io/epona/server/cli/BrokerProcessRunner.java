@@ -131,7 +131,8 @@ record BrokerProcessRunner(ServerConfiguration configuration, boolean isUntilStd
             throws CommandFailedException, InterruptedException {
         EponaBroker broker = start(builder);
         SupervisorThread supervisor = SupervisorThread.start(broker, configuration);
-        BrokerShutdown stop = new BrokerShutdown(closing(http, () -> supervisor, broker::close), broker::failure, out, err);
+        BrokerShutdown stop =
+                new BrokerShutdown(closing(http, () -> supervisor, broker::close), broker::failure, out, err);
         signals.attach(stop, () -> reload(Optional.of(broker)));
         if (isUntilStdinEnds) {
             stop.armForEndOf(System.in);

@@ -265,10 +265,7 @@ public enum ConfigKey {
             "truststore: the CAs that may issue the shards' certificates, instead of the JDK's"),
     /** Certificate of the supervisor. */
     SHARDS_TLS_CERTIFICATE(
-            "shards.tls.certificate",
-            "",
-            ConfigValueRule.path(),
-            "the supervisor's client certificate file"),
+            "shards.tls.certificate", "", ConfigValueRule.path(), "the supervisor's client certificate file"),
     /** Key of the supervisor. */
     SHARDS_TLS_KEY(
             "shards.tls.key",

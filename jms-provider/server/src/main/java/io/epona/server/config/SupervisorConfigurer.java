@@ -35,7 +35,8 @@ public final class SupervisorConfigurer {
 
     private static void requireWith(ServerConfiguration configuration, ConfigKey given, ConfigKey needed) {
         if (configuration.has(given) && !configuration.has(needed)) {
-            throw new IllegalArgumentException("setting needs another: key=" + given.key() + " missing=" + needed.key());
+            throw new IllegalArgumentException(
+                    "setting needs another: key=" + given.key() + " missing=" + needed.key());
         }
     }
 

@@ -46,8 +46,10 @@ final class ShardsStatusCommand implements Callable<Integer> {
             if (options.isJson()) {
                 out.println(JsonWriter.of(overview.row()));
             } else if (!whyMissing.isEmpty()) {
-                out.println("broker has no shard map, but " + whyMissing + ": it has lost its data or has not joined yet");
-                out.println("ask another shard with --url; if this one is lost, restore it or run epona shards replace");
+                out.println(
+                        "broker has no shard map, but " + whyMissing + ": it has lost its data or has not joined yet");
+                out.println(
+                        "ask another shard with --url; if this one is lost, restore it or run epona shards replace");
             } else if (overview.status().version() == 0) {
                 out.println("broker has no shards, add one with epona shards add");
             } else {

@@ -93,7 +93,8 @@ final class SupervisedShards implements AutoCloseable {
 
     /** Runs a command line as the operator, against shard 0 unless it has a URL, and checks its exit code. */
     CliRun run(int exitCode, String line) {
-        List<String> words = new ArrayList<>(List.of((line.contains("--url") ? line : line + " --url " + uri(0)).split(" ")));
+        List<String> words =
+                new ArrayList<>(List.of((line.contains("--url") ? line : line + " --url " + uri(0)).split(" ")));
         words.addAll(Login.OPERATOR.commandOptions());
         CliRun run = CliRun.run("", words.toArray(new String[0]));
         assertEquals(exitCode, run.exitCode(), line + ": " + run);

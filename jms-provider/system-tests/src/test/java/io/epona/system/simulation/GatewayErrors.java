@@ -62,7 +62,8 @@ final class GatewayErrors {
 
     /** Whether the core has rejected a request for lack of space. An eviction has the same code. */
     private static boolean isRejection(String error) {
-        return error.contains("no room for the message") || Observer.CAUSES.stream().anyMatch(error::contains);
+        return error.contains("no room for the message")
+                || Observer.CAUSES.stream().anyMatch(error::contains);
     }
 
     /** @param hasBeenSilent whether nothing has arrived from the client for its whole idle timeout */

@@ -65,7 +65,8 @@ class ShardMoveCancelTest extends ShardedJmsTest {
         BackgroundCall during = new BackgroundCall(() -> send(sender, ORDERS, "key", "during"));
         during.awaitBlockedOrDone();
 
-        BackgroundCall cancel = new BackgroundCall(() -> assertEquals(RULE, admin.shards().cancel(BOUNDED)));
+        BackgroundCall cancel =
+                new BackgroundCall(() -> assertEquals(RULE, admin.shards().cancel(BOUNDED)));
         MessageConsumer consumer = connect(uri(0)).createSession().createConsumer(ORDERS);
         assertEquals(List.of("before", "during"), receive(consumer, 2));
         during.join();
@@ -92,7 +93,10 @@ class ShardMoveCancelTest extends ShardedJmsTest {
         assertEquals(before, backlogs());
         assertEquals(List.of(0, 1), admin.shards().status().rules().get(0).shards());
         admin.forEachRow("historyStart", RULE, row -> assertEquals(0L, row.get("completeFromMs")));
-        assertFails(ErrorCode.ILLEGAL_STATE, "no move is in progress", () -> admin.shards().cancel(BOUNDED));
+        assertFails(
+                ErrorCode.ILLEGAL_STATE,
+                "no move is in progress",
+                () -> admin.shards().cancel(BOUNDED));
     }
 
     @Test
@@ -111,7 +115,12 @@ class ShardMoveCancelTest extends ShardedJmsTest {
     @Test
     void shouldSucceedWhenAnotherClientOvertakesTheCommand() throws Exception {
         try (EponaAdmin second = secondAdmin()) {
-            admin.shards().move(RULE, List.of(1), false, at("fenced", () -> second.shards().resume(BOUNDED)));
+            admin.shards()
+                    .move(
+                            RULE,
+                            List.of(1),
+                            false,
+                            at("fenced", () -> second.shards().resume(BOUNDED)));
         }
 
         assertEquals(
