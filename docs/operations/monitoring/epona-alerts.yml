@@ -242,3 +242,55 @@ groups:
           severity: warning
         annotations:
           summary: "the nodes have run different versions for an hour: finish the upgrade"
+  # If one job scrapes several sharded deployments, give the targets of each a label `deployment`.
+  - name: epona-shards
+    rules:
+      - alert: EponaShardMoveStuck
+        expr: max by (job, deployment) (epona_shard_move_phase_age_seconds) >= 600
+        labels:
+          severity: warning
+        annotations:
+          summary: "a move has been in the same phase for {{ $value | humanizeDuration }}: see epona shards status"
+      - alert: EponaShardCommitUnsettled
+        expr: epona_shard_oldest_unsettled_commit_age_seconds >= 60
+        labels:
+          severity: warning
+        annotations:
+          summary: "shard {{ $labels.shard }} has had an unsettled commit for {{ $value | humanizeDuration }}"
+      - alert: EponaShardNotReconciled
+        expr: epona_shard_restored_from_time_seconds > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "shard {{ $labels.shard }} was restored alone, and serves no clients: run epona shards resume"
+      - alert: EponaShardMapsDiffer
+        expr: max by (job, deployment) (epona_shard_map_version) != min by (job, deployment) (epona_shard_map_version)
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "a shard has an old shard map: run epona shards resume"
+      - alert: EponaShardUsersDiffer
+        expr: max by (job, deployment) (epona_shard_access_hash) != min by (job, deployment) (epona_shard_access_hash)
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "the shards have different users, roles or permissions: give all the same files"
+      - alert: EponaShardDefinitionsDiffer
+        expr: >-
+          max by (job, deployment) (epona_shard_definitions_hash)
+          != min by (job, deployment) (epona_shard_definitions_hash)
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "the shards have different subscriptions or properties: see epona shards status"
+      - alert: EponaShardNotConnected
+        expr: epona_shard_supervisor_connected == 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "shard {{ $labels.shard }} has no working connection to all other shards: see epona shards status"

@@ -2,7 +2,7 @@
 <!-- The effects: the state changes that the journal records. The template id is the record's type. A field is only ever
      added at the end of a block, with sinceVersion; an id is never reused. A new effect or field is written only when
      EffectsSchemaVersions allows its version. -->
-<sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe" package="io.epona.broker.effects" id="17777" version="18" semanticVersion="1.0" byteOrder="littleEndian" description="Epona effect records">
+<sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe" package="io.epona.broker.effects" id="17777" version="19" semanticVersion="1.0" byteOrder="littleEndian" description="Epona effect records">
     <types>
         <composite name="messageHeader">
             <type name="blockLength" primitiveType="uint16" />
@@ -299,6 +299,8 @@
     <!-- The broker is this shard of the deployment that the map describes. -->
     <sbe:message name="ShardMapSet" id="48" sinceVersion="12">
         <field name="shard" id="1" type="uint8" />
+        <!-- The time of the backup from which this shard alone was restored, until it is reconciled; otherwise 0. -->
+        <field name="restoredFromMs" id="3" type="int64" sinceVersion="19" />
         <data name="text" id="2" type="shortText" />
     </sbe:message>
     <!-- A destination's duplicate window has these ids, with consecutive ordinals from first, and none below start. -->
@@ -429,5 +431,15 @@
         <group name="chunks" id="5" dimensionType="groupSizeEncoding">
             <field name="position" id="1" type="int64" />
         </group>
+    </sbe:message>
+    <!-- The last deletion or redefinition of a queue, topic or durable subscription that was meant for all shards. -->
+    <sbe:message name="DefinitionChanged" id="95" sinceVersion="19">
+        <field name="timeUs" id="1" type="int64" />
+        <!-- 0: queue, 1: topic, 2: durable subscription -->
+        <field name="subject" id="2" type="uint8" />
+        <!-- 0: properties set, 1: deleted, 2: deleted with its messages -->
+        <field name="change" id="3" type="uint8" />
+        <data name="clientId" id="4" type="shortText" />
+        <data name="name" id="5" type="shortText" />
     </sbe:message>
 </sbe:messageSchema>

@@ -1,7 +1,7 @@
 <?xml version="1.0" encoding="UTF-8" standalone="yes"?>
 <!-- The frames between client and broker, and the message they carry. docs/internals/wire-protocol.md describes each one.
      Add fields only at the end of a block, with sinceVersion, and never reuse an id. -->
-<sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe" package="io.epona.protocol.wire" id="17776" version="23" semanticVersion="1.0" byteOrder="littleEndian" description="Epona wire protocol">
+<sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe" package="io.epona.protocol.wire" id="17776" version="24" semanticVersion="1.0" byteOrder="littleEndian" description="Epona wire protocol">
     <types>
         <composite name="messageHeader">
             <type name="blockLength" primitiveType="uint16" />
@@ -807,6 +807,13 @@
         <field name="formatId" id="4" type="int32" />
         <data name="globalId" id="5" type="shortText" />
         <data name="qualifier" id="6" type="shortText" />
+    </sbe:message>
+    <!-- Begins or ends the reconciliation of a shard that was restored alone. -->
+    <sbe:message name="ReconcileShard" id="225" sinceVersion="24">
+        <field name="request" id="1" type="uint32" />
+        <field name="shard" id="2" type="uint8" />
+        <field name="end" id="3" type="uint8" />
+        <data name="text" id="4" type="shortText" />
     </sbe:message>
     <sbe:message name="CreateSubscription" id="214" sinceVersion="17">
         <field name="request" id="1" type="uint32" />

@@ -7,6 +7,7 @@ import io.epona.protocol.shard.ShardRule;
 import io.epona.protocol.shard.ShardSets;
 import io.epona.protocol.wire.CreateSubscriptionEncoder;
 import io.epona.protocol.wire.MessageHeaderEncoder;
+import io.epona.protocol.wire.ReconcileShardEncoder;
 import io.epona.protocol.wire.ResolutionStep;
 import io.epona.protocol.wire.ResolveBranchEncoder;
 import io.epona.protocol.wire.SetShardMapEncoder;
@@ -36,7 +37,7 @@ final class FuzzShardFrames {
     }
 
     private int encode(byte[] branchId) {
-        return switch (values.random().nextInt(12)) {
+        return switch (values.random().nextInt(13)) {
             // Only a broker may send this one.
             case 0 ->
                 new ShardMapChangedEncoder()
@@ -51,6 +52,14 @@ final class FuzzShardFrames {
                         .encodedLength();
             case 3, 4 -> createSubscription();
             case 5, 6, 7 -> resolveBranch(branchId);
+            case 8 ->
+                new ReconcileShardEncoder()
+                        .wrapAndApplyHeader(buffer, 0, header)
+                        .request(values.number(9))
+                        .shard(shard())
+                        .end((short) values.near(0))
+                        .text(map())
+                        .encodedLength();
             default ->
                 new SetShardMapEncoder()
                         .wrapAndApplyHeader(buffer, 0, header)

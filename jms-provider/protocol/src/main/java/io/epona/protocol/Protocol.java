@@ -5,7 +5,7 @@ public final class Protocol {
     /** The bytes {@code EPNA} at the start of the first frame's body. */
     public static final int MAGIC = 0x414E5045;
     /** The highest protocol version that this build speaks. */
-    public static final int VERSION = 23;
+    public static final int VERSION = 24;
 
     /** The lowest one: that of the first release. */
     public static final int MIN_VERSION = 7;
@@ -59,6 +59,9 @@ public final class Protocol {
 
     /** The first version in which a shard may get another address, and a new broker may take the place of shard 0. */
     public static final int READDRESS_VERSION = 23;
+
+    /** The first version in which a shard reports its definitions, and a restored one can be reconciled with the others. */
+    public static final int RECONCILE_VERSION = 24;
 
     /** The maximum number of connections that share a socket. */
     public static final int MAX_LINKS = 1_000;

@@ -1,6 +1,7 @@
 package io.epona.broker.admin;
 
 import io.epona.broker.destination.DestinationRegistry;
+import io.epona.broker.destination.DurableSubscription;
 import io.epona.broker.destination.SubscriptionKey;
 import io.epona.broker.destination.TemporaryDestinations;
 import io.epona.broker.destination.Topic;
@@ -23,6 +24,8 @@ import io.epona.broker.storage.memory.HeapBudget;
 import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.shard.DefinitionChange;
+import io.epona.protocol.shard.DefinitionKey;
 import io.epona.protocol.wire.DestinationKind;
 import java.util.List;
 import java.util.Map;
@@ -105,6 +108,7 @@ public final class DestinationAdminHandler {
 
     private void createIfMissing(AdminRequest request, DestinationKind kind, String name)
             throws RequestRejectedException {
+        request.authorizer().shards().checkDefinitionChange();
         boolean isNew = kind == DestinationKind.TOPIC
                 ? destinations.findTopic(name) == null
                 : destinations.findQueue(name) == null;
@@ -138,6 +142,7 @@ public final class DestinationAdminHandler {
             AdminRequest request, DestinationKind kind, String name, boolean isToBeCreated, Map<String, String> changes)
             throws RequestRejectedException {
         request.require(Permission.ADMINISTER, scope(kind, name));
+        request.authorizer().shards().checkDefinitionChange();
         DestinationProperties properties = request.get(() -> changed(kind, name, changes));
         request.check(() -> requireTargets(request, name, changes));
         ShardMapHandler.checkPartitionable(
@@ -161,6 +166,7 @@ public final class DestinationAdminHandler {
         } else {
             destinations.setProperties(requireQueue(destinations, name), properties);
         }
+        onChanged(request, kind, name, DefinitionChange.PROPERTIES_SET);
         request.authorizer().audit(auditEvent(changes), "destination", scope(kind, name), "properties", changes);
         request.doneWhenDurable();
     }
@@ -246,10 +252,26 @@ public final class DestinationAdminHandler {
     public void delete(AdminRequest request, DestinationKind kind, String name, boolean isForced)
             throws RequestRejectedException {
         request.require(Permission.ADMINISTER, scope(kind, name));
+        request.authorizer().shards().checkDefinitionChange();
+        List<SubscriptionKey> subscriptions = destinations.subscriptions().stream()
+                .filter(each ->
+                        kind == DestinationKind.TOPIC && each.topic().name().equals(name))
+                .map(DurableSubscription::key)
+                .toList();
         long count = kind == DestinationKind.TOPIC
                 ? deleter.deleteTopic(requireTopic(name), isForced)
                 : deleter.deleteQueue(requireQueue(destinations, name), isForced);
+        for (SubscriptionKey key : subscriptions) {
+            request.authorizer().shards().onDefinitionChanged(key.onAllShards(), DefinitionChange.DELETED);
+        }
+        onChanged(request, kind, name, isForced ? DefinitionChange.DELETED_BY_FORCE : DefinitionChange.DELETED);
         request.authorizer().audit("deleted", "destination", scope(kind, name), "messages", count);
         request.respondWhenDurable(BulkResult.ofDeletion(count));
+    }
+
+    private static void onChanged(AdminRequest request, DestinationKind kind, String name, DefinitionChange change) {
+        request.authorizer()
+                .shards()
+                .onDefinitionChanged(DefinitionKey.ofDestination(name, kind != DestinationKind.TOPIC), change);
     }
 }

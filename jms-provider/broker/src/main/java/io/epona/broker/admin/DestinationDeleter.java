@@ -102,6 +102,17 @@ public final class DestinationDeleter {
         return count;
     }
 
+    /**
+     * Deletes a subscription even if it is in use.
+     *
+     * @return how many messages were dropped
+     */
+    long drop(DurableSubscription subscription) {
+        long count = empty(subscription.queue());
+        state.destinations().deleteSubscription(subscription);
+        return count;
+    }
+
     /** @return how many messages were dropped, in all of its subscriptions */
     long deleteTopic(Topic topic, boolean isForced) throws RequestRejectedException {
         if (!isForced && !state.destinations().ownSubscriptions(topic).isEmpty()) {
@@ -115,8 +126,7 @@ public final class DestinationDeleter {
                 .filter(subscription -> subscription.topic() == topic)
                 .toList();
         for (DurableSubscription subscription : durable) {
-            count += empty(subscription.queue());
-            state.destinations().deleteSubscription(subscription);
+            count += drop(subscription);
         }
         // Non-durable subscriptions end with their consumers.
         for (MessageQueue queue : state.destinations().ownSubscriptions(topic)) {

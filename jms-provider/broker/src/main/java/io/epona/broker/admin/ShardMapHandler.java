@@ -18,6 +18,7 @@ import io.epona.protocol.shard.MovePhase;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.ShardRule;
 import io.epona.protocol.shard.ShardSets;
+import org.agrona.concurrent.EpochClock;
 
 /** Changes the shard map at an administrator's request. Event loop only. */
 public final class ShardMapHandler {
@@ -27,9 +28,17 @@ public final class ShardMapHandler {
     private final EffectsSchemaVersions versions;
     private final ShardConnections connections;
     private final boolean isDurable;
+    private final EpochClock clock;
+    private long changedMs;
 
     public ShardMapHandler(
-            BrokerState state, EffectsSchemaVersions versions, ShardConnections connections, boolean isDurable) {
+            BrokerState state,
+            EffectsSchemaVersions versions,
+            ShardConnections connections,
+            boolean isDurable,
+            EpochClock clock) {
+        this.clock = clock;
+        this.changedMs = clock.time();
         this.state = state;
         this.destinations = state.destinations();
         this.shards = destinations.shards();
@@ -42,19 +51,67 @@ public final class ShardMapHandler {
     public void set(AdminRequest request, int shard, String text) throws RequestRejectedException {
         request.require(Permission.ADMINISTER, PermissionScope.BROKER);
         ShardMap map = request.get(() -> validate(shard, text));
-        ShardMap previous = shards.map();
-        if (!map.equals(previous)) {
-            if (previous != null && previous.moving() != null && map.moving() == null && !cancels(map)) {
-                recordHistoryGaps(previous.moving(), shard);
-            }
-            destinations.setShardMap(shard, map);
-            request.authorizer().audit("changed shard map", "shard", shard, "version", map.version());
-            request.whenDurable(() -> {
-                shards.onDurable(map);
-                connections.announce(previous);
-            });
+        if (!map.equals(shards.map())) {
+            adopt(request, shard, map);
         }
         request.doneWhenDurable();
+    }
+
+    private void adopt(AdminRequest request, int shard, ShardMap map) {
+        ShardMap previous = shards.map();
+        if (previous != null && previous.moving() != null && map.moving() == null && !cancels(map)) {
+            recordHistoryGaps(previous.moving(), shard);
+        }
+        destinations.setShardMap(shard, map);
+        changedMs = clock.time();
+        request.authorizer().audit("changed shard map", "shard", shard, "version", map.version());
+        request.whenDurable(() -> {
+            shards.onDurable(map);
+            connections.announce(previous);
+        });
+    }
+
+    /**
+     * Begins the reconciliation of a {@linkplain ShardMembership#isRestored restored} shard with a map of any later version, or ends it.
+     * Only the client with the latest map can end it.
+     */
+    public void reconcile(AdminRequest request, int shard, String text, boolean isEnd) throws RequestRejectedException {
+        request.require(Permission.ADMINISTER, PermissionScope.BROKER);
+        ShardMap map = request.get(() -> parse(text));
+        ShardMap current = shards.map();
+        if (!shards.isRestored()) {
+            throw new RequestRejectedException(ErrorCode.ILLEGAL_STATE, "broker is not a shard that was restored alone");
+        } else if (current.id() != map.id()
+                || shards.shard() != shard
+                || !map.addresses().containsKey(shard)) {
+            throw wrongShard("broker is another shard, or one of another deployment: shard=" + shard + " found="
+                    + shards.shard());
+        } else if (isEnd ? !map.equals(current) : map.version() < current.version()) {
+            throw wrongShard("map was changed meanwhile: shard=" + shard + " version=" + current.version() + " offered="
+                    + map.version());
+        }
+        request.authorizer().shards().becomeReconciler();
+        if (isEnd) {
+            shards.setRestoredFrom(0);
+            request.authorizer().audit("reconciled shard", "shard", shard, "version", map.version());
+        }
+        if (isEnd || !map.equals(current)) {
+            adopt(request, shard, map);
+        }
+        request.doneWhenDurable();
+    }
+
+    /** For how long the map of the current move has not changed, at most since the broker started; 0 without a move. */
+    public long movePhaseMs() {
+        return shards.map() == null || shards.map().moving() == null ? 0 : Math.max(1, clock.time() - changedMs);
+    }
+
+    private static ShardMap parse(String text) throws RequestRejectedException {
+        try {
+            return ShardMap.parse(text);
+        } catch (IllegalArgumentException e) {
+            throw new RequestRejectedException(ErrorCode.ILLEGAL_STATE, e.getMessage());
+        }
     }
 
     /**
@@ -90,12 +147,7 @@ public final class ShardMapHandler {
     }
 
     private ShardMap validate(int shard, String text) throws RequestRejectedException {
-        ShardMap map;
-        try {
-            map = ShardMap.parse(text);
-        } catch (IllegalArgumentException e) {
-            throw new RequestRejectedException(ErrorCode.ILLEGAL_STATE, e.getMessage());
-        }
+        ShardMap map = parse(text);
         ShardMap current = shards.map();
         if (!whyUnfit().isEmpty()) {
             throw new RequestRejectedException(ErrorCode.ILLEGAL_STATE, whyUnfit());

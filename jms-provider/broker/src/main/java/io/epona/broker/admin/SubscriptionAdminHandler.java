@@ -12,9 +12,11 @@ import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.selector.MessageSelector;
 import io.epona.broker.runtime.ObjectSizeEstimates;
 import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.session.ShardAccess;
 import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.shard.DefinitionChange;
 
 /** Creates, purges and deletes single durable subscriptions, for a user who administers their topic. Event loop only. */
 public final class SubscriptionAdminHandler {
@@ -40,6 +42,7 @@ public final class SubscriptionAdminHandler {
     /** Creates a subscription unless one has its key, so that a shard has it before it gets slots of its topic. */
     public void create(AdminRequest request, Definition wanted) throws RequestRejectedException {
         request.require(Permission.ADMINISTER, PermissionScope.BROKER);
+        request.authorizer().shards().checkDefinitionChange();
         MessageSelector selector = request.get(() -> SelectorTextParser.parse(wanted.selector()));
         if (TemporaryDestinations.isTemporary(wanted.topic())) {
             throw new RequestRejectedException(
@@ -79,6 +82,8 @@ public final class SubscriptionAdminHandler {
     }
 
     public void delete(AdminRequest request, SubscriptionKey key, boolean isForced) throws RequestRejectedException {
+        ShardAccess shards = request.authorizer().shards();
+        shards.checkDefinitionChange();
         DurableSubscription subscription = require(request, key);
         MessageQueue queue = subscription.queue();
         if (!isForced && catchUp.isReadingHistory(queue)) {
@@ -86,7 +91,10 @@ public final class SubscriptionAdminHandler {
                     ErrorCode.SUBSCRIPTION_IN_USE,
                     "subscription is catching up, force the deletion to drop its messages: " + key.describe());
         }
-        long count = deleter.deleteSubscription(subscription, isForced);
+        // On a restored shard, the consumers and transactions of the backup's time have ended long ago.
+        long count =
+                shards.isReconciler() ? deleter.drop(subscription) : deleter.deleteSubscription(subscription, isForced);
+        shards.onDefinitionChanged(key.onAllShards(), DefinitionChange.DELETED);
         request.authorizer().auditSubscription("deleted", queue.fullName(), count);
         request.respondWhenDurable(BulkResult.ofDeletion(count));
     }

@@ -16,6 +16,7 @@ import io.epona.broker.admin.metrics.MetricsHistoryReport;
 import io.epona.broker.admin.metrics.MetricsHistorySampler;
 import io.epona.broker.admin.report.ReportRequestHandler;
 import io.epona.broker.admin.report.ShardBacklogReport;
+import io.epona.broker.admin.report.ShardDefinitionReport;
 import io.epona.broker.admin.report.ShardReport;
 import io.epona.broker.core.inbound.AdminRequestDecoder;
 import io.epona.broker.core.inbound.ClientRequestDecoder;
@@ -314,8 +315,9 @@ final class CoreComponents {
                 access,
                 clock);
         ShardConnections shardConnections = shardConnections();
-        ShardMapHandler shardMaps = new ShardMapHandler(state, effects.versions(), shardConnections, isDurable);
-        reports.with(ReportType.SHARD, new ShardReport(state, shardMaps, shardConnections, access))
+        ShardMapHandler shardMaps = new ShardMapHandler(state, effects.versions(), shardConnections, isDurable, clock);
+        reports.with(ReportType.SHARD, new ShardReport(state, shardMaps, shardConnections, access, clock))
+                .with(ReportType.SHARD_DEFINITIONS, new ShardDefinitionReport(state.destinations()))
                 .with(ReportType.SHARD_BACKLOG, new ShardBacklogReport(state, shardConnections, catchUp));
         return new AdminRequestDecoder(
                 responses,

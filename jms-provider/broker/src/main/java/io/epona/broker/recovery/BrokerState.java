@@ -82,6 +82,7 @@ public record BrokerState(
                 sendDestinations,
                 isAutoCreated);
         destinations.shards().setRequired(settings.isShardRequired());
+        destinations.shards().changes().open(effects, clock);
         destinations.duplicateIds().setLimit(settings.duplicateIdLimit());
         DuplicateSendDetector duplicateDetector =
                 new DuplicateSendDetector(settings.xa().producerRetentionMs(), settings.rejectionLimit());
@@ -148,6 +149,7 @@ public record BrokerState(
         return List.of(
                 effects.versions(),
                 destinations.shards(),
+                destinations.shards().changes(),
                 destinations.records(),
                 destinations.duplicateIds(),
                 duplicateDetector,

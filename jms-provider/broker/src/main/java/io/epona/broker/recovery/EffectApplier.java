@@ -11,6 +11,7 @@ import io.epona.broker.effects.BatchAgreedDecoder;
 import io.epona.broker.effects.BatchLinkedDecoder;
 import io.epona.broker.effects.ConsumersAttachedDecoder;
 import io.epona.broker.effects.ConsumersDetachedDecoder;
+import io.epona.broker.effects.DefinitionChangedDecoder;
 import io.epona.broker.effects.DestinationCreatedDecoder;
 import io.epona.broker.effects.DestinationDeletedDecoder;
 import io.epona.broker.effects.DuplicateIdsAddedDecoder;
@@ -181,6 +182,11 @@ final class EffectApplier implements EffectHandler {
     @Override
     public void onShardMapSet(ShardMapSetDecoder effect, long position) {
         destinations.shards().restore(effect, position);
+    }
+
+    @Override
+    public void onDefinitionChanged(DefinitionChangedDecoder effect, long position) {
+        destinations.shards().changes().restore(effect, position);
     }
 
     @Override

@@ -26,6 +26,7 @@ import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.shard.DefinitionChange;
 import io.epona.protocol.text.StartPosition;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 import org.agrona.concurrent.EpochClock;
@@ -290,7 +291,7 @@ public final class ConsumerRequestHandler {
 
     private MessageSelector validate(BrokerConnection connection, OpenRequest request) throws RequestRejectedException {
         if (!request.isResumed()) {
-            connection.authorizer().shards().checkJoined();
+            connection.authorizer().shards().checkServing();
         }
         MessageSelector selector = SelectorTextParser.parse(request.selector());
         ConsumerKind kind = request.kind();
@@ -389,6 +390,7 @@ public final class ConsumerRequestHandler {
         if (isSame) {
             return known.queue();
         }
+        connection.authorizer().shards().checkDefinitionChange();
         // During a move, the target would lack a subscription that is created or replaced here.
         connection.authorizer().shards().checkRead(request.destination(), false);
         if (known != null) {
@@ -402,7 +404,7 @@ public final class ConsumerRequestHandler {
         MessageHistoryReader history =
                 catchUp.openHistory(topic, selector, request.kind().from());
         if (known != null) {
-            delete(known);
+            delete(connection, known);
         }
         return catchUp.create(key, new SubscriptionDefinition(topic, selector, isShared, isNoLocal), history);
     }
@@ -421,6 +423,7 @@ public final class ConsumerRequestHandler {
 
     /** Deletes a durable subscription, shared or unshared. */
     public void unsubscribe(BrokerConnection connection, String name) throws RequestRejectedException {
+        connection.authorizer().shards().checkDefinitionChange();
         SubscriptionKey key = connection.subscriptionKey(name);
         DurableSubscription known = destinations.subscription(key);
         if (known == null) {
@@ -429,7 +432,7 @@ public final class ConsumerRequestHandler {
         }
         requireReceive(connection, known);
         connection.authorizer().shards().checkRead(known.topic().name(), false);
-        delete(known);
+        delete(connection, known);
     }
 
     /** Any user who may receive from the topic may use the subscription, whoever created it. */
@@ -444,7 +447,7 @@ public final class ConsumerRequestHandler {
     }
 
     /** An in-flight message could not be settled once its subscription is deleted. */
-    private void delete(DurableSubscription subscription) throws RequestRejectedException {
+    private void delete(BrokerConnection connection, DurableSubscription subscription) throws RequestRejectedException {
         if (!subscription.queue().isIdle()) {
             throw new RequestRejectedException(
                     ErrorCode.SUBSCRIPTION_IN_USE,
@@ -453,6 +456,7 @@ public final class ConsumerRequestHandler {
         }
         deliveries.discard(subscription.queue());
         destinations.deleteSubscription(subscription);
+        connection.authorizer().shards().onDefinitionChanged(subscription.key().onAllShards(), DefinitionChange.DELETED);
     }
 
     /** Only a shared subscription may lack a client id. */

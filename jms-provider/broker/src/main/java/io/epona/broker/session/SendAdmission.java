@@ -91,7 +91,7 @@ final class SendAdmission {
         SendMode mode = batch.mode();
         SentMessage first = batch.get(0);
         checkSession(mode, isDiskFull);
-        authorizer.shards().checkJoined();
+        authorizer.shards().checkServing();
         // Nobody would learn that an unconfirmed send was for another shard, and consumers find it here too.
         ShardRule shardRule =
                 mode == SendMode.UNCONFIRMED ? null : authorizer.shards().ruleFor(first);

@@ -11,6 +11,8 @@ import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.TransactionStatusCheckProtocol;
+import io.epona.protocol.shard.DefinitionChange;
+import io.epona.protocol.shard.DefinitionKey;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.ShardRule;
 import io.epona.protocol.shard.ShardSets;
@@ -31,6 +33,7 @@ public final class ShardAccess {
     private final ShardMembership shards;
     private final DestinationPolicyResolver policies;
     private boolean isRouting;
+    private boolean isReconciler;
     private long appliedVersion;
 
     ShardAccess(DestinationPolicyResolver policies) {
@@ -48,7 +51,7 @@ public final class ShardAccess {
 
     /** Notes that the client sends by this version of the map, and has attached its consumers to all its shards. */
     public void onMapApplied(long version) {
-        if (shards.map() != null) {
+        if (shards.map() != null && !shards.isRestored()) {
             requireShard(shards, shards.map().id(), shards.shard(), version);
             appliedVersion = version;
         }
@@ -61,7 +64,10 @@ public final class ShardAccess {
                 && appliedVersion < shards.map().version();
     }
 
-    /** Rejects a client whose map expects another shard, or another deployment, at this broker's address. */
+    /**
+     * Rejects a client whose map expects another shard, or another deployment, at this broker's address. A shard that
+     * {@linkplain ShardMembership#isRestored was restored} counts as down for it too, so that its sends wait instead of failing.
+     */
     public static void requireShard(ShardMembership shards, long mapId, int shard, long version) {
         ShardMap map = shards.map();
         String problem = null;
@@ -72,6 +78,8 @@ public final class ShardAccess {
             problem = "broker is a shard of another deployment, or was restored from another backup than the others";
         } else if (shards.shard() != shard) {
             problem = "broker is another shard: found=" + shards.shard();
+        } else if (shards.isRestored()) {
+            problem = ShardMembership.RESTORED + ":";
         } else if (map.version() + 1 < version) {
             problem =
                     "shard has missed changes of the map, probably because it was restored without the others: version="
@@ -96,6 +104,38 @@ public final class ShardAccess {
     void checkJoined() throws RequestRejectedException {
         if (shards.isMissing()) {
             throw new RequestRejectedException(ErrorCode.WRONG_SHARD, ShardMembership.MISSING);
+        }
+    }
+
+    /** Like {@link #checkJoined}, for a send or a consumer, which also need the current map and definitions. */
+    void checkServing() throws RequestRejectedException {
+        checkJoined();
+        if (shards.isRestored()) {
+            throw new RequestRejectedException(ErrorCode.WRONG_SHARD, ShardMembership.RESTORED);
+        }
+    }
+
+    /** From now on, the client may change all definitions of this restored shard, and none once that has been reconciled. */
+    public void becomeReconciler() {
+        isReconciler = true;
+    }
+
+    public boolean isReconciler() {
+        return isReconciler;
+    }
+
+    /** Rejects a change of a definition that could race with a reconciliation, or that comes from one that another has overtaken. */
+    public void checkDefinitionChange() throws RequestRejectedException {
+        if (shards.isRestored() != isReconciler) {
+            throw new RequestRejectedException(
+                    ErrorCode.WRONG_SHARD, isReconciler ? "shard has been reconciled meanwhile" : ShardMembership.RESTORED);
+        }
+    }
+
+    /** Leaves a tombstone if the client routes, and so makes the change on all shards. */
+    public void onDefinitionChanged(DefinitionKey key, DefinitionChange change) {
+        if (isRouting && !isReconciler && shards.map() != null) {
+            shards.changes().add(key, change);
         }
     }
 
@@ -132,7 +172,7 @@ public final class ShardAccess {
 
     /** Rejects a destination for which this shard accepts no message. For a client that routes, that depends on the message. */
     void checkSend(String name, boolean isQueue) throws RequestRejectedException {
-        checkJoined();
+        checkServing();
         if (!isRouting && shards.map() != null) {
             int owners = shards.map().ruleFor(name, isQueue).acceptingShards();
             if (owners != ShardSets.of(shards.shard())) {
@@ -172,7 +212,7 @@ public final class ShardAccess {
     /** The shards that the client would have to read from. */
     private int servingShards(String name, boolean isQueue, boolean isBacklog) {
         ShardMap map = shards.map();
-        if (isRouting || map == null) {
+        if (isRouting || isReconciler || map == null) {
             return ShardSets.of(shards.shard());
         } else if (isQueue && isOnEveryShard(name)) {
             return map.shards();

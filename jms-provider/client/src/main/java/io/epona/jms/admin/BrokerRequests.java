@@ -7,6 +7,7 @@ import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.wire.CloseConnectionEncoder;
+import io.epona.protocol.wire.ReconcileShardEncoder;
 import io.epona.protocol.wire.ReloadEncoder;
 import io.epona.protocol.wire.SetShardMapEncoder;
 import io.epona.protocol.wire.StepDownEncoder;
@@ -54,6 +55,24 @@ final class BrokerRequests {
                         .wrapAndApplyHeader(buffer, offset, header)
                         .request(request)
                         .term(term)
+                        .encodedLength());
+    }
+
+    /** Begins or ends the reconciliation of the receiving broker, a shard that was restored alone. */
+    static AdminRequest<Void> reconcileShard(int shard, ShardMap map, boolean isEnd) {
+        String text = map.toString();
+        return new AdminRequest<>(
+                MinVersion.of(Protocol.RECONCILE_VERSION),
+                ShardRouting.ADDRESSED,
+                Void.class,
+                "reconcile shard=" + shard,
+                List.of(text),
+                (request, buffer, offset, header) -> new ReconcileShardEncoder()
+                        .wrapAndApplyHeader(buffer, offset, header)
+                        .request(request)
+                        .shard((short) shard)
+                        .end(AdminRequest.flag(isEnd))
+                        .text(text)
                         .encodedLength());
     }
 

@@ -22,6 +22,11 @@ final class DefinitionCopier {
     DefinitionCopier(List<AdminSession> sources, BiPredicate<String, Boolean> isWanted) throws JMSException {
         this.isWanted = isWanted;
         for (AdminSession source : sources) {
+            if (ShardState.read(source).isRestored()) {
+                throw JmsExceptionFactory.of(
+                        ErrorCode.WRONG_SHARD,
+                        "a shard was restored alone and has old definitions, run epona shards resume first");
+            }
             source.list(DestinationRequests.list(DestinationKind.NONE, ""), row -> {
                 if (isWanted.test(row.name(), row.kind() == DestinationKind.QUEUE)) {
                     destinations.merge(

@@ -280,6 +280,12 @@ final class ShardMapEditor {
         return lines;
     }
 
+    /** Like {@link #await}, but goes on after the time that a link needs to reconnect. */
+    void awaitBriefly(String what, Blockers blockers) throws JMSException {
+        long startNs = lock.nowNs();
+        await(what, () -> lock.nowNs() - startNs > FENCE_NS ? List.of() : blockers.find());
+    }
+
     /** Polls until nothing blocks, and reports what does. */
     void await(String what, Blockers blockers) throws JMSException {
         long startNs = lock.nowNs();

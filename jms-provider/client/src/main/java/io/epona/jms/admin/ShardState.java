@@ -17,6 +17,7 @@ import java.util.List;
  * @param map null if it is no shard
  * @param whyUnfit why it cannot become one; empty if it can
  * @param lastMessage the number of its last message
+ * @param restoredFromMs the time of the backup while it {@link #isRestored}
  * @param behind how many connections have yet to apply the map
  * @param firstBehind describes one of them
  * @param accessHash of its users, roles and permissions; 0 if it is too old to report that
@@ -29,6 +30,7 @@ record ShardState(
         long lastMessage,
         long messages,
         long inDoubt,
+        long restoredFromMs,
         long behind,
         String firstBehind,
         long accessHash,
@@ -45,6 +47,7 @@ record ShardState(
                 row.lastMessage(),
                 row.messages(),
                 row.inDoubt(),
+                row.health().restoredFromMs(),
                 row.behind(),
                 row.firstBehind(),
                 row.accessHash(),
@@ -84,6 +87,11 @@ record ShardState(
                     "broker has other users, roles or permissions, give all shards the same files: address=" + address
                             + " comparedWith=" + member.shard);
         }
+    }
+
+    /** Whether the shard was restored alone, and has yet to be reconciled with the others. */
+    boolean isRestored() {
+        return restoredFromMs != 0;
     }
 
     /** Whether the broker is a shard of the deployment with this map. */

@@ -166,7 +166,11 @@ public final class ShardSupervisor implements AutoCloseable {
     }
 
     /** Runs in each step, and about once a second while a move waits. Some shards may be unreachable. */
-    private void converge() throws JMSException {}
+    private void converge() throws JMSException {
+        if (local.isRestored()) {
+            new ShardReconciler(admin.connection(), false, line -> LOG.info("{}", line)).run();
+        }
+    }
 
     /** Whether the command that has made this map should have gone on by now. */
     private boolean isAbandoned(ShardMap map) {

@@ -251,9 +251,29 @@ public final class Shards {
         return new MoveCanceller(new ShardMapEditor(connection, shards, session.link(), options)).cancel();
     }
 
-    /** Finishes a change that was interrupted, if there is one. */
+    /**
+     * Finishes a change that was interrupted, if there is one. Before that, it gives each shard that was restored alone the map and the
+     * definitions of the others; if forced, without waiting for those that are down.
+     */
     public void resume(MoveOptions options) throws JMSException {
-        new ShardMapEditor(connection, shards, session.link(), options).resume();
+        ShardMapEditor editor = new ShardMapEditor(connection, shards, session.link(), options);
+        new ShardReconciler(connection, options.isForced(), options.progress()).runForCommand(shards, editor);
+        editor.resume();
+    }
+
+    /**
+     * Compares the durable subscriptions and the destinations' properties of the reachable shards.
+     *
+     * @return a line for each one that a shard needs and lacks, or has in another form
+     */
+    public List<String> definitionDifferences() throws JMSException {
+        List<AdminSession> reachable = new ArrayList<>();
+        for (int shard : addresses().keySet()) {
+            if (isReachable(shard)) {
+                reachable.add(shards.on(shard));
+            }
+        }
+        return reachable.size() < 2 ? List.of() : DefinitionComparison.differences(shards.map(), reachable);
     }
 
     /**

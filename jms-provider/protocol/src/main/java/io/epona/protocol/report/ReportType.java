@@ -30,6 +30,8 @@ public record ReportType<R extends Row>(String name, Class<R> rowClass, Sharding
     public static final ReportType<ShardRow> SHARD = new ReportType<>("shard", ShardRow.class, Sharding.ONE_BROKER);
     public static final ReportType<ShardBacklogRow> SHARD_BACKLOG =
             new ReportType<>("shardBacklog", ShardBacklogRow.class, Sharding.ONE_BROKER);
+    public static final ReportType<ShardDefinitionRow> SHARD_DEFINITIONS =
+            new ReportType<>("shardDefinitions", ShardDefinitionRow.class, Sharding.ONE_BROKER);
     public static final ReportType<ConnectionRow> CONNECTIONS =
             new ReportType<>("connections", ConnectionRow.class, Sharding.CONCATENATED);
     public static final ReportType<ConnectionDetailRow> CONNECTION =
@@ -73,6 +75,7 @@ public record ReportType<R extends Row>(String name, Class<R> rowClass, Sharding
             PERMISSIONS,
             SHARD,
             SHARD_BACKLOG,
+            SHARD_DEFINITIONS,
             CONNECTIONS,
             CONNECTION,
             CONSUMERS,

@@ -1,5 +1,6 @@
 package io.epona.protocol.report;
 
+import io.epona.protocol.row.Inline;
 import io.epona.protocol.row.Row;
 
 /**
@@ -21,6 +22,7 @@ public record ShardRow(
         long lastMessage,
         long messages,
         long inDoubt,
+        @Inline ShardHealthRow health,
         long behind,
         String firstBehind,
         long accessHash,

@@ -195,6 +195,11 @@ public final class ShardMap {
         return shardsOf(name, isQueue, ShardRule::shards);
     }
 
+    /** Whether {@link #shardsOf} has more than one. */
+    public boolean isOnSeveralShards(String name, boolean isQueue) {
+        return Integer.bitCount(shardsOf(name, isQueue)) > 1;
+    }
+
     /** Like {@link #shardsOf}, as it was before the current move. */
     public int initialShardsOf(String name, boolean isQueue) {
         return shardsOf(name, isQueue, ShardRule::initialShards);
@@ -233,6 +238,11 @@ public final class ShardMap {
     /** The same version as the map of another deployment. */
     public ShardMap withId(long newId) {
         return new ShardMap(newId, version, addresses, rules);
+    }
+
+    /** The same shards and rules under another version. */
+    public ShardMap withVersion(long newVersion) {
+        return new ShardMap(id, newVersion, addresses, rules);
     }
 
     /** The previous version without any rule, which a broker accepts although it lacks the data of a shard. */

@@ -21,6 +21,7 @@ public final class SupervisedShard {
     private volatile ShardMap map;
     private volatile Supplier<SupervisorState> state = () -> SupervisorState.ABSENT;
     private volatile Runnable listener = () -> {};
+    private volatile boolean isRestored;
     private volatile boolean isStopped;
 
     /**
@@ -45,6 +46,16 @@ public final class SupervisedShard {
         shard = ownShard;
         map = durable;
         listener.run();
+    }
+
+    /** Whether the shard was restored alone, and has yet to be reconciled with the others. */
+    public boolean isRestored() {
+        return isRestored;
+    }
+
+    /** Called by the broker. */
+    public void setRestored(boolean isNowRestored) {
+        isRestored = isNowRestored;
     }
 
     /** Whether the broker has stopped, or lost the leadership. */

@@ -30,13 +30,14 @@ record MetricGroup<R extends Row>(String prefix, Class<R> rowClass) {
     static final MetricGroup<BrokerTotalsRow> TOTALS = new MetricGroup<>("epona_", BrokerTotalsRow.class);
     static final MetricGroup<StatusRow> STATUS = new MetricGroup<>("epona_", StatusRow.class);
     static final MetricGroup<ProtocolRow> PROTOCOL = new MetricGroup<>("epona_protocol_", ProtocolRow.class);
+    static final MetricGroup<ShardMetricsRow> SHARD = new MetricGroup<>("epona_shard_", ShardMetricsRow.class);
     static final MetricGroup<NodeRow> NODE = new MetricGroup<>("epona_cluster_", NodeRow.class);
     static final MetricGroup<RoleRow> ROLE = new MetricGroup<>("epona_cluster_", RoleRow.class);
     static final MetricGroup<MemberStatusRow> MEMBER =
             new MetricGroup<>("epona_cluster_member_", MemberStatusRow.class);
 
     static final List<MetricGroup<?>> ALL =
-            List.of(DESTINATION, SUBSCRIPTION, TOTALS, STATUS, PROTOCOL, NODE, ROLE, MEMBER);
+            List.of(DESTINATION, SUBSCRIPTION, TOTALS, STATUS, PROTOCOL, SHARD, NODE, ROLE, MEMBER);
 
     /** The metrics of a cluster node. */
     record NodeRow(

@@ -61,6 +61,9 @@ public final class PrometheusCollector {
         snapshots.addAll(MetricGroup.STATUS.snapshots(List.of(broker), row -> shard));
         snapshots.addAll(MetricGroup.PROTOCOL.snapshots(
                 BrokerReports.list(admin, ReportType.PROTOCOLS, ""), row -> shard.add("protocol", row.protocol())));
+        if (!membership.map().isEmpty()) {
+            snapshots.addAll(MetricGroup.SHARD.snapshots(List.of(ShardMetricsRow.of(membership)), row -> shard));
+        }
         snapshots.add(HistogramSnapshot.builder()
                 .name(SYNC_SECONDS)
                 .help("Time to write to the journal and fsync it")

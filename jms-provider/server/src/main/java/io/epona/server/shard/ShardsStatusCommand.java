@@ -26,7 +26,7 @@ import picocli.CommandLine.Mixin;
             "0:all shards respond and agree",
             "1:no shard responds",
             "2:usage error",
-            "4:a shard is unreachable, or has another shard map or other users"
+            "4:a shard is unreachable or differs from the others, or a move or a commit is stuck"
         })
 final class ShardsStatusCommand implements Callable<Integer> {
     @Mixin
@@ -61,6 +61,7 @@ final class ShardsStatusCommand implements Callable<Integer> {
                 }
                 overview.status().blockers().forEach(blocker -> out.println("move waits for: " + blocker));
                 overview.findings().forEach(finding -> out.println(finding.line()));
+                overview.warnings().forEach(warning -> options.err().println(warning.line()));
             }
         }
         return overview.findings().isEmpty() ? CliExitCode.OK : CliExitCode.INCOMPLETE;

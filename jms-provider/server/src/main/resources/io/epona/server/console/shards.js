@@ -34,6 +34,7 @@ export function shards() {
         render(root,
             h("h1", {}, "Shards"),
             map.findings.length === 0 ? h("p", { class: "well" }, "All shards respond and agree.") : findingList(map.findings),
+            map.warnings.length === 0 ? null : findingList(map.warnings),
             table(shardColumns, map.shards),
             h("h2", {}, "Placement rules"),
             table(ruleColumns, [...map.rules, { destinations: "all others", shards: [0] }]),

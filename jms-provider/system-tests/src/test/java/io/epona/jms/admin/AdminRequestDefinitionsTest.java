@@ -113,6 +113,10 @@ class AdminRequestDefinitionsTest extends JmsTest {
                 new Sample(ScheduleRequests.delete("n"), null, ILLEGAL_STATE),
                 new Sample(DestinationRequests.delete(QUEUE, "target", false), null, NO_SUCH_DESTINATION),
                 new Sample(BrokerRequests.closeConnection(connection), null, CLOSED),
+                new Sample(
+                        BrokerRequests.reconcileShard(0, ShardMap.first(1, "epona://a"), false),
+                        ILLEGAL_STATE,
+                        ILLEGAL_STATE),
                 repeatable(BrokerRequests.setShardMap(
                         0, ShardMap.first(1, EponaUri.parse(uri()).address()))));
     }

@@ -291,6 +291,7 @@ class ShardedBackupTest {
         fail(CliExitCode.FAILED, "restored without the others", "backup", directory.resolve("next"), "--url", uri(0));
 
         start(1, restore(1, 1, "--alone"));
+        succeed("shards", "resume", "--url", uri(0));
         transferOnce();
         assertEquals(Set.of("1", "2"), browse("credits"));
         fail(CliExitCode.FAILED, "from before a restore", "backup", backup, "--url", uri(0));

@@ -138,9 +138,15 @@ public final class ShardedBackup {
         byte[] digest = BackupRange.newDigest().digest(text().getBytes(StandardCharsets.ISO_8859_1));
         long id = ByteBuffer.wrap(digest).getLong() | 1;
         return DataDirectoryRestore.run(() -> reader(shard, progress), data, journal -> {
+            long timeMs = manifest(shard).time().toEpochMilli();
             if (isWithAll) {
-                RestoredShardAmender.run(
-                        journal, id, rollbacksOf(shard), manifest(shard).time().toEpochMilli());
+                RestoredShardAmender.run(journal, id, rollbacksOf(shard), timeMs);
+            } else if (RestoredShardAmender.markRestored(journal, timeMs)) {
+                progress.onWarning("the shard serves no client until it is reconciled with the others; if that does not"
+                        + " happen when it has started, run epona shards resume");
+            } else {
+                progress.onWarning("the backup is of an older release, so the shard will serve clients although it may"
+                        + " lack newer subscriptions; run epona shards status before you let them publish");
             }
         });
     }

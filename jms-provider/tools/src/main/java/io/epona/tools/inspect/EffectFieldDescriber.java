@@ -4,6 +4,7 @@ import io.epona.broker.effects.BatchAgreedDecoder;
 import io.epona.broker.effects.BatchLinkedDecoder;
 import io.epona.broker.effects.ConsumersAttachedDecoder;
 import io.epona.broker.effects.ConsumersDetachedDecoder;
+import io.epona.broker.effects.DefinitionChangedDecoder;
 import io.epona.broker.effects.DestinationCreatedDecoder;
 import io.epona.broker.effects.DestinationDeletedDecoder;
 import io.epona.broker.effects.DuplicateIdsAddedDecoder;
@@ -200,7 +201,13 @@ final class EffectFieldDescriber implements EffectHandler {
 
     @Override
     public void onShardMapSet(ShardMapSetDecoder effect, long position) {
-        rows.accept(new EffectRows.ShardMapSet(effect.shard(), effect.text()));
+        rows.accept(new EffectRows.ShardMapSet(effect.shard(), Math.max(0, effect.restoredFromMs()), effect.text()));
+    }
+
+    @Override
+    public void onDefinitionChanged(DefinitionChangedDecoder effect, long position) {
+        rows.accept(new EffectRows.DefinitionChanged(
+                effect.timeUs(), effect.subject(), effect.change(), effect.clientId(), effect.name()));
     }
 
     @Override

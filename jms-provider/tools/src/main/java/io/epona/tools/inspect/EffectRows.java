@@ -57,7 +57,11 @@ final class EffectRows {
 
     record ScheduleDeleted(long schedule) implements EffectRow {}
 
-    record ShardMapSet(long shard, String map) implements EffectRow {}
+    record ShardMapSet(long shard, @Column(omit = Column.Omit.IF_EMPTY) long restoredFromMs, String map)
+            implements EffectRow {}
+
+    record DefinitionChanged(long timeUs, long subject, long change, String clientId, String name)
+            implements EffectRow {}
 
     record DuplicateIdsAdded(long destination, long start, long first, long count) implements EffectRow {}
 

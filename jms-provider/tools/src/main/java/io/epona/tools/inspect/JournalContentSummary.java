@@ -126,6 +126,7 @@ public final class JournalContentSummary implements AutoCloseable {
                     SCHEDULE_CREATED,
                     SCHEDULE_DELETED,
                     SHARD_MAP_SET,
+                    DEFINITION_CHANGED,
                     DUPLICATE_IDS_ADDED,
                     BATCH_AGREED,
                     FORMAT_ACTIVATED,

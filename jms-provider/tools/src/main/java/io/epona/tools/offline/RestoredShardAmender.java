@@ -2,6 +2,7 @@ package io.epona.tools.offline;
 
 import io.epona.broker.destination.policy.ShardMembership;
 import io.epona.broker.effects.BranchOutcome;
+import io.epona.broker.effects.FormatActivatedDecoder;
 import io.epona.broker.effects.MessageHeaderDecoder;
 import io.epona.broker.effects.ShardMapSetDecoder;
 import io.epona.broker.storage.effect.EffectType;
@@ -16,12 +17,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
 
-/** Appends to the journal of a shard that is restored with all others: its map with a new deployment id, and rollbacks. */
+/** Appends to the journal of a restored shard, before a broker can use it. Methods block until the change is durable. */
 public final class RestoredShardAmender {
     private RestoredShardAmender() {}
 
     /**
-     * Blocks until the change is durable.
+     * Gives a shard that is restored with all others a new deployment id.
      *
      * @param directory the directory of the segments
      * @param rollbacks prepared XA branches to roll back
@@ -38,10 +39,44 @@ public final class RestoredShardAmender {
             effects.versions().activate(ShardMembership.EFFECTS_VERSION, effects);
             rollbacks.forEach(
                     xid -> new XaBranchRecordEncoder(effects).completed(xid, BranchOutcome.ROLLED_BACK, timeMs, 0));
+            shards.setRestoredFrom(0);
             shards.set(shards.shard(), shards.map().withId(id), effects);
             writer.sync();
         } catch (JournalOpenException e) {
             throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    /**
+     * Marks a shard that is restored alone, so that it serves no client until it has been reconciled with the others.
+     *
+     * @param timeMs the time of the backup
+     * @return false if the backup is of an older release, whose nodes could not read the mark
+     */
+    public static boolean markRestored(Path directory, long timeMs) throws IOException {
+        ShardMembership shards = new ShardMembership();
+        JournalEffectWriter effects = new JournalEffectWriter(Durability.FSYNC);
+        try (BlockingJournalWriter writer =
+                BlockingJournalWriter.open(JournalConfig.builder(directory).build(), view -> read(view, shards, effects))) {
+            if (shards.map() == null || !effects.versions().allows(EffectType.DEFINITION_CHANGED)) {
+                return false;
+            }
+            effects.open(writer.journal());
+            shards.setRestoredFrom(timeMs);
+            shards.set(shards.shard(), shards.map(), effects);
+            writer.sync();
+            return true;
+        } catch (JournalOpenException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    private static void read(JournalRecordView view, ShardMembership shards, JournalEffectWriter effects) {
+        restoreMap(view, shards);
+        if (view.type() == EffectType.FORMAT_ACTIVATED.id()) {
+            FormatActivatedDecoder effect = new FormatActivatedDecoder();
+            effect.wrapAndApplyHeader(view.buffer(), view.offset(), new MessageHeaderDecoder());
+            effects.versions().restore(effect, view.position());
         }
     }
 

@@ -12,12 +12,15 @@ import io.epona.broker.session.ShardConnections;
 import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.ErrorCode;
+import io.epona.broker.transaction.xa.XaBranch.XaBranchState;
+import io.epona.protocol.report.ShardHealthRow;
 import io.epona.protocol.report.ShardRow;
 import io.epona.protocol.shard.SupervisedShard;
 import io.epona.protocol.shard.SupervisorState;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.agrona.concurrent.EpochClock;
 
 /** Reports this broker as a shard, in one row. The map is empty if it is none. */
 public final class ShardReport implements Report<ShardRow> {
@@ -27,8 +30,10 @@ public final class ShardReport implements Report<ShardRow> {
     private final ShardMapHandler maps;
     private final ShardConnections connections;
     private final AccessControl access;
+    private final EpochClock clock;
 
-    public ShardReport(BrokerState state, ShardMapHandler maps, ShardConnections connections, AccessControl access) {
+    public ShardReport(BrokerState state, ShardMapHandler maps, ShardConnections connections, AccessControl access, EpochClock clock) {
+        this.clock = clock;
         this.access = access;
         this.state = state;
         this.maps = maps;
@@ -51,11 +56,25 @@ public final class ShardReport implements Report<ShardRow> {
                 state.branches().all().stream()
                         .filter(branch -> branch.shards() != 0)
                         .count(),
+                health(shards),
                 behind.size(),
                 behind.isEmpty() ? "" : behind.get(0),
                 access.users().accessHash(),
                 shards.whyMissing(),
                 supervisor(page, about).toString()));
+    }
+
+    private ShardHealthRow health(ShardMembership shards) {
+        long oldestUnsettledMs = state.branches().all().stream()
+                .filter(branch -> branch.shards() != 0 && branch.is(XaBranchState.PREPARED))
+                .mapToLong(branch -> Math.max(0, clock.time() - branch.preparedMs()))
+                .max()
+                .orElse(0);
+        return new ShardHealthRow(
+                shards.restoredFromMs(),
+                maps.movePhaseMs(),
+                oldestUnsettledMs,
+                shards.map() == null ? 0 : ShardDefinitionReport.hash(state.destinations()));
     }
 
     private SupervisorState supervisor(ReportPageBuilder<ShardRow> page, String about) throws RequestRejectedException {

@@ -44,6 +44,7 @@ import io.epona.protocol.wire.MoveMessagesDecoder;
 import io.epona.protocol.wire.PurgeMessagesDecoder;
 import io.epona.protocol.wire.PurgeSubscriptionDecoder;
 import io.epona.protocol.wire.ReadBackupDecoder;
+import io.epona.protocol.wire.ReconcileShardDecoder;
 import io.epona.protocol.wire.ReloadDecoder;
 import io.epona.protocol.wire.ReplayMessagesDecoder;
 import io.epona.protocol.wire.RescheduleMessagesDecoder;
@@ -153,6 +154,8 @@ public final class AdminRequestDecoder {
                 decode(connection, new BackupCompletedDecoder().wrapAndApplyHeader(buffer, offset, header));
             case SetShardMapDecoder.TEMPLATE_ID ->
                 decode(connection, new SetShardMapDecoder().wrapAndApplyHeader(buffer, offset, header));
+            case ReconcileShardDecoder.TEMPLATE_ID ->
+                decode(connection, new ReconcileShardDecoder().wrapAndApplyHeader(buffer, offset, header));
             case CreateSubscriptionDecoder.TEMPLATE_ID ->
                 decode(connection, new CreateSubscriptionDecoder().wrapAndApplyHeader(buffer, offset, header));
             default ->
@@ -353,6 +356,13 @@ public final class AdminRequestDecoder {
 
     private void decode(BrokerConnection connection, SetShardMapDecoder frame) {
         run(connection, frame.request(), request -> shardMaps.set(request, frame.shard(), frame.text()));
+    }
+
+    private void decode(BrokerConnection connection, ReconcileShardDecoder frame) {
+        run(
+                connection,
+                frame.request(),
+                request -> shardMaps.reconcile(request, frame.shard(), frame.text(), frame.end() == 1));
     }
 
     private void decode(BrokerConnection connection, CreateSubscriptionDecoder frame) {

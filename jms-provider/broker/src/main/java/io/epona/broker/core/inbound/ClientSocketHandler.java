@@ -317,6 +317,7 @@ public final class ClientSocketHandler {
         boolean checksSends = access.hasPermissionRules()
                 || sendDestinations.mayReject()
                 || shards.isMissing()
+                || shards.isRestored()
                 || !isRouting && shards.map() != null;
         frames.welcome(
                 socket,

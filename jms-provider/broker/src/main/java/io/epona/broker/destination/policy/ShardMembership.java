@@ -23,12 +23,18 @@ public final class ShardMembership implements JournaledState {
     public static final String MISSING =
             "broker has lost its data or has not joined yet, run epona shards replace or add: setting=shardRequired";
 
+    /** The reason for rejecting a request while {@link #isRestored}. */
+    public static final String RESTORED = "shard was restored alone, and lacks the changes of the others until it is"
+            + " reconciled; if that does not happen by itself, run epona shards resume";
+
     private final SupervisedShard supervised = new SupervisedShard();
+    private final DefinitionChangeLog changes = new DefinitionChangeLog();
     private ShardMap map;
     private ShardMap durableMap;
     private int shard;
     private long recordedAt;
     private long addressesSince;
+    private long restoredFromMs;
     private boolean isRequired;
     private int expectedShard = -1;
 
@@ -53,6 +59,26 @@ public final class ShardMembership implements JournaledState {
             return "clients expect shard " + expectedShard + " at its address";
         }
         return isMissing() ? "shardRequired is set" : "";
+    }
+
+    /** Whether this shard was restored without the others, and has yet to take over their map and definitions. */
+    public boolean isRestored() {
+        return restoredFromMs != 0;
+    }
+
+    /** The time of the backup while {@link #isRestored}; otherwise 0. */
+    public long restoredFromMs() {
+        return restoredFromMs;
+    }
+
+    /** Sets {@link #restoredFromMs}. {@link #set} must follow, which journals it. */
+    public void setRestoredFrom(long timeMs) {
+        restoredFromMs = timeMs;
+        supervised.setRestored(isRestored());
+    }
+
+    public DefinitionChangeLog changes() {
+        return changes;
     }
 
     /** The map that the broker enforces; null if it is not a shard. */
@@ -109,11 +135,13 @@ public final class ShardMembership implements JournaledState {
     }
 
     private void write(JournalEffectWriter effects) {
-        ShardMapRecordEncoder.write(effects, shard, map);
+        ShardMapRecordEncoder.write(effects, shard, map, restoredFromMs);
     }
 
     /** Sets the map during recovery. */
     public void restore(ShardMapSetDecoder effect, long position) {
+        // The field is negative in an older record.
+        setRestoredFrom(Math.max(0, effect.restoredFromMs()));
         adopt(effect.shard(), ShardMap.parse(effect.text()));
         onDurable(map);
         recordedAt = position;

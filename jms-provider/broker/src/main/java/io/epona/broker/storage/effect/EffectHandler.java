@@ -14,6 +14,7 @@ import io.epona.broker.effects.BranchPreparedDecoder;
 import io.epona.broker.effects.BranchSentDecoder;
 import io.epona.broker.effects.ConsumersAttachedDecoder;
 import io.epona.broker.effects.ConsumersDetachedDecoder;
+import io.epona.broker.effects.DefinitionChangedDecoder;
 import io.epona.broker.effects.DestinationCreatedDecoder;
 import io.epona.broker.effects.DestinationDeletedDecoder;
 import io.epona.broker.effects.DuplicateIdsAddedDecoder;
@@ -90,6 +91,8 @@ public interface EffectHandler {
     void onScheduleDeleted(ScheduleDeletedDecoder effect, long position);
 
     void onShardMapSet(ShardMapSetDecoder effect, long position);
+
+    void onDefinitionChanged(DefinitionChangedDecoder effect, long position);
 
     void onDuplicateIdsAdded(DuplicateIdsAddedDecoder effect, long position);
 

@@ -14,6 +14,7 @@ import io.epona.broker.effects.BranchPreparedDecoder;
 import io.epona.broker.effects.BranchSentDecoder;
 import io.epona.broker.effects.ConsumersAttachedDecoder;
 import io.epona.broker.effects.ConsumersDetachedDecoder;
+import io.epona.broker.effects.DefinitionChangedDecoder;
 import io.epona.broker.effects.DestinationCreatedDecoder;
 import io.epona.broker.effects.DestinationDeletedDecoder;
 import io.epona.broker.effects.DuplicateIdsAddedDecoder;
@@ -290,7 +291,12 @@ public enum EffectType {
             15,
             MessageRole.NONE,
             Store.CHECKPOINT,
-            handler -> decode(new BodyIndexedDecoder()::wrapAndApplyHeader, handler.bodies()::onBodyIndexed));
+            handler -> decode(new BodyIndexedDecoder()::wrapAndApplyHeader, handler.bodies()::onBodyIndexed)),
+    DEFINITION_CHANGED(
+            DefinitionChangedDecoder.TEMPLATE_ID,
+            19,
+            MessageRole.NONE,
+            handler -> decode(new DefinitionChangedDecoder()::wrapAndApplyHeader, handler::onDefinitionChanged));
 
     private static final EffectType[] BY_ID = indexById();
 

@@ -2,17 +2,24 @@ package io.epona.system.simulation.world;
 
 import io.epona.broker.core.BrokerCore;
 import io.epona.broker.core.transport.BrokerTransport;
+import io.epona.broker.destination.policy.ShardMembership;
 import io.epona.broker.replica.SimulatedCluster;
 import io.epona.broker.runtime.CoreSettings;
 import io.epona.broker.settings.Budgets;
+import io.epona.broker.storage.effect.EffectsSchemaVersions;
+import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.users.Users;
+import io.epona.journal.DurabilityLevel;
+import io.epona.journal.DurabilityListener;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalConfig;
 import io.epona.journal.JournalOpenException;
 import io.epona.journal.JournalRecoveryHandler;
 import io.epona.journal.SimulatedCrash;
 import io.epona.journal.SimulatedStore;
+import io.epona.protocol.Durability;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.SupervisedShard;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -96,6 +103,40 @@ public final class SimulatedBroker {
             setDiskSize(diskSize);
         }
         start();
+    }
+
+    /** Copies the disk of a single broker that is an idle shard. The result restores the stopped broker alone from that copy. */
+    public Runnable backUp() {
+        SimulatedStore copy = new SimulatedStore(config, scheduler::readClock, () -> {});
+        copy.copyDiskOf(store());
+        SupervisedShard shard = core.supervisedShard();
+        ShardMembership mark = new ShardMembership();
+        mark.setRestoredFrom(nowMs());
+        ShardMap map = shard.map();
+        return () -> {
+            JournalEffectWriter effects = new JournalEffectWriter(Durability.FSYNC);
+            try {
+                Journal restored = copy.open(view -> {}, new DurabilityListener() {
+                    @Override
+                    public void onDurable(long position) {
+                        // The caller polls the writer.
+                    }
+
+                    @Override
+                    public void onFailed(Throwable cause) {
+                        scheduler.fail(cause);
+                    }
+                });
+                effects.open(restored);
+                effects.versions().activate(EffectsSchemaVersions.SUPPORTED, effects);
+                mark.set(shard.shard(), map, effects);
+                restored.flush(DurabilityLevel.FSYNC);
+                copy.sync();
+            } catch (JournalOpenException e) {
+                throw new AssertionError("backup cannot be opened", e);
+            }
+            store().copyDiskOf(copy);
+        };
     }
 
     private void newDisks(boolean isCluster) {

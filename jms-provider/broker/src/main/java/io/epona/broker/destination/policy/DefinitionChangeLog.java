@@ -1,0 +1,132 @@
+package io.epona.broker.destination.policy;
+
+import io.epona.broker.effects.DefinitionChangedDecoder;
+import io.epona.broker.storage.effect.EffectType;
+import io.epona.broker.storage.effect.JournalEffectWriter;
+import io.epona.broker.storage.effect.JournaledState;
+import io.epona.broker.storage.effect.RewriteBudget;
+import io.epona.broker.storage.effect.ShardMapRecordEncoder;
+import io.epona.protocol.shard.DefinitionChange;
+import io.epona.protocol.shard.DefinitionKey;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.agrona.concurrent.EpochClock;
+
+/**
+ * A shard's tombstones: the last deletion or redefinition of each definition that was meant for all shards. A shard that was restored
+ * alone gives up a definition only on this evidence, so an entry that is evicted or was never written loses nothing. Event loop only.
+ */
+public final class DefinitionChangeLog implements JournaledState {
+    /** Of all entries' estimated heap: about 4,000 with ordinary names. */
+    static final int MAX_BYTES = 1 << 20;
+
+    private static final int ENTRY_BYTES = 230;
+    private static final int US_PER_MS = 1_000;
+
+    private final NavigableMap<Long, Entry> byTime = new TreeMap<>();
+    private final Map<DefinitionKey, Entry> byKey = new HashMap<>();
+    private long bytes;
+    private JournalEffectWriter journal;
+    private EpochClock clock;
+
+    /**
+     * A change.
+     *
+     * @param timeUs unique in the log
+     * @param position of its record
+     */
+    public record Entry(DefinitionKey key, DefinitionChange change, long timeUs, long position) {
+        public long timeMs() {
+            return timeUs / US_PER_MS;
+        }
+
+        private long bytes() {
+            return ENTRY_BYTES + key.clientId().length() + key.name().length();
+        }
+
+        private void write(JournalEffectWriter effects) {
+            ShardMapRecordEncoder.writeChange(effects, key, change, timeUs);
+        }
+    }
+
+    /** Called once, before the first {@link #add}. */
+    public void open(JournalEffectWriter effects, EpochClock epochClock) {
+        journal = effects;
+        clock = epochClock;
+    }
+
+    /** Journals a change that has just been made, unless an older node may read the record or the disk is full. */
+    public void add(DefinitionKey key, DefinitionChange change) {
+        if (journal.versions().allows(EffectType.DEFINITION_CHANGED)
+                && !journal.reserve().isInUse()) {
+            long timeUs = Math.max(clock.time() * US_PER_MS, byTime.isEmpty() ? 0 : byTime.lastKey() + 1);
+            record(new Entry(key, change, timeUs, 0), journal);
+        }
+    }
+
+    private void record(Entry entry, JournalEffectWriter effects) {
+        entry.write(effects);
+        put(new Entry(entry.key, entry.change, entry.timeUs, effects.lastPosition()));
+    }
+
+    /** Adds a change during recovery. */
+    public void restore(DefinitionChangedDecoder effect, long position) {
+        DefinitionKey key =
+                new DefinitionKey(DefinitionKey.Subject.values()[effect.subject()], effect.clientId(), effect.name());
+        put(new Entry(key, DefinitionChange.values()[effect.change()], effect.timeUs(), position));
+    }
+
+    private void put(Entry entry) {
+        if (byKey.containsKey(entry.key)) {
+            remove(byKey.get(entry.key));
+        }
+        byKey.put(entry.key, entry);
+        byTime.put(entry.timeUs, entry);
+        bytes += entry.bytes();
+        while (bytes > MAX_BYTES) {
+            remove(byTime.firstEntry().getValue());
+        }
+    }
+
+    private void remove(Entry entry) {
+        byKey.remove(entry.key);
+        byTime.remove(entry.timeUs);
+        bytes -= entry.bytes();
+    }
+
+    /** A view of the later changes, oldest first. */
+    public Collection<Entry> after(long timeUs) {
+        return byTime.tailMap(timeUs, false).values();
+    }
+
+    @Override
+    public List<Consumer<JournalEffectWriter>> checkpointSteps() {
+        return byTime.values().stream()
+                .<Consumer<JournalEffectWriter>>map(entry -> effects -> {
+                    if (byTime.containsKey(entry.timeUs)) {
+                        entry.write(effects);
+                    }
+                })
+                .toList();
+    }
+
+    @Override
+    public void rewriteBefore(long position, JournalEffectWriter effects, RewriteBudget budget) {
+        for (Entry entry : List.copyOf(byTime.values())) {
+            if (entry.position < position && budget.admits(entry::write)) {
+                record(entry, effects);
+            }
+        }
+    }
+
+    /** A record is less than half as long as its entry's estimate, unless the names are long. */
+    @Override
+    public long recordedLength() {
+        return bytes - (long) byKey.size() * ENTRY_BYTES / 2;
+    }
+}

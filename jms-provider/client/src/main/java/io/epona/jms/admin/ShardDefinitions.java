@@ -1,0 +1,99 @@
+package io.epona.jms.admin;
+
+import io.epona.protocol.Protocol;
+import io.epona.protocol.report.ReportType;
+import io.epona.protocol.report.ShardDefinitionRow;
+import io.epona.protocol.report.SubscriptionRow;
+import io.epona.protocol.shard.DefinitionChange;
+import io.epona.protocol.shard.DefinitionKey;
+import io.epona.protocol.wire.DestinationKind;
+import jakarta.jms.JMSException;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+
+/** One shard's durable subscriptions, declared destinations, properties and tombstones, as they were read. */
+final class ShardDefinitions {
+    private final Map<DefinitionKey, ShardDefinitionRow> subscriptions = new LinkedHashMap<>();
+    private final Map<DefinitionKey, Map<String, String>> destinations = new LinkedHashMap<>();
+    private final Map<DefinitionKey, ShardDefinitionRow> changes = new LinkedHashMap<>();
+
+    private ShardDefinitions() {}
+
+    /** Blocks. An older shard has no tombstones, and all its destinations count as declared. */
+    static ShardDefinitions read(AdminSession shard) throws JMSException {
+        ShardDefinitions read = new ShardDefinitions();
+        if (shard.session().protocolVersion() >= Protocol.RECONCILE_VERSION) {
+            shard.report(ReportType.SHARD_DEFINITIONS.name(), "", ReportType.SHARD_DEFINITIONS.reading(read::add));
+            return read;
+        }
+        shard.list(
+                DestinationRequests.list(DestinationKind.NONE, ""),
+                row -> read.destinations.put(
+                        DefinitionKey.ofDestination(row.name(), row.kind() == DestinationKind.QUEUE), row.properties()));
+        for (SubscriptionRow row : shard.rows(ReportType.SUBSCRIPTIONS, "")) {
+            read.add(ShardDefinitionRow.ofSubscription(
+                    DefinitionKey.ofSubscription(row.clientId(), row.subscription()),
+                    row.topic(),
+                    row.selector(),
+                    row.isShared(),
+                    row.isNoLocal()));
+        }
+        return read;
+    }
+
+    private void add(ShardDefinitionRow row) {
+        DefinitionKey key = row.key();
+        if (!row.change().isEmpty()) {
+            changes.put(key, row);
+        } else if (key.subject() == DefinitionKey.Subject.SUBSCRIPTION) {
+            subscriptions.put(key, row);
+        } else {
+            Map<String, String> properties = destinations.computeIfAbsent(key, unused -> new HashMap<>());
+            if (!row.property().isEmpty()) {
+                properties.put(row.property(), row.value());
+            }
+        }
+    }
+
+    /** The keys of all definitions and tombstones of these shards. */
+    static Set<DefinitionKey> keysOf(Collection<ShardDefinitions> shards) {
+        Set<DefinitionKey> keys = new LinkedHashSet<>();
+        for (ShardDefinitions shard : shards) {
+            keys.addAll(shard.destinations.keySet());
+            keys.addAll(shard.subscriptions.keySet());
+            keys.addAll(shard.changes.keySet());
+        }
+        return keys;
+    }
+
+    /** Whether the shard has the subscription, or a destination that is declared or has properties. */
+    boolean has(DefinitionKey key) {
+        return subscriptions.containsKey(key) || destinations.containsKey(key);
+    }
+
+    /** Null if the shard lacks it. */
+    ShardDefinitionRow subscription(DefinitionKey key) {
+        return subscriptions.get(key);
+    }
+
+    /** Empty if the shard lacks the destination. */
+    Map<String, String> properties(DefinitionKey key) {
+        return destinations.getOrDefault(key, Map.of());
+    }
+
+    /** The last change of a definition, if that came after a time; otherwise null. */
+    DefinitionChange changeAfter(DefinitionKey key, long timeMs) {
+        ShardDefinitionRow row = changes.get(key);
+        return row == null || row.changedMs() <= timeMs ? null : DefinitionChange.valueOf(row.change());
+    }
+
+    /** Whether the shard lacks a definition because it has deleted it. */
+    boolean hasDeleted(DefinitionKey key) {
+        DefinitionChange change = changeAfter(key, Long.MIN_VALUE);
+        return !has(key) && change != null && change != DefinitionChange.PROPERTIES_SET;
+    }
+}

@@ -1,0 +1,138 @@
+package io.epona.server.monitor;
+
+import io.epona.jms.admin.ShardStatus;
+import io.epona.protocol.report.ShardRow;
+import io.epona.protocol.shard.SupervisorState;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Finds the problems between the shards of a deployment. The alert rules have the same limits.
+ *
+ * @param reports those of the reachable shards, by number
+ */
+record ShardHealthFindings(ShardStatus status, SortedMap<Integer, ShardRow> reports) {
+    static final long STUCK_MOVE_MS = Duration.ofMinutes(10).toMillis();
+
+    /** The shards settle a commit after 10 s if its client is gone. */
+    static final long UNSETTLED_MS = Duration.ofMinutes(1).toMillis();
+
+    private static final int MAX_DIFFERENCES = 10;
+
+    /** @param differences those between the shards' definitions */
+    List<HealthFinding> findings(List<String> differences) {
+        List<HealthFinding> findings = new ArrayList<>();
+        status.shards().forEach(shard -> addShard(shard, findings));
+        addAccess(findings);
+        addMove(findings);
+        for (String difference : differences.subList(0, Math.min(differences.size(), MAX_DIFFERENCES))) {
+            String remedy = "repeat the interrupted change with a client that routes, or delete the definition";
+            findings.add(new HealthFinding(
+                    "shards",
+                    "differ in a definition: " + difference + " differences=" + differences.size(),
+                    remedy,
+                    "The shards differ in a definition: " + difference + ". " + FindingPhrases.sentence(remedy)));
+        }
+        return findings;
+    }
+
+    private void addShard(ShardStatus.Shard shard, List<HealthFinding> findings) {
+        long newest = status.shards().stream()
+                .mapToLong(ShardStatus.Shard::version)
+                .max()
+                .orElse(0);
+        ShardRow report = reports.get(shard.number());
+        if (!shard.isReachable()) {
+            findings.add(finding(
+                    shard.number(),
+                    "is unreachable",
+                    "address=" + shard.address(),
+                    "start it, or check the network; if it was restored alone, run epona shards resume"));
+        } else if (report != null && report.health().restoredFromMs() != 0) {
+            findings.add(finding(
+                    shard.number(),
+                    "was restored alone, and serves no client until it is reconciled",
+                    "backup=" + Instant.ofEpochMilli(report.health().restoredFromMs()),
+                    "run epona shards resume"));
+        } else if (shard.version() < newest) {
+            findings.add(finding(
+                    shard.number(),
+                    "has an old shard map",
+                    "version=" + shard.version() + " newest=" + newest,
+                    "run epona shards resume"));
+        }
+        if (report != null && report.health().oldestUnsettledMs() >= UNSETTLED_MS) {
+            findings.add(finding(
+                    shard.number(),
+                    "has an unsettled commit, whose messages are locked",
+                    "inDoubt=" + report.inDoubt() + " oldestMs=" + report.health().oldestUnsettledMs(),
+                    "check that all shards are up and connected to each other, and see epona tx list"));
+        }
+    }
+
+    private void addAccess(List<HealthFinding> findings) {
+        SortedMap<Integer, Long> hashes = new TreeMap<>();
+        reports.forEach((shard, report) -> hashes.put(shard, report.accessHash()));
+        // An older shard does not report the hash.
+        hashes.values().removeIf(hash -> hash == 0);
+        hashes.forEach((shard, hash) -> {
+            if (!hash.equals(hashes.get(hashes.firstKey()))) {
+                findings.add(finding(
+                        shard,
+                        "has other users, roles or permissions",
+                        "comparedWith=" + hashes.firstKey(),
+                        "give all shards the same files"));
+            }
+        });
+    }
+
+    /** A shard that has restarted reports a shorter time. */
+    private void addMove(List<HealthFinding> findings) {
+        long phaseMs = reports.values().stream()
+                .mapToLong(report -> report.health().movePhaseMs())
+                .max()
+                .orElse(0);
+        for (ShardStatus.Rule rule : status.rules()) {
+            if (!rule.move().isEmpty() && phaseMs >= STUCK_MOVE_MS) {
+                String remedy = "remove what it waits for, or run epona shards resume";
+                findings.add(new HealthFinding(
+                        "shards",
+                        "have a stuck move: destinations=" + rule.destinations() + " phase=" + rule.move() + " phaseMs="
+                                + phaseMs,
+                        remedy,
+                        "The move of " + rule.destinations() + " has been stuck for " + FindingPhrases.duration(phaseMs)
+                                + ". " + FindingPhrases.sentence(remedy)));
+            }
+        }
+    }
+
+    /** A deployment of an older release, or of embedded brokers, has these and is healthy. */
+    List<HealthFinding> warnings() {
+        List<HealthFinding> warnings = new ArrayList<>();
+        reports.forEach((shard, report) -> {
+            SupervisorState state = SupervisorState.parse(report.supervisor());
+            if (!state.isConnected() && status.shards().size() > 1) {
+                warnings.add(finding(
+                        shard,
+                        "has no working connection to all other shards (" + state + ")",
+                        "commits may need a client to settle, and moves a command to end",
+                        state.kind() == SupervisorState.Kind.ABSENT
+                                ? "start it with epona run of this release"
+                                : "check its supervisor's settings, and the network"));
+            }
+        });
+        return warnings;
+    }
+
+    private static HealthFinding finding(int shard, String problem, String values, String remedy) {
+        return new HealthFinding(
+                "shard " + shard,
+                problem + ": " + values,
+                remedy,
+                "Shard " + shard + " " + problem + ". " + FindingPhrases.sentence(remedy));
+    }
+}
