@@ -80,7 +80,8 @@ public final class ShardMapHandler {
         ShardMap map = request.get(() -> parse(text));
         ShardMap current = shards.map();
         if (!shards.isRestored()) {
-            throw new RequestRejectedException(ErrorCode.ILLEGAL_STATE, "broker is not a shard that was restored alone");
+            throw new RequestRejectedException(
+                    ErrorCode.ILLEGAL_STATE, "broker is not a shard that was restored alone");
         } else if (current.id() != map.id()
                 || shards.shard() != shard
                 || !map.addresses().containsKey(shard)) {

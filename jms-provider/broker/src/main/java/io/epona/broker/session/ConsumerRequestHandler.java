@@ -456,7 +456,10 @@ public final class ConsumerRequestHandler {
         }
         deliveries.discard(subscription.queue());
         destinations.deleteSubscription(subscription);
-        connection.authorizer().shards().onDefinitionChanged(subscription.key().onAllShards(), DefinitionChange.DELETED);
+        connection
+                .authorizer()
+                .shards()
+                .onDefinitionChanged(subscription.key().onAllShards(), DefinitionChange.DELETED);
     }
 
     /** Only a shared subscription may lack a client id. */

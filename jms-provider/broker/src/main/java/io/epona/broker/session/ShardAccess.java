@@ -128,7 +128,8 @@ public final class ShardAccess {
     public void checkDefinitionChange() throws RequestRejectedException {
         if (shards.isRestored() != isReconciler) {
             throw new RequestRejectedException(
-                    ErrorCode.WRONG_SHARD, isReconciler ? "shard has been reconciled meanwhile" : ShardMembership.RESTORED);
+                    ErrorCode.WRONG_SHARD,
+                    isReconciler ? "shard has been reconciled meanwhile" : ShardMembership.RESTORED);
         }
     }
 

@@ -30,7 +30,12 @@ final class DefinitionReconciler {
     private final Consumer<String> report;
 
     /** @param report receives a line for each definition that is deleted, or left as it is for lack of evidence */
-    DefinitionReconciler(AdminSession restored, long backupMs, ShardMap map, Map<Integer, ShardDefinitions> sources, Consumer<String> report)
+    DefinitionReconciler(
+            AdminSession restored,
+            long backupMs,
+            ShardMap map,
+            Map<Integer, ShardDefinitions> sources,
+            Consumer<String> report)
             throws JMSException {
         this.restored = restored;
         this.backupMs = backupMs;
@@ -51,7 +56,9 @@ final class DefinitionReconciler {
             }
         }
         for (DefinitionKey key : ShardDefinitions.keysOf(sources)) {
-            if (key.subject() != DefinitionKey.Subject.SUBSCRIPTION && reconcileExistence(key) && mayTakeProperties(key)) {
+            if (key.subject() != DefinitionKey.Subject.SUBSCRIPTION
+                    && reconcileExistence(key)
+                    && mayTakeProperties(key)) {
                 properties.put(key, sources.get(0).properties(key));
             }
         }

@@ -33,7 +33,8 @@ final class ShardDefinitions {
         shard.list(
                 DestinationRequests.list(DestinationKind.NONE, ""),
                 row -> read.destinations.put(
-                        DefinitionKey.ofDestination(row.name(), row.kind() == DestinationKind.QUEUE), row.properties()));
+                        DefinitionKey.ofDestination(row.name(), row.kind() == DestinationKind.QUEUE),
+                        row.properties()));
         for (SubscriptionRow row : shard.rows(ReportType.SUBSCRIPTIONS, "")) {
             read.add(ShardDefinitionRow.ofSubscription(
                     DefinitionKey.ofSubscription(row.clientId(), row.subscription()),

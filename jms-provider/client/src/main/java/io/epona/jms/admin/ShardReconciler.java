@@ -77,7 +77,9 @@ final class ShardReconciler {
             try (DirectLinks links = new DirectLinks(connection)) {
                 Survey survey = survey(links, connection.map());
                 if (survey.where(true).isEmpty()) {
-                    return survey.members.stream().map(member -> member.state.shard()).toList();
+                    return survey.members.stream()
+                            .map(member -> member.state.shard())
+                            .toList();
                 } else if (!survey.problems.isEmpty() && !isForced) {
                     throw JmsExceptionFactory.of(
                             ErrorCode.SHARD_UNAVAILABLE,
@@ -145,7 +147,8 @@ final class ShardReconciler {
             report.accept("shard " + shard + ": definitions are incomplete: " + e.getMessage());
         }
         if (shard == 0 && !sources.isEmpty() && survey.problems.isEmpty()) {
-            // The lost shard 0 may have announced a version that no other shard has got. Clients that know it would ignore
+            // The lost shard 0 may have announced a version that no other shard has got. Clients that know it would
+            // ignore
             // another map with that version.
             map = map.withVersion(map.version() + 2);
             restored.session.call(BrokerRequests.reconcileShard(shard, map, false));

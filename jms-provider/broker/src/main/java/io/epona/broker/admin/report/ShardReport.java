@@ -9,10 +9,10 @@ import io.epona.broker.runtime.report.Report;
 import io.epona.broker.runtime.report.ReportPageBuilder;
 import io.epona.broker.security.access.AccessControl;
 import io.epona.broker.session.ShardConnections;
+import io.epona.broker.transaction.xa.XaBranch.XaBranchState;
 import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.ErrorCode;
-import io.epona.broker.transaction.xa.XaBranch.XaBranchState;
 import io.epona.protocol.report.ShardHealthRow;
 import io.epona.protocol.report.ShardRow;
 import io.epona.protocol.shard.SupervisedShard;
@@ -32,7 +32,12 @@ public final class ShardReport implements Report<ShardRow> {
     private final AccessControl access;
     private final EpochClock clock;
 
-    public ShardReport(BrokerState state, ShardMapHandler maps, ShardConnections connections, AccessControl access, EpochClock clock) {
+    public ShardReport(
+            BrokerState state,
+            ShardMapHandler maps,
+            ShardConnections connections,
+            AccessControl access,
+            EpochClock clock) {
         this.clock = clock;
         this.access = access;
         this.state = state;

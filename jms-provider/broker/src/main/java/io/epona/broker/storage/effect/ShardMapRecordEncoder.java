@@ -36,7 +36,8 @@ public final class ShardMapRecordEncoder {
     }
 
     /** Records a tombstone, and ends the group. */
-    public static void writeChange(JournalEffectWriter effects, DefinitionKey key, DefinitionChange change, long timeUs) {
+    public static void writeChange(
+            JournalEffectWriter effects, DefinitionKey key, DefinitionChange change, long timeUs) {
         byte[] clientId = Utf8.encode(key.clientId());
         byte[] name = Utf8.encode(key.name());
         MutableDirectBuffer buffer = effects.claim(
