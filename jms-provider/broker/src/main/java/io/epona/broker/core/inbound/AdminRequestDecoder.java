@@ -152,6 +152,13 @@ public final class AdminRequestDecoder {
                 decode(connection, new EndBackupHoldDecoder().wrapAndApplyHeader(buffer, offset, header));
             case BackupCompletedDecoder.TEMPLATE_ID ->
                 decode(connection, new BackupCompletedDecoder().wrapAndApplyHeader(buffer, offset, header));
+            default -> handleShardRequest(connection, header, buffer, offset);
+        }
+    }
+
+    private void handleShardRequest(
+            BrokerConnection connection, MessageHeaderDecoder header, DirectBuffer buffer, int offset) {
+        switch (header.templateId()) {
             case SetShardMapDecoder.TEMPLATE_ID ->
                 decode(connection, new SetShardMapDecoder().wrapAndApplyHeader(buffer, offset, header));
             case ReconcileShardDecoder.TEMPLATE_ID ->
