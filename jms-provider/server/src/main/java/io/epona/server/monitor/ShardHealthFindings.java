@@ -69,7 +69,8 @@ record ShardHealthFindings(ShardStatus status, SortedMap<Integer, ShardRow> repo
             findings.add(finding(
                     shard.number(),
                     "has an unsettled commit, whose messages are locked",
-                    "inDoubt=" + report.inDoubt() + " oldestMs=" + report.health().oldestUnsettledMs(),
+                    "inDoubt=" + report.inDoubt() + " oldestMs="
+                            + report.health().oldestUnsettledMs(),
                     "check that all shards are up and connected to each other, and see epona tx list"));
         }
     }

@@ -68,8 +68,8 @@ class RestoredShardTest {
         use(uri(0), context -> subscribe(context, "billing"));
         restore(lost);
 
-        JMSRuntimeException rejection = assertThrows(
-                JMSRuntimeException.class, () -> use(uri(lost) + ALONE, context -> publish(context, 0)));
+        JMSRuntimeException rejection =
+                assertThrows(JMSRuntimeException.class, () -> use(uri(lost) + ALONE, context -> publish(context, 0)));
         assertEquals(ErrorCode.WRONG_SHARD.label(), rejection.getErrorCode());
         assertPrints("restored alone", run(4, lost, "shards status"));
         assertPrints("restored alone", run(4, 1 - lost, "shards status"));
@@ -169,7 +169,9 @@ class RestoredShardTest {
     }
 
     private static void publish(JMSContext context, int group) {
-        context.createProducer().setProperty("JMSXGroupID", "group" + group).send(context.createTopic("prices"), "price");
+        context.createProducer()
+                .setProperty("JMSXGroupID", "group" + group)
+                .send(context.createTopic("prices"), "price");
     }
 
     private static void use(String uri, Consumer<JMSContext> work) {

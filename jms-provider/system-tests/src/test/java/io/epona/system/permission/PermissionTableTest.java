@@ -39,8 +39,8 @@ class PermissionTableTest {
      * The frames that the proxy cannot see. {@code Load} moves deliveries that the client already has, gateways check destinations within
      * the process, and a client reaches shards at the addresses of the shard map.
      */
-    private static final Set<String> UNSEEN =
-            Set.of("Load", "CheckDestination", "DestinationChecked", "CreateSubscription", "ReconcileShard", "EndBackupHold");
+    private static final Set<String> UNSEEN = Set.of(
+            "Load", "CheckDestination", "DestinationChecked", "CreateSubscription", "ReconcileShard", "EndBackupHold");
 
     /**
      * These need a cluster, a lost shard or 30 seconds. Their requests have probes: {@code admin stepDown}, the other shard commands, and

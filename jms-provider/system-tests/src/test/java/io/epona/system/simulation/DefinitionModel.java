@@ -88,11 +88,14 @@ final class DefinitionModel {
     void check(EponaAdmin admin, int shard) throws JMSException {
         Map<String, String> found = new TreeMap<>();
         admin.shards()
-                .forEachRow(shard, ReportType.SHARD_DEFINITIONS.name(), "", ReportType.SHARD_DEFINITIONS.reading(row -> {
-                    if (row.change().isEmpty() && row.name().matches("(subscription|queue).*")) {
-                        found.put(row.name(), row.topic().isEmpty() ? row.value() : row.topic() + " " + row.selector());
-                    }
-                }));
+                .forEachRow(
+                        shard, ReportType.SHARD_DEFINITIONS.name(), "", ReportType.SHARD_DEFINITIONS.reading(row -> {
+                            if (row.change().isEmpty() && row.name().matches("(subscription|queue).*")) {
+                                found.put(
+                                        row.name(),
+                                        row.topic().isEmpty() ? row.value() : row.topic() + " " + row.selector());
+                            }
+                        }));
         assertEquals(expected, found, "definitions of shard " + shard);
     }
 }

@@ -249,7 +249,9 @@ class RestoredShardSimulationTest {
 
         /** Each attempt connects to any shard. Nothing is closed in a finally block, which would also run when the run ends. */
         private void repeat(Change change) {
-            for (boolean isDone = false; !isDone; Coroutine.delay(random.nextLong(VirtualScheduler.ms(isDone ? 1 : 200)))) {
+            for (boolean isDone = false;
+                    !isDone;
+                    Coroutine.delay(random.nextLong(VirtualScheduler.ms(isDone ? 1 : 200)))) {
                 int entry = hasShards ? random.nextInt(brokers.size()) : 0;
                 Connection connection = null;
                 EponaAdmin admin = null;

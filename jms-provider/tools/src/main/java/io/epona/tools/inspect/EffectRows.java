@@ -57,8 +57,8 @@ final class EffectRows {
 
     record ScheduleDeleted(long schedule) implements EffectRow {}
 
-    record ShardMapSet(long shard, @Column(omit = Column.Omit.IF_EMPTY) long restoredFromMs, String map)
-            implements EffectRow {}
+    record ShardMapSet(
+            long shard, @Column(omit = Column.Omit.IF_EMPTY) long restoredFromMs, String map) implements EffectRow {}
 
     record DefinitionChanged(long timeUs, long subject, long change, String clientId, String name)
             implements EffectRow {}

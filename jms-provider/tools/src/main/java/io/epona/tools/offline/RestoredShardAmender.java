@@ -56,8 +56,8 @@ public final class RestoredShardAmender {
     public static boolean markRestored(Path directory, long timeMs) throws IOException {
         ShardMembership shards = new ShardMembership();
         JournalEffectWriter effects = new JournalEffectWriter(Durability.FSYNC);
-        try (BlockingJournalWriter writer =
-                BlockingJournalWriter.open(JournalConfig.builder(directory).build(), view -> read(view, shards, effects))) {
+        try (BlockingJournalWriter writer = BlockingJournalWriter.open(
+                JournalConfig.builder(directory).build(), view -> read(view, shards, effects))) {
             if (shards.map() == null || !effects.versions().allows(EffectType.DEFINITION_CHANGED)) {
                 return false;
             }
