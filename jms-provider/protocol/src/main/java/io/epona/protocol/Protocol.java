@@ -63,6 +63,9 @@ public final class Protocol {
     /** The first version in which a shard reports its definitions, and a restored one can be reconciled with the others. */
     public static final int RECONCILE_VERSION = 24;
 
+    /** The first version in which a shard holds the keys that a prepared cross-shard transaction sends. */
+    public static final int KEY_HOLD_VERSION = 24;
+
     /** The maximum number of connections that share a socket. */
     public static final int MAX_LINKS = 1_000;
     /** Length of the length field in front of each frame. */

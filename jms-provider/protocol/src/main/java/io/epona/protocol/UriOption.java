@@ -29,6 +29,13 @@ public enum UriOption {
             -1_000,
             1_000,
             "consumers with a higher priority are served first while they have capacity"),
+    /** Whether a commit on several shards returns without waiting for any but its coordinator. */
+    EARLY_SHARD_COMMITS(
+            "earlyShardCommits",
+            0,
+            0,
+            1,
+            "1: a local commit on several shards returns once it is decided, perhaps before all of them show it"),
     /** Whether {@code XAResource.end} returns without waiting for the broker. */
     EARLY_BRANCH_ENDS(
             "earlyBranchEnds",

@@ -75,8 +75,10 @@ import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournaledState;
 import io.epona.broker.storage.index.IndexedJournal;
 import io.epona.broker.storage.memory.HeapBudget;
+import io.epona.broker.transaction.SendKeyReader;
 import io.epona.broker.transaction.TransactionSendBuffer;
 import io.epona.broker.transaction.large.LargeTransactionCommitter;
+import io.epona.broker.transaction.xa.CrossShardKeyHolds;
 import io.epona.broker.transaction.xa.CrossShardResolver;
 import io.epona.broker.transaction.xa.TransactionStatusCheckSender;
 import io.epona.broker.transaction.xa.XaBranchAssociations;
@@ -122,6 +124,7 @@ final class CoreComponents {
     private final FlowControl flow;
     private final ResponsesAwaitingDurability awaitingDurability;
     private final XaBranchAssociations branches;
+    private final CrossShardKeyHolds keyHolds;
     private final LargeTransactionCommitter largeCommitter;
     private final BrokerFrameEncoder frames = new BrokerFrameEncoder();
 
@@ -157,6 +160,7 @@ final class CoreComponents {
         this.catchUp = catchUp(throttle);
         this.temporaryRequests = new TemporaryDestinationHandler(state.destinations(), deliveries);
         this.branches = branchAssociations();
+        this.keyHolds = keyHolds();
         this.connections = connectionRegistry(throttle);
 
         this.resolver = resolver();
@@ -293,7 +297,7 @@ final class CoreComponents {
                 temporaryRequests,
                 responses,
                 new GatewayRequestDecoder(checks),
-                new XaRequestDecoder(new XaRequestExecutor(branches, branchCompleter(), resolver, loop, responses)),
+                new XaRequestDecoder(new XaRequestExecutor(branches, branchCompleter(), resolver, flow, responses)),
                 adminRequests(policies, responses));
     }
 
@@ -335,7 +339,8 @@ final class CoreComponents {
                 new ScheduleRequestHandler(state, scheduler),
                 reports.with(ReportType.METRICS_HISTORY, new MetricsHistoryReport(metrics)),
                 new BrokerControlHandler(access, connections, leadership, loop),
-                new BackupRequestHandler(indexedJournal, policies.shards(), effects, isDurable, loop, clock),
+                new BackupRequestHandler(
+                        indexedJournal, policies.shards(), effects, branches::onShardSnapshot, isDurable, loop, clock),
                 shardMaps);
     }
 
@@ -369,6 +374,13 @@ final class CoreComponents {
                 settings, effects, flow.throttle().heap(), state.branches(), windows, loop, deliveries.redelivery());
     }
 
+    private CrossShardKeyHolds keyHolds() {
+        SendKeyReader reader =
+                new SendKeyReader(state.destinations(), state.router().parser());
+        return new CrossShardKeyHolds(
+                state.branches().all(), state.destinations().shards(), reader, numbers);
+    }
+
     private LargeTransactionCommitter largeCommitter(QueuedMessageReader reader) {
         return new LargeTransactionCommitter(state.large(), state.router(), reader, effects, state.references());
     }
@@ -385,7 +397,8 @@ final class CoreComponents {
                 flow.throttle(),
                 deliveries.removal(),
                 deliveries.redelivery(),
-                state.destinations().shards());
+                state.destinations().shards(),
+                keyHolds);
     }
 
     private ShardConnections shardConnections() {
@@ -412,6 +425,7 @@ final class CoreComponents {
                 flow,
                 deliveries,
                 branches,
+                keyHolds,
                 transactions,
                 awaitingDurability,
                 frames);

@@ -10,6 +10,7 @@ import io.epona.broker.settings.DestinationProperties;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Decides whether a queue or topic accepts sends, or is paused or has reached a limit. Most destinations have no limits
@@ -37,7 +38,9 @@ public final class DestinationSendGate {
     private boolean isRetired;
 
     /** Null for the gate of a destination. */
-    private BooleanSupplier isJournalSaturated;
+    private Condition condition;
+
+    private record Condition(BooleanSupplier isClosed, Supplier<String> reason) {}
 
     /** How many more messages and bytes take a destination to its limits. */
     public record Room(long messages, long bytes) {
@@ -63,11 +66,11 @@ public final class DestinationSendGate {
         this.maxBytes = limits.maxBytes();
     }
 
-    /** A gate that is closed while the journal is saturated. */
-    public static DestinationSendGate ofJournal(BooleanSupplier isSaturated) {
+    /** A gate that belongs to no destination, and is closed while a condition holds. */
+    public static DestinationSendGate closedWhile(BooleanSupplier isClosed, Supplier<String> reason) {
         DestinationSendGate gate = new DestinationSendGate(
                 null, SendDestination.NOWHERE, DestinationLimits.NONE, DestinationProperties.NONE);
-        gate.isJournalSaturated = isSaturated;
+        gate.condition = new Condition(isClosed, reason);
         return gate;
     }
 
@@ -95,8 +98,8 @@ public final class DestinationSendGate {
 
     /** Whether the destination accepts messages now. */
     public boolean isOpen() {
-        if (isJournalSaturated != null) {
-            return !isJournalSaturated.getAsBoolean();
+        if (condition != null) {
+            return !condition.isClosed().getAsBoolean();
         }
         return isRetired || !isPaused() && firstAt(maxMessages, maxBytes) == null;
     }
@@ -238,8 +241,8 @@ public final class DestinationSendGate {
 
     /** Describes why the gate is closed, and the remedy. */
     public String describe() {
-        if (isJournalSaturated != null) {
-            return "journal is saturated";
+        if (condition != null) {
+            return condition.reason().get();
         } else if (isPaused()) {
             return "senders are paused: destination=" + destination.uri() + " reason=\"" + properties.pauseReason()
                     + "\" remedy=\"epona destinations resume " + destination.uri() + "\"";

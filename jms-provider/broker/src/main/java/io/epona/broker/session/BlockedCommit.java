@@ -6,11 +6,12 @@ import io.epona.broker.transaction.DeliveryIdRange;
 import java.util.List;
 
 /** A commit that waits until the transaction's destinations accept messages. */
-record BlockedCommit(LocalTransactionCommitter committer, long sequence, long sendCount, List<DeliveryIdRange> ranges)
+record BlockedCommit(
+        LocalTransactionCommitter committer, long sequence, long sendCount, List<DeliveryIdRange> ranges, long arrival)
         implements BlockedSendQueue.BlockedOperation {
     @Override
     public DestinationSendGate attempt() {
-        return committer.tryCommit(sequence, sendCount, ranges);
+        return committer.tryCommit(sequence, sendCount, ranges, arrival);
     }
 
     @Override

@@ -36,6 +36,7 @@ public final class BrokerSession implements XaParticipantSession {
     private final ConsumerProgress.SessionCount settlements = new ConsumerProgress.SessionCount();
 
     private XaAssociation association;
+    private boolean hasStartedBranch;
 
     private int generation;
 
@@ -109,6 +110,16 @@ public final class BrokerSession implements XaParticipantSession {
     @Override
     public void associate(XaAssociation newAssociation) {
         association = newAssociation;
+    }
+
+    @Override
+    public boolean hasStartedBranch() {
+        return hasStartedBranch;
+    }
+
+    @Override
+    public void onBranchStarted() {
+        hasStartedBranch = true;
     }
 
     /** Returns the connection generation in which the session was last opened. */

@@ -10,6 +10,7 @@ import io.epona.broker.session.outbound.BrokerFrameEncoder;
 import io.epona.broker.session.outbound.ResponsesAwaitingDurability;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.transaction.TransactionSendBuffer;
+import io.epona.broker.transaction.xa.CrossShardKeyHolds;
 import io.epona.broker.transaction.xa.XaBranchAssociations;
 import java.util.function.Supplier;
 
@@ -21,6 +22,7 @@ public final class BrokerSessionFactory implements BrokerConnection.SessionFacto
     private final FlowControl flow;
     private final DeliveryScheduler deliveries;
     private final XaBranchAssociations branches;
+    private final CrossShardKeyHolds holds;
     private final Supplier<TransactionSendBuffer> transactions;
     private final ResponsesAwaitingDurability awaitingDurability;
     private final BrokerFrameEncoder frames;
@@ -32,6 +34,7 @@ public final class BrokerSessionFactory implements BrokerConnection.SessionFacto
             FlowControl flow,
             DeliveryScheduler deliveries,
             XaBranchAssociations branches,
+            CrossShardKeyHolds holds,
             Supplier<TransactionSendBuffer> transactions,
             ResponsesAwaitingDurability awaitingDurability,
             BrokerFrameEncoder frames) {
@@ -41,6 +44,7 @@ public final class BrokerSessionFactory implements BrokerConnection.SessionFacto
         this.flow = flow;
         this.deliveries = deliveries;
         this.branches = branches;
+        this.holds = holds;
         this.transactions = transactions;
         this.awaitingDurability = awaitingDurability;
         this.frames = frames;
@@ -79,7 +83,7 @@ public final class BrokerSessionFactory implements BrokerConnection.SessionFacto
                 state.memory(),
                 flow);
         LocalTransactionCommitter committer = new LocalTransactionCommitter(
-                connection.sender(), transaction, blocked, acknowledger, confirmer, effects, flow.throttle());
+                connection.sender(), transaction, blocked, acknowledger, confirmer, effects, flow.throttle(), holds);
         return new BrokerSession(
                 connection.sender(),
                 branches,
@@ -105,6 +109,7 @@ public final class BrokerSessionFactory implements BrokerConnection.SessionFacto
                 state.router(),
                 state.memory(),
                 flow.throttle(),
+                holds,
                 new SendDeadlockBreaker(flow.loop(), connection, blocked)::tryPass);
     }
 }

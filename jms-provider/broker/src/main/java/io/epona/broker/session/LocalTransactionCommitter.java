@@ -10,13 +10,14 @@ import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.RecordGroup;
 import io.epona.broker.transaction.DeliveryIdRange;
 import io.epona.broker.transaction.TransactionSendBuffer;
+import io.epona.broker.transaction.xa.CrossShardKeyHolds;
 import io.epona.protocol.ErrorCode;
 import java.util.Collection;
 import java.util.List;
 
 /**
  * Commits the local (non-XA) transactions of one session: its sends and acknowledgements are appended as one atomic
- * group. A commit is ordered with the session's sends, and blocks like them on a full destination. Event loop only.
+ * group. A commit is ordered with the session's sends, and blocks like them on a full destination or a held key. Event loop only.
  */
 public final class LocalTransactionCommitter {
     /** The session's unacknowledged deliveries, of which a transaction consumes some. */
@@ -39,6 +40,7 @@ public final class LocalTransactionCommitter {
     private final SessionConfirmationSender confirmer;
     private final JournalEffectWriter effects;
     private final ProducerThrottle throttle;
+    private final CrossShardKeyHolds holds;
 
     LocalTransactionCommitter(
             SendingConnectionIdentity sender,
@@ -47,7 +49,8 @@ public final class LocalTransactionCommitter {
             UnacknowledgedDeliveries deliveries,
             SessionConfirmationSender confirmer,
             JournalEffectWriter effects,
-            ProducerThrottle throttle) {
+            ProducerThrottle throttle,
+            CrossShardKeyHolds holds) {
         this.sender = sender;
         this.transaction = transaction;
         this.blocked = blocked;
@@ -55,6 +58,7 @@ public final class LocalTransactionCommitter {
         this.confirmer = confirmer;
         this.effects = effects;
         this.throttle = throttle;
+        this.holds = holds;
     }
 
     /**
@@ -64,20 +68,24 @@ public final class LocalTransactionCommitter {
      * @param ranges the deliveries that the transaction consumed
      */
     public void commit(long sequence, long sendCount, Collection<DeliveryIdRange> ranges) {
-        DestinationSendGate destinationSendGate = blocked.isEmpty() ? tryCommit(sequence, sendCount, ranges) : null;
-        if (destinationSendGate != null || !blocked.isEmpty()) {
-            blocked.add(new BlockedCommit(this, sequence, sendCount, List.copyOf(ranges)), destinationSendGate);
+        long arrival = holds.arrival();
+        DestinationSendGate gate = blocked.isEmpty() ? tryCommit(sequence, sendCount, ranges, arrival) : null;
+        if (gate != null || !blocked.isEmpty()) {
+            blocked.add(new BlockedCommit(this, sequence, sendCount, List.copyOf(ranges), arrival), gate);
         }
     }
 
-    /** @return the gate that the commit must wait for, or null if the commit was applied or rejected */
-    DestinationSendGate tryCommit(long sequence, long sendCount, Collection<DeliveryIdRange> ranges) {
+    /**
+     * @param arrival see {@link CrossShardKeyHolds#arrival}
+     * @return the gate that the commit must wait for, or null if the commit was applied or rejected
+     */
+    DestinationSendGate tryCommit(long sequence, long sendCount, Collection<DeliveryIdRange> ranges, long arrival) {
         transaction.chargeFanOut(!ranges.isEmpty());
         if (confirmer.isDuplicate(sequence)) {
             confirmer.repeatOutcome(sequence, 0);
         } else {
             try {
-                DestinationSendGate gate = admit(sendCount, ranges);
+                DestinationSendGate gate = admit(sendCount, ranges, arrival);
                 if (gate != null) {
                     return gate;
                 }
@@ -91,7 +99,7 @@ public final class LocalTransactionCommitter {
     }
 
     /** @return the gate that the commit must wait for, or null if it may proceed */
-    private DestinationSendGate admit(long sendCount, Collection<DeliveryIdRange> ranges)
+    private DestinationSendGate admit(long sendCount, Collection<DeliveryIdRange> ranges, long arrival)
             throws RequestRejectedException {
         transaction.checkCommittable(sendCount);
         if (!throttle.hasRoomFor(transaction.memoryLength())) {
@@ -104,7 +112,7 @@ public final class LocalTransactionCommitter {
         if (gate != null && gate.isRejecting()) {
             throw new RequestRejectedException(ErrorCode.RESOURCES_EXHAUSTED, confirmer.describe(gate));
         }
-        return gate;
+        return gate != null ? gate : holds.gateFor(transaction, confirmer.producerId(), arrival);
     }
 
     /**

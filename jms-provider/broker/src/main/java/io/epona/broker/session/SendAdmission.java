@@ -10,6 +10,7 @@ import io.epona.broker.destination.flow.SendMode;
 import io.epona.broker.message.ExternalBody;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.storage.memory.InMemoryMessageStore;
+import io.epona.broker.transaction.xa.CrossShardKeyHolds;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.shard.ShardRule;
 import java.util.List;
@@ -30,6 +31,7 @@ final class SendAdmission {
     private final SentMessageRouter router;
     private final InMemoryMessageStore memory;
     private final ProducerThrottle throttle;
+    private final CrossShardKeyHolds holds;
     /** Whether a send may pass a closed gate, because it would otherwise deadlock. */
     private final BiPredicate<DestinationSendGate, List<SendDestination>> mayPass;
 
@@ -69,6 +71,7 @@ final class SendAdmission {
             SentMessageRouter router,
             InMemoryMessageStore memory,
             ProducerThrottle throttle,
+            CrossShardKeyHolds holds,
             BiPredicate<DestinationSendGate, List<SendDestination>> mayPass) {
         this.authorizer = authorizer;
         this.validator = validator;
@@ -77,6 +80,7 @@ final class SendAdmission {
         this.router = router;
         this.memory = memory;
         this.throttle = throttle;
+        this.holds = holds;
         this.mayPass = mayPass;
     }
 
@@ -106,6 +110,12 @@ final class SendAdmission {
         isShortOfRoom &= !batch.isWhole();
         boolean isAlone = isShortOfRoom || isDiskFull || router.routes().hasRoutes(destination);
         Run run = collect(batch, isAlone ? 1 : maxCount, destination, targets, shardRule);
+        DestinationSendGate held = keyGate(batch, first, targets);
+        if (held != null && memory.isExhausted() && !capacity.tryChargeBlockedSend()) {
+            throw new RequestRejectedException(ErrorCode.RESOURCES_EXHAUSTED, held.describe());
+        } else if (held != null) {
+            return run.waitingFor(held);
+        }
         DestinationSendGate saturated = targets.size() > 1 ? throttle.admitCopies(mode) : null;
         if (saturated != null) {
             return run.waitingFor(saturated);
@@ -116,6 +126,18 @@ final class SendAdmission {
         }
         // A transaction meets the destination's limits at its commit, and an unconfirmed send overruns them.
         return mode == SendMode.CONFIRMED ? run.waitingFor(closedGate(targets)) : run;
+    }
+
+    /** See {@link CrossShardKeyHolds#arrival}. */
+    long arrival() {
+        return holds.arrival();
+    }
+
+    /** A transaction waits for held keys at its commit. An unconfirmed send does not: it would be lost if its session closed meanwhile. */
+    private DestinationSendGate keyGate(SendBatch batch, SentMessage message, List<SendDestination> targets) {
+        return batch.mode() == SendMode.CONFIRMED
+                ? holds.gateFor(targets, message.group(), confirmer.producerId(), batch.arrival())
+                : null;
     }
 
     private void checkSession(SendMode mode, boolean isDiskFull) throws RequestRejectedException {
@@ -176,6 +198,7 @@ final class SendAdmission {
             SentMessage next = batch.get(count);
             if (!next.isFor(destination)
                     || next.level() != first.level()
+                    || keyGate(batch, next, targets) != null
                     || !passesChecks(batch.mode(), destination, next, shardRule)) {
                 break;
             }

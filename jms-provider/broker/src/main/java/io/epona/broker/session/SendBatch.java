@@ -20,16 +20,21 @@ final class SendBatch {
     private int tail;
     private long firstSequence;
     private SendMode mode;
+    private long arrival;
 
     SendBatch(SentMessage.Parser parser) {
         this.parser = parser;
     }
 
-    /** @param sequence that of the first message; 0 if the client expects no confirmations */
-    void begin(long sequence, SendMode newMode) {
+    /**
+     * @param sequence that of the first message; 0 if the client expects no confirmations
+     * @param newArrival see {@link SendAdmission#arrival}
+     */
+    void begin(long sequence, SendMode newMode, long newArrival) {
         assert tail == 0 : "previous batch was not cleared";
         firstSequence = sequence;
         mode = newMode;
+        arrival = newArrival;
     }
 
     /** Parses and appends a message. */
@@ -42,6 +47,10 @@ final class SendBatch {
 
     SendMode mode() {
         return mode;
+    }
+
+    long arrival() {
+        return arrival;
     }
 
     /** The sequence of the first message, or of the next one if the batch is empty. */

@@ -35,7 +35,7 @@ import java.util.List;
  * <p>A frame is checked and parsed in one pass. {@link SendAdmission} then cuts it into runs, and each run is appended and
  * confirmed as a whole. The outcome is that of sending the messages one by one; a single message is a batch of one.
  *
- * <p>Sends are processed in arrival order. If a destination is full or paused, that send and all later sends and
+ * <p>Sends are processed in arrival order. If a destination is full or paused, or a key is held, that send and all later sends and
  * commits of the session wait in {@link BlockedSendQueue}.
  */
 public final class SendPipeline {
@@ -102,7 +102,7 @@ public final class SendPipeline {
      * @param messages not retained
      */
     public void send(long sequence, boolean isTransacted, List<StoredMessage> messages) {
-        received.begin(sequence, SendMode.of(sequence, isTransacted));
+        received.begin(sequence, SendMode.of(sequence, isTransacted), admission.arrival());
         try {
             for (int i = 0; i < messages.size(); i++) {
                 receive(messages.get(i), isTransacted);
@@ -116,7 +116,7 @@ public final class SendPipeline {
     /** Processes a message whose external body has just been received intact. */
     public void sendHead(long sequence, boolean isTransacted, StoredMessage head) {
         validator.checkLength(head.size());
-        received.begin(sequence, SendMode.of(sequence, isTransacted));
+        received.begin(sequence, SendMode.of(sequence, isTransacted), admission.arrival());
         try {
             credit.use(received.add(head).size());
             process(received);
@@ -154,7 +154,7 @@ public final class SendPipeline {
             if (isBehind || gate != null) {
                 SentMessage message = batch.get(0);
                 message.requireWellFormed();
-                blocked.add(new BlockedSend(batch.sequence(), batch.mode(), memory.store(message.stored())), gate);
+                blocked.add(new BlockedSend(batch, memory.store(message.stored())), gate);
                 batch.remove(1);
             }
         }
@@ -352,18 +352,21 @@ public final class SendPipeline {
     private final class BlockedSend implements BlockedSendQueue.BlockedOperation {
         private final long sequence;
         private final SendMode mode;
+        private final long arrival;
         private final long slot;
 
-        BlockedSend(long sequence, SendMode mode, long slot) {
-            this.sequence = sequence;
-            this.mode = mode;
+        /** @param slot has the first message of the batch */
+        BlockedSend(SendBatch batch, long slot) {
+            this.sequence = batch.sequence();
+            this.mode = batch.mode();
+            this.arrival = batch.arrival();
             this.slot = slot;
         }
 
         @Override
         public DestinationSendGate attempt() {
             SendBatch batch = new SendBatch(router.parser());
-            batch.begin(sequence, mode);
+            batch.begin(sequence, mode, arrival);
             batch.add(memory.message(slot, new NioBuffer()));
             DestinationSendGate gate = trySend(batch);
             if (gate == null) {

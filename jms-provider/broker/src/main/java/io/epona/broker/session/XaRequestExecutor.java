@@ -1,5 +1,7 @@
 package io.epona.broker.session;
 
+import io.epona.broker.destination.DestinationSendGate;
+import io.epona.broker.destination.flow.FlowControl;
 import io.epona.broker.effects.BranchOutcome;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.RequestRejectedException;
@@ -28,6 +30,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /** Executes the XA requests of clients (start, end, complete, list) and responds to them. Event loop only. */
 public final class XaRequestExecutor {
@@ -36,7 +39,7 @@ public final class XaRequestExecutor {
     /** The request id of a client that expects no response. */
     private static final long NO_REQUEST = 0;
 
-    /** How long a branch waits for full or paused destinations before it is rolled back. */
+    /** How long a branch waits for full or paused destinations, or for held keys, before its request fails. */
     private static final long DESTINATION_TIMEOUT_MS = 20_000;
 
     /** How long a request waits for parts that it has overtaken, before the client is told to retry. */
@@ -48,6 +51,7 @@ public final class XaRequestExecutor {
     private final XaBranchCompleter completion;
     private final CrossShardResolver resolver;
     private final BrokerEventLoop loop;
+    private final FlowControl flow;
     private final ResponseSender responses;
     private final BrokerFrameEncoder frames;
     /** The requests that wait for parts, at most one for each branch. */
@@ -59,12 +63,13 @@ public final class XaRequestExecutor {
             XaBranchAssociations branches,
             XaBranchCompleter completion,
             CrossShardResolver resolver,
-            BrokerEventLoop loop,
+            FlowControl flow,
             ResponseSender responses) {
         this.resolver = resolver;
         this.branches = branches;
         this.completion = completion;
-        this.loop = loop;
+        this.flow = flow;
+        this.loop = flow.loop();
         this.responses = responses;
         this.frames = responses.frames();
     }
@@ -96,7 +101,7 @@ public final class XaRequestExecutor {
         complete(connection, session, request, requested, loop.nanoTime());
     }
 
-    /** Waits for a limited time if parts of the branch are missing, or it has sent to a full or paused destination. */
+    /** Waits for a limited time if parts of the branch are missing, or it has sent to a full or paused destination or a held key. */
     private void complete(
             BrokerConnection connection,
             BrokerSession session,
@@ -116,9 +121,19 @@ public final class XaRequestExecutor {
             waiting.put(xid, new WaitingRequest(retry, loop.schedule(PARTS_TIMEOUT_MS - waitedMs, () -> wake(xid))));
         } else if (waitedMs < DESTINATION_TIMEOUT_MS && completion.shouldWaitForDestination(requested)) {
             loop.schedule(RETRY_MS, retry);
-        } else {
+        } else if (waitedMs >= DESTINATION_TIMEOUT_MS
+                || !awaitKeys(requested, DESTINATION_TIMEOUT_MS - waitedMs, retry)) {
             completeNow(connection, session, request, requested);
         }
+    }
+
+    /** Returns false if no key is held. Otherwise the request is retried when the hold ends, or after the timeout. */
+    private boolean awaitKeys(XaCompleteRequest requested, long timeoutMs, Runnable retry) {
+        DestinationSendGate gate = completion.keyGate(requested);
+        if (gate != null) {
+            flow.await(gate, timeoutMs, retry);
+        }
+        return gate != null;
     }
 
     private void wake(BranchXid xid) {
@@ -139,7 +154,9 @@ public final class XaRequestExecutor {
         if (requested.shards() != 0) {
             if (verb == BranchVerb.PREPARE) {
                 int generation = connection.generation();
-                resolver.onPrepare(xid, () -> connection.isServing(session, generation));
+                BooleanSupplier isClientConnected = () -> connection.isServing(session, generation);
+                resolver.onPrepare(xid, isClientConnected);
+                completion.holdKeys(xid, isClientConnected);
             }
             resolver.watch();
         }

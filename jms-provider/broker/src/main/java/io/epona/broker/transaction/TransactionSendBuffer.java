@@ -24,6 +24,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /** The sends of a session's open transaction. They are kept in memory, or spilled to the journal if they do not fit. */
 public final class TransactionSendBuffer {
@@ -179,6 +180,18 @@ public final class TransactionSendBuffer {
         long slot = slots.getLong(i);
 
         return memory.message(slot, content);
+    }
+
+    /** Visits the in-memory sends. A message is valid only during its call. */
+    void forEachInMemory(Consumer<StoredMessage> visitor) {
+        for (int i = 0; i < slots.size(); i++) {
+            visitor.accept(stored(i));
+        }
+    }
+
+    /** Null unless the sends are in the journal. */
+    LargeTransaction spilled() {
+        return large;
     }
 
     /** Counts a send that the transaction commits without. */

@@ -99,6 +99,11 @@ public final class RequestsAwaitingResponse {
         return begin(frame, () -> {}, true);
     }
 
+    /** Like {@link #begin}, but writes the frame on this thread if possible. */
+    public Request beginAtOnce(IntFunction<OutgoingFrame> frame, Runnable onResponse) {
+        return begin(frame, onResponse, true);
+    }
+
     private Request begin(IntFunction<OutgoingFrame> frame, Runnable onResponse, boolean isAwaited) {
         assert lock.isHeld();
         if (isSealed) {

@@ -33,12 +33,15 @@ public final class CommitCoordinator {
     private final SessionShards shards;
     private final SessionLock lock;
     private final ClientPlatform platform;
+    /** Whether a cross-shard commit returns once its coordinator has decided. */
+    private final boolean isEarly;
     /** Null until the first cross-shard transaction. */
     private RandomGenerator random;
 
     private CommitOutcome outcome = CommitOutcome.NONE;
 
-    CommitCoordinator(SessionShards shards, ClientPlatform platform) {
+    CommitCoordinator(SessionShards shards, ClientPlatform platform, boolean isEarly) {
+        this.isEarly = isEarly;
         this.shards = shards;
         this.lock = shards.lock();
         this.platform = platform;
@@ -144,8 +147,8 @@ public final class CommitCoordinator {
             while (!canCommit(working)) {
                 for (ClientSession session : working) {
                     session.transactions().awaitCanCommit();
-                    session.branches().requests().awaitEarlierCommits();
                 }
+                working.get(0).branches().requests().awaitEarlierCommits();
                 working = working();
             }
         } catch (JMSException e) {
@@ -167,15 +170,14 @@ public final class CommitCoordinator {
         return working;
     }
 
+    /** The earlier commits of any but the first shard may finish while the coordinator is prepared. */
     private static boolean canCommit(List<ClientSession> working) {
         for (int i = 0; i < working.size(); i++) {
-            ClientSession session = working.get(i);
-            if (!session.transactions().canCommit()
-                    || session.branches().requests().hasEarlierCommits()) {
+            if (!working.get(i).transactions().canCommit()) {
                 return false;
             }
         }
-        return true;
+        return working.isEmpty() || !working.get(0).branches().requests().hasEarlierCommits();
     }
 
     private void checkUsable() throws JMSException {
@@ -223,7 +225,7 @@ public final class CommitCoordinator {
     private JMSException decide(MultiShardBranch branch) throws JMSException {
         JMSException failure = null;
         try {
-            branch.commit();
+            branch.commit(!isEarly);
         } catch (XAException e) {
             failure = e.errorCode == XAException.XA_HEURHAZ
                     ? SendFlowControlWindow.FORGOTTEN.toException()
@@ -268,6 +270,11 @@ public final class CommitCoordinator {
         } finally {
             lock.unlock();
         }
+    }
+
+    /** Waits for the shards that have yet to confirm a commit, so that its coordinator learns of them before the session closes. */
+    void awaitConfirmations() {
+        shards.opened().forEach(session -> session.branches().awaitCommitsWhileLinked());
     }
 
     private JMSException rejected(String reason) {

@@ -69,8 +69,10 @@ final class ShardedBranchCompleter {
         int all = ShardSets.of(shards.all().stream().map(ClientSession::shard).toList());
         // Turn a one-phase commit into a two-phase one. The first would commit each shard's work separately; the second
         // can only confirm a branch that is prepared or has committed.
-        new MultiShardBranch(xid, sessionsOn(all, xid, true))
-                .decide(verb == BranchVerb.COMMIT_ONE_PHASE ? BranchVerb.COMMIT : verb);
+        MultiShardBranch branch = new MultiShardBranch(xid, sessionsOn(all, xid, true));
+        branch.decide(
+                verb == BranchVerb.COMMIT_ONE_PHASE ? BranchVerb.COMMIT : verb,
+                verb == BranchVerb.COMMIT ? branch.querySources() : 0);
         return XAResource.XA_OK;
     }
 
@@ -114,9 +116,9 @@ final class ShardedBranchCompleter {
         } else if (verb == BranchVerb.COMMIT_ONE_PHASE) {
             branch.prepare();
             placement.onPreparedAcrossShards();
-            branch.commit();
+            branch.commit(true);
         } else {
-            branch.decide(verb);
+            branch.decide(verb, placement.sources());
         }
         return XAResource.XA_OK;
     }
@@ -172,7 +174,7 @@ final class ShardedBranchCompleter {
             new MultiShardBranch(placement.xid(), sessions).forget(false);
             XaResponse.hazard(placement.xid()).check();
         }
-        new MultiShardBranch(placement.xid(), sessions).commit();
+        new MultiShardBranch(placement.xid(), sessions).commit(true);
         if (verb == BranchVerb.ROLLBACK) {
             throw XaResponse.failure(XAException.XA_HEURCOM, "branch was committed: xid=" + placement.xid());
         }

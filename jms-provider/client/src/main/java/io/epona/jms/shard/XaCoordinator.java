@@ -239,7 +239,7 @@ public final class XaCoordinator {
         BranchPlacements.Placement placement = association.current();
         boolean wasEnding = association.isEnding();
         if (session.transactions().hasWork()) {
-            placement.onUsed(session.shard());
+            placement.onReceived(session.shard());
         }
         if (session.branches().work().isActive()) {
             return;

@@ -18,6 +18,7 @@ public final class BranchPlacements {
         private final List<Runnable> onCommitted = new ArrayList<>(1);
         private int shards;
         private int used;
+        private int sources;
         private int associations;
         private volatile String rollbackReason;
         private volatile boolean isPreparedAcrossShards;
@@ -45,6 +46,17 @@ public final class BranchPlacements {
         /** Notes that the branch has sent to a shard or received from it, or is about to. */
         public synchronized void onUsed(int shard) {
             used |= ShardSets.of(shard);
+        }
+
+        /** Notes that the branch has received from a shard. */
+        public synchronized void onReceived(int shard) {
+            onUsed(shard);
+            sources |= ShardSets.of(shard);
+        }
+
+        /** The set of shards from which the branch has received. */
+        public synchronized int sources() {
+            return sources;
         }
 
         public synchronized boolean isUsed(int shard) {

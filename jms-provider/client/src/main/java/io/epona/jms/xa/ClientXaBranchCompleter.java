@@ -1,5 +1,6 @@
 package io.epona.jms.xa;
 
+import io.epona.jms.session.RequestsAwaitingResponse;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.wire.BranchVerb;
@@ -23,6 +24,15 @@ final class ClientXaBranchCompleter {
     private final BranchXid xid;
     private final int shards;
     private final List<SessionXaBranches> participants;
+    /** The request that {@link #beginPrepare} has sent, until {@link #run} takes it. */
+    private Attempt begun;
+
+    /**
+     * A prepare or one-phase commit that has been sent.
+     *
+     * @param isBehind whether an end was unanswered, which the request may have overtaken
+     */
+    private record Attempt(RequestsAwaitingResponse.Request request, int parts, int lostParts, boolean isBehind) {}
 
     /**
      * @param own the session that the transaction manager called
@@ -36,6 +46,26 @@ final class ClientXaBranchCompleter {
         this.participants = xaParticipantRegistry.beginCompletion(xid);
         // The other sessions have their own connections, which may still work.
         this.branches = own.hasFailed() && !participants.isEmpty() ? participants.get(0) : own;
+    }
+
+    /** Blocks until the broker has confirmed the ends of all parts. */
+    void awaitParts() throws JMSException {
+        for (SessionXaBranches each : participants) {
+            each.awaitParts(xid, null);
+        }
+    }
+
+    /** Sends the prepare without waiting for its response. {@link #run} or {@link #cancel} must follow. */
+    void beginPrepare() throws JMSException, XAException {
+        begun = sendFirst(BranchVerb.PREPARE);
+    }
+
+    /** Gives up a prepare that was begun and has not been run. It may still succeed. */
+    void cancel() {
+        if (begun != null) {
+            branches.requests().cancel(begun.request());
+            begun = null;
+        }
     }
 
     /** Returns {@link XAResource#XA_OK} or {@link XAResource#XA_RDONLY}. */
@@ -86,7 +116,7 @@ final class ClientXaBranchCompleter {
         participants.forEach(each -> each.settle(xid, false));
         // Each session sends it, so that it follows whatever that session is still replaying.
         (participants.isEmpty() ? List.of(branches) : participants)
-                .forEach(each -> each.requests().decide(BranchVerb.ROLLBACK, xid, shards));
+                .forEach(each -> each.requests().rollBackInBackground(xid, shards));
         release(true);
     }
 
@@ -110,6 +140,23 @@ final class ClientXaBranchCompleter {
     }
 
     private XaResponse requestWithParts(BranchVerb verb) throws JMSException, XAException {
+        Attempt attempt = begun == null ? sendFirst(verb) : begun;
+        begun = null;
+        for (int count = 1; ; count++) {
+            XaResponse response = branches.requests().await(attempt.request(), verb, xid);
+            boolean isIncomplete = response.code() == XAException.XA_RETRY
+                    || attempt.parts() + attempt.lostParts() > 0 && response.isUnknownBranch()
+                    || attempt.isBehind() && response.code() == XAException.XAER_PROTO;
+            if (!isIncomplete) {
+                return response;
+            } else if (count == MAX_ATTEMPTS) {
+                return abort(response, attempt.lostParts() > 0 ? XAException.XA_RBCOMMFAIL : XAException.XA_RBROLLBACK);
+            }
+            attempt = send(verb, false);
+        }
+    }
+
+    private Attempt sendFirst(BranchVerb verb) throws JMSException, XAException {
         if (xaParticipantRegistry.firstPart(xid).isPresent()) {
             // The broker may not know yet that a session has joined.
             for (SessionXaBranches each : participants) {
@@ -118,27 +165,21 @@ final class ClientXaBranchCompleter {
         }
         xaParticipantRegistry.onRequested(xid, verb);
         participants.forEach(each -> each.onCompletionRequested(xid));
-        for (int attempt = 1; ; attempt++) {
-            int parts = 0;
-            boolean isBehind = false;
-            for (SessionXaBranches each : participants) {
-                // The first attempt waits only for the ends that its request could overtake without the broker
-                // noticing. A retry waits for all of them.
-                parts += each.awaitParts(xid, attempt == 1 ? branches.writer() : null);
-                isBehind |= attempt == 1 && each.ends().hasOpen();
-            }
-            // The broker may still have the parts of failed sessions, unless it was restarted.
-            int lostParts = xaParticipantRegistry.lostParts(xid);
-            XaResponse response = branches.requests().request(verb, xid, parts + lostParts, shards);
-            boolean isIncomplete = response.code() == XAException.XA_RETRY
-                    || parts + lostParts > 0 && response.isUnknownBranch()
-                    || isBehind && response.code() == XAException.XAER_PROTO;
-            if (!isIncomplete) {
-                return response;
-            } else if (attempt == MAX_ATTEMPTS) {
-                return abort(response, lostParts > 0 ? XAException.XA_RBCOMMFAIL : XAException.XA_RBROLLBACK);
-            }
+        return send(verb, true);
+    }
+
+    private Attempt send(BranchVerb verb, boolean isFirst) throws JMSException {
+        int parts = 0;
+        boolean isBehind = false;
+        for (SessionXaBranches each : participants) {
+            // The first attempt waits only for the ends that its request could overtake without the broker
+            // noticing. A retry waits for all of them.
+            parts += each.awaitParts(xid, isFirst ? branches.writer() : null);
+            isBehind |= isFirst && each.ends().hasOpen();
         }
+        // The broker may still have the parts of failed sessions, unless it was restarted.
+        int lostParts = xaParticipantRegistry.lostParts(xid);
+        return new Attempt(branches.requests().begin(verb, xid, parts + lostParts, shards), parts, lostParts, isBehind);
     }
 
     /**

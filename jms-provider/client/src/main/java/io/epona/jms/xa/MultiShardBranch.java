@@ -2,7 +2,6 @@ package io.epona.jms.xa;
 
 import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.session.OutgoingFrame;
-import io.epona.jms.session.RequestsAwaitingResponse;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.shard.BranchResolution;
@@ -11,11 +10,12 @@ import io.epona.protocol.wire.BranchVerb;
 import io.epona.protocol.wire.ResolutionStep;
 import jakarta.jms.JMSException;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
@@ -40,37 +40,66 @@ public final class MultiShardBranch {
 
     /**
      * Prepares a cross-shard transaction. The coordinator is prepared first, so a shard that queries it can rely on an
-     * unknown transaction being over.
+     * unknown transaction being over. The others are prepared in parallel.
      *
      * @throws XAException with a rollback code after any failure, because nobody else can commit it
      */
     public void prepare() throws XAException {
-        for (Map.Entry<Integer, SessionXaBranches> each : sessions.entrySet()) {
-            try {
-                each.getValue().completer(xid, shards).run(BranchVerb.PREPARE);
-            } catch (JMSException | XAException e) {
-                rollBack(shards);
-                boolean isRollback = e instanceof XAException failure && failure.errorCode >= XAException.XA_RBBASE;
-                XAException failure = XaResponse.failure(
-                        isRollback ? ((XAException) e).errorCode : XAException.XA_RBCOMMFAIL,
-                        e.getMessage() + " shard=" + each.getKey());
-                failure.initCause(e);
-                throw failure;
-            }
+        prepareOn(sessions.headMap(sessions.firstKey() + 1));
+        prepareOn(others());
+        if (sessions.size() > 2) {
+            // The repetition needs no fsync. It tells each shard that all are prepared, so that it holds the keys.
+            prepareOn(others());
         }
+    }
+
+    private SortedMap<Integer, SessionXaBranches> others() {
+        return sessions.tailMap(sessions.firstKey() + 1);
+    }
+
+    private void prepareOn(SortedMap<Integer, SessionXaBranches> some) throws XAException {
+        Map<Integer, ClientXaBranchCompleter> completers = completers(some, shards);
+        int current = some.firstKey();
+        try {
+            for (int shard : some.keySet()) {
+                current = shard;
+                some.get(shard).requests().awaitEarlierCommits();
+                completers.get(shard).beginPrepare();
+            }
+            for (int shard : some.keySet()) {
+                current = shard;
+                completers.get(shard).run(BranchVerb.PREPARE);
+            }
+        } catch (JMSException | XAException e) {
+            completers.values().forEach(ClientXaBranchCompleter::cancel);
+            rollBack(shards);
+            boolean isRollback = e instanceof XAException failure && failure.errorCode >= XAException.XA_RBBASE;
+            XAException failure = XaResponse.failure(
+                    isRollback ? ((XAException) e).errorCode : XAException.XA_RBCOMMFAIL,
+                    e.getMessage() + " shard=" + current);
+            failure.initCause(e);
+            throw failure;
+        }
+    }
+
+    private Map<Integer, ClientXaBranchCompleter> completers(Map<Integer, SessionXaBranches> some, int preparedOn) {
+        Map<Integer, ClientXaBranchCompleter> completers = new TreeMap<>();
+        some.forEach((shard, session) -> completers.put(shard, session.completer(xid, preparedOn)));
+        return completers;
     }
 
     /**
      * Commits a prepared cross-shard transaction. It has committed once the coordinator has; an unreachable other shard follows later.
      *
+     * @param areOthersAwaited whether to wait for the other shards even if they {@linkplain SessionXaBranches#holdsKeys hold the keys}
      * @throws JMSException if it is undecided, and the call may be repeated
      * @throws XAException with a rollback code, or {@link XAException#XA_HEURHAZ} if the coordinator has forgotten the outcome
      */
-    public void commit() throws JMSException, XAException {
+    public void commit(boolean areOthersAwaited) throws JMSException, XAException {
         SessionXaBranches coordinator = sessions.get(sessions.firstKey());
         XaResponse decision = coordinator.requests().request(BranchVerb.COMMIT, xid, 0, shards);
         if (decision.isSuccess() || decision.code() == XAException.XA_HEURCOM) {
-            commitOthers(coordinator);
+            commitOthers(coordinator, areOthersAwaited);
             forget(true);
         } else if (decision.isRolledBack()) {
             rollBack(shards);
@@ -86,16 +115,20 @@ public final class MultiShardBranch {
         }
     }
 
-    private void commitOthers(SessionXaBranches coordinator) {
-        Map<SessionXaBranches, RequestsAwaitingResponse.Request> commits = new LinkedHashMap<>();
-        for (SessionXaBranches other : sessions.tailMap(sessions.firstKey() + 1).values()) {
-            commits.put(other, other.requests().decide(BranchVerb.COMMIT, xid, shards));
+    /** The coordinator unpins the outcome when it learns that all have committed. */
+    private void commitOthers(SessionXaBranches coordinator, boolean isAwaited) {
+        BranchResolution done = new BranchResolution(ResolutionStep.DONE, sessions.firstKey(), shards, xid);
+        AtomicInteger remaining = new AtomicInteger(others().size());
+        for (SessionXaBranches other : others().values()) {
+            other.requests().commitInBackground(xid, shards, () -> {
+                if (remaining.decrementAndGet() == 0) {
+                    coordinator.writer().write(new OutgoingFrame(BranchResolution.MAX_LENGTH, done::encode));
+                }
+            });
         }
-        commits.forEach(SessionXaBranches::awaitWhileLinked);
-        if (commits.keySet().stream().noneMatch(other -> other.requests().isUncommitted(xid))) {
-            BranchResolution done = new BranchResolution(ResolutionStep.DONE, sessions.firstKey(), shards, xid);
-            coordinator.writer().write(new OutgoingFrame(BranchResolution.MAX_LENGTH, done::encode));
-        }
+        others().values().stream()
+                .filter(other -> isAwaited || !other.holdsKeys())
+                .forEach(SessionXaBranches::awaitCommitsWhileLinked);
     }
 
     /** Releases the sessions from a cross-shard transaction, and leaves the rest to the shards. */
@@ -113,17 +146,24 @@ public final class MultiShardBranch {
     }
 
     /**
-     * Prepares for a transaction manager.
+     * Prepares for a transaction manager, on all shards in parallel.
      *
      * @return the set of shards that have work to commit
      */
     public int prepareForManager() throws JMSException, XAException {
+        Map<Integer, ClientXaBranchCompleter> completers = completers(sessions, 0);
         int prepared = 0;
         try {
-            for (Map.Entry<Integer, SessionXaBranches> each : sessions.entrySet()) {
-                prepared |= each.getValue().complete(BranchVerb.PREPARE, xid) == XAResource.XA_OK
-                        ? ShardSets.of(each.getKey())
-                        : 0;
+            // A backup recognises a partly prepared branch by its open parts, so all shards must have theirs first.
+            for (ClientXaBranchCompleter each : completers.values()) {
+                each.awaitParts();
+            }
+            for (ClientXaBranchCompleter each : completers.values()) {
+                each.beginPrepare();
+            }
+            for (int shard : sessions.keySet()) {
+                int vote = sessions.get(shard).complete(BranchVerb.PREPARE, xid, completers.get(shard));
+                prepared |= vote == XAResource.XA_OK ? ShardSets.of(shard) : 0;
             }
         } catch (XAException e) {
             // After these codes a transaction manager need not call rollback.
@@ -131,24 +171,52 @@ public final class MultiShardBranch {
                 rollBack();
             }
             throw e;
+        } finally {
+            completers.values().forEach(ClientXaBranchCompleter::cancel);
         }
         return prepared;
     }
 
-    /** Passes a decision on to all shards, even if some fail, and reports their results as one. */
-    public void decide(BranchVerb verb) throws XAException {
+    /**
+     * Passes a decision on to all shards, even if some fail, and reports their results as one.
+     *
+     * @param sources the set of shards where the branch has consumed. A commit there releases groups to the next consumer, whose
+     *     sends must not overtake those of this branch. So it follows the other shards, and is left to a retry if one is unreachable
+     */
+    public void decide(BranchVerb verb, int sources) throws XAException {
+        int last = verb == BranchVerb.COMMIT ? shards & sources : 0;
         List<XaResponse> responses = new ArrayList<>();
-        for (SessionXaBranches each : sessions.values()) {
-            try {
-                responses.add(new XaResponse(each.complete(verb, xid), ""));
-            } catch (XAException e) {
-                responses.add(new XaResponse(e.errorCode, e.getMessage()));
-            } catch (JMSException e) {
-                responses.add(new XaResponse(XAException.XAER_RMFAIL, e.getMessage()));
-            }
+        ShardSets.list(shards & ~last).forEach(shard -> responses.add(decideOn(shard, verb)));
+        if (responses.stream().noneMatch(response -> response.code() == XAException.XAER_RMFAIL)) {
+            ShardSets.list(last).forEach(shard -> responses.add(decideOn(shard, verb)));
         }
         merge(verb == BranchVerb.COMMIT || verb == BranchVerb.OPERATOR_COMMIT, responses)
                 .check();
+    }
+
+    private XaResponse decideOn(int shard, BranchVerb verb) {
+        try {
+            return new XaResponse(sessions.get(shard).complete(verb, xid), "");
+        } catch (XAException e) {
+            return new XaResponse(e.errorCode, e.getMessage());
+        } catch (JMSException e) {
+            return new XaResponse(XAException.XAER_RMFAIL, e.getMessage());
+        }
+    }
+
+    /** Asks the shards where a prepared branch has consumed, and returns that set. A shard that does not respond is left out. */
+    public int querySources() {
+        return ShardSets.of(sessions.keySet().stream().filter(this::hasConsumedOn).toList());
+    }
+
+    private boolean hasConsumedOn(int shard) {
+        try {
+            return sessions.get(shard).requests().list(false).stream()
+                    .anyMatch(branch -> branch.xid().equals(xid) && branch.consumed() > 0);
+        } catch (JMSException e) {
+            // The decision for that shard reports the failure.
+            return false;
+        }
     }
 
     /** A shard that does not know the branch had no work in it, or has completed it earlier. */

@@ -325,8 +325,12 @@ public final class SessionXaBranches {
             // Some transaction managers roll back after a failed prepare, and the Xid may be another branch's.
             return XAResource.XA_OK;
         }
+        return complete(verb, xid, completer(xid, 0));
+    }
+
+    int complete(BranchVerb verb, BranchXid xid, ClientXaBranchCompleter completer) throws JMSException, XAException {
         try {
-            return completer(xid, 0).run(verb);
+            return completer.run(verb);
         } catch (XAException e) {
             if (e.errorCode == XAException.XA_RBPROTO) {
                 rejected = xid;
@@ -424,14 +428,21 @@ public final class SessionXaBranches {
         return new ClientXaBranchCompleter(this, participants, xid, shards);
     }
 
-    /** Waits for a response for as long as the broker is connected and responsive. */
-    void awaitWhileLinked(RequestsAwaitingResponse.Request request) {
+    /** Waits for the responses to commits that were sent in the background, for as long as the broker is connected and responsive. */
+    public void awaitCommitsWhileLinked() {
         lock.lock();
         try {
-            link.awaitResponse(LinkCall.POLL, request::isComplete, transport.closeDeadline());
+            if (requestSender.hasEarlierCommits()) {
+                link.awaitResponse(LinkCall.POLL, requestSender::areCommitsAnswered, transport.closeDeadline());
+            }
         } finally {
             lock.unlock();
         }
+    }
+
+    /** Whether the shard keeps later sends behind those of a prepared cross-shard transaction. */
+    boolean holdsKeys() {
+        return transport.protocolVersion() >= Protocol.KEY_HOLD_VERSION;
     }
 
     int sessionNumber() {

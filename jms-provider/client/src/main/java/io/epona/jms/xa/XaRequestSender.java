@@ -23,8 +23,10 @@ public final class XaRequestSender {
     private final XaParticipantRegistry participants;
     private final Map<Integer, XaResponse> responses = new HashMap<>();
     private final Map<Integer, List<XaBranchInfo>> listings = new HashMap<>();
-    /** The cross-shard transactions that have committed, but perhaps not yet on this shard, with their sets of shards. */
-    private final Map<BranchXid, Integer> uncommitted = new LinkedHashMap<>();
+    /** The cross-shard transactions that have committed, but perhaps not yet on this shard. */
+    private final Map<BranchXid, DecidedCommit> uncommitted = new LinkedHashMap<>();
+
+    private record DecidedCommit(int shards, RequestsAwaitingResponse.Request request, Runnable onCommitted) {}
 
     XaRequestSender(
             int sessionNumber,
@@ -43,11 +45,24 @@ public final class XaRequestSender {
 
     /** Sends one completion request, without involving other sessions. Blocks until the result is durable. */
     XaResponse request(BranchVerb verb, BranchXid xid, int parts, int shards) throws JMSException {
+        return await(begin(verb, xid, parts, shards), verb, xid);
+    }
+
+    /** The first half of {@link #request}, which {@link #await} or {@link #cancel} must follow. */
+    RequestsAwaitingResponse.Request begin(BranchVerb verb, BranchXid xid, int parts, int shards) throws JMSException {
         lock.lock();
         try {
             owner.checkNotEnded();
-            RequestsAwaitingResponse.Request request = requests.beginAwaited(number -> XaRequestEncoder.complete(
+            return requests.beginAwaited(number -> XaRequestEncoder.complete(
                     number, sessionNumber, verb, xid, parts, shards, participants.firstPart(xid)));
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    XaResponse await(RequestsAwaitingResponse.Request request, BranchVerb verb, BranchXid xid) throws JMSException {
+        lock.lock();
+        try {
             requests.awaitUninterruptibly(request, verb + " xid=" + xid);
             return takeResponse(request);
         } finally {
@@ -55,37 +70,65 @@ public final class XaRequestSender {
         }
     }
 
-    /** Sends a decision without waiting; while disconnected, after the reconnect. */
-    RequestsAwaitingResponse.Request decide(BranchVerb verb, BranchXid xid, int shards) {
+    /** Ignores the response to a request, and does not resend it. The broker may still execute it. */
+    void cancel(RequestsAwaitingResponse.Request request) {
         lock.lock();
         try {
-            if (verb == BranchVerb.COMMIT) {
-                uncommitted.put(xid, shards);
-            }
-            FirstXaBranchPart firstPart = participants.firstPart(xid);
-            int[] number = new int[1];
-            RequestsAwaitingResponse.Request request = requests.begin(
-                    id -> XaRequestEncoder.complete(id, sessionNumber, verb, xid, 0, shards, firstPart), () -> {
-                        XaResponse response = responses.remove(number[0]);
-                        if (response != null && response.code() != XAException.XAER_RMFAIL) {
-                            uncommitted.remove(xid);
-                        }
-                    });
-            number[0] = request.number();
-            return request;
+            requests.complete(request.number(), null);
+            responses.remove(request.number());
         } finally {
             lock.unlock();
         }
     }
 
-    /** Whether the broker has yet to confirm a commit that was sent by {@link #decide}. */
-    boolean isUncommitted(BranchXid xid) {
+    /** Sends a rollback without waiting; while disconnected, after the reconnect. */
+    void rollBackInBackground(BranchXid xid, int shards) {
         lock.lock();
         try {
-            return uncommitted.containsKey(xid);
+            decide(BranchVerb.ROLLBACK, xid, shards);
         } finally {
             lock.unlock();
         }
+    }
+
+    /**
+     * Like {@link #rollBackInBackground}, for a cross-shard transaction that its coordinator has committed.
+     *
+     * @param onCommitted runs with the lock held, once this shard's commit is durable
+     */
+    void commitInBackground(BranchXid xid, int shards, Runnable onCommitted) {
+        lock.lock();
+        try {
+            uncommitted.put(xid, new DecidedCommit(shards, decide(BranchVerb.COMMIT, xid, shards), onCommitted));
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private RequestsAwaitingResponse.Request decide(BranchVerb verb, BranchXid xid, int shards) {
+        FirstXaBranchPart firstPart = participants.firstPart(xid);
+        int[] number = new int[1];
+        RequestsAwaitingResponse.Request request = requests.beginAtOnce(
+                id -> XaRequestEncoder.complete(id, sessionNumber, verb, xid, 0, shards, firstPart), () -> {
+                    XaResponse response = responses.remove(number[0]);
+                    if (response != null && response.code() != XAException.XAER_RMFAIL) {
+                        onCommitted(xid);
+                    }
+                });
+        number[0] = request.number();
+        return request;
+    }
+
+    private void onCommitted(BranchXid xid) {
+        DecidedCommit commit = uncommitted.remove(xid);
+        if (commit != null) {
+            commit.onCommitted().run();
+        }
+    }
+
+    /** Whether the broker has responded to each {@link #commitInBackground}. Lock held. */
+    boolean areCommitsAnswered() {
+        return uncommitted.values().stream().allMatch(commit -> commit.request().isComplete());
     }
 
     /** Whether {@link #awaitEarlierCommits} would block. Lock held. */
@@ -93,19 +136,32 @@ public final class XaRequestSender {
         return !uncommitted.isEmpty();
     }
 
-    /** Blocks until this shard has the session's earlier cross-shard commits, which a later transaction must not overtake. Lock held. */
+    /** Blocks until this shard has the session's earlier cross-shard commits, which a later transaction must not overtake. */
     public void awaitEarlierCommits() throws JMSException {
-        assert lock.isHeld();
-        while (!uncommitted.isEmpty()) {
-            BranchXid xid = uncommitted.keySet().iterator().next();
-            XaResponse response = request(BranchVerb.COMMIT, xid, 0, uncommitted.get(xid));
-            if (response.code() == XAException.XAER_RMFAIL) {
-                throw JmsExceptionFactory.of(
-                        ErrorCode.RESOURCES_EXHAUSTED,
-                        "an earlier transaction cannot be completed: " + response.text());
+        lock.lock();
+        try {
+            while (!uncommitted.isEmpty()) {
+                owner.checkNotEnded();
+                BranchXid xid = uncommitted.keySet().iterator().next();
+                DecidedCommit commit = uncommitted.get(xid);
+                if (commit.request().isComplete()) {
+                    repeatCommit(xid, commit.shards());
+                } else {
+                    requests.awaitUninterruptibly(commit.request(), BranchVerb.COMMIT + " xid=" + xid);
+                }
             }
-            uncommitted.remove(xid);
+        } finally {
+            lock.unlock();
         }
+    }
+
+    private void repeatCommit(BranchXid xid, int shards) throws JMSException {
+        XaResponse response = request(BranchVerb.COMMIT, xid, 0, shards);
+        if (response.code() == XAException.XAER_RMFAIL) {
+            throw JmsExceptionFactory.of(
+                    ErrorCode.RESOURCES_EXHAUSTED, "an earlier transaction cannot be completed: " + response.text());
+        }
+        onCommitted(xid);
     }
 
     List<XaBranchInfo> list(boolean isAll) throws JMSException {

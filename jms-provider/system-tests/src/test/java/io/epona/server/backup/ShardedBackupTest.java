@@ -16,8 +16,12 @@ import io.epona.jms.link.BrokerUriAndCredentials;
 import io.epona.jms.link.Credentials;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.EponaUri;
+import io.epona.protocol.Protocol;
+import io.epona.protocol.wire.CompleteBranchDecoder;
+import io.epona.protocol.wire.HeartbeatDecoder;
 import io.epona.server.cli.CliRun;
 import io.epona.server.shell.CliExitCode;
+import io.epona.system.proxy.FrameProxy;
 import io.epona.testing.Extended;
 import io.epona.tools.backup.BackupSource.SnapshotLostException;
 import jakarta.jms.JMSContext;
@@ -36,6 +40,8 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -51,6 +57,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code epona backup} and {@code epona restore} against two embedded shards: the debits are on one, the credits on the other. */
 @Tag("slow")
@@ -168,6 +176,50 @@ class ShardedBackupTest {
         assertEquals(Set.of("1", "whole"), browse("debits"));
         assertEquals(Set.of("1", "whole"), browse("credits"));
         succeed("backup", directory.resolve("next"), "--url", uri(0));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    @Extended
+    void shouldPrepareABranchThatARestartHasLostOnlyIfNoBackupLacksIt(boolean isBackedUp) throws Exception {
+        Xid xid = xid("lost");
+        try (FrameProxy proxy = new FrameProxy(ports[1]);
+                XAJMSContext both = new EponaXAConnectionFactory(proxy.uri() + "?resumeTimeoutMs=90000").createXAContext()) {
+            XAResource resource = both.getXAResource();
+            resource.start(xid, XAResource.TMNOFLAGS);
+            both.createProducer().send(both.createQueue("debits"), "m").send(both.createQueue("credits"), "m");
+            resource.end(xid, XAResource.TMSUCCESS);
+            // Only shard 0 gets the prepare.
+            proxy.rule((isToBroker, template, frame) -> {
+                if (template == CompleteBranchDecoder.TEMPLATE_ID) {
+                    frame.putShort(Protocol.LENGTH_PREFIX + Short.BYTES, (short) HeartbeatDecoder.TEMPLATE_ID);
+                }
+                return frame.limit();
+            });
+            FutureTask<Integer> prepare = new FutureTask<>(() -> resource.prepare(xid));
+            new Thread(prepare, "prepare").start();
+            try (XAJMSContext first = new EponaXAConnectionFactory(uri(0) + "?shardRouting=0").createXAContext()) {
+                await("prepared on shard 0", () -> inDoubt(first).contains(xid));
+            }
+            proxy.leadTo(Ports.next());
+            start(1, directory.resolve("data1"));
+            if (isBackedUp) {
+                succeed("backup", backup, "--url", uri(0));
+            }
+
+            proxy.rule(FrameProxy.ALL);
+            proxy.leadTo(ports[1]);
+
+            if (isBackedUp) {
+                Throwable failure = assertThrows(ExecutionException.class, () -> prepare.get(90, TimeUnit.SECONDS));
+                assertEquals(XAException.XA_RBCOMMFAIL, ((XAException) failure.getCause()).errorCode);
+            } else {
+                assertEquals(XAResource.XA_OK, prepare.get(90, TimeUnit.SECONDS));
+                resource.commit(xid, false);
+            }
+        }
+        assertEquals(isBackedUp ? Set.of() : Set.of("m"), browse("debits"));
+        assertEquals(browse("debits"), browse("credits"));
     }
 
     @Test

@@ -46,6 +46,7 @@ final class CatchUp {
 
     Worker publisher() {
         return new Role("publisher", session -> {
+            session.useOwnGroups();
             Coroutine.await(() -> receivedCount > 0);
             for (int burst = 0; burst < CLICK_BURSTS; burst++) {
                 for (int i = 0; i < CLICKS_PER_BURST; i++) {

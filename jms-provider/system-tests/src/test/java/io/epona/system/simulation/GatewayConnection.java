@@ -136,7 +136,8 @@ final class GatewayConnection {
         if (style.level() != null) {
             properties.put(Durability.PROPERTY, style.level().label());
         }
-        workload.drawGroup(id).ifPresent(group -> properties.put("JMSXGroupID", group));
+        workload.drawGroup(id, style.target(), Workload.SHARED_GROUPS)
+                .ifPresent(group -> properties.put("JMSXGroupID", group));
         ProtocolClient.Message message = new ProtocolClient.Message(
                 style.target().address(), style.isPersistent(), properties, MessageBodies.body(id, style.length()));
         if (transaction == null) {

@@ -16,6 +16,7 @@ final class ProducerWorker implements Worker {
     private final Mode mode;
     private final List<Target> targets;
     private int remainingBursts;
+    private boolean hasOwnGroups;
 
     ProducerWorker(Workload workload) {
         this(
@@ -32,9 +33,11 @@ final class ProducerWorker implements Worker {
         this.remainingBursts = 10 + random.nextInt(30);
     }
 
-    /** Sends to a queue without consumers, and to one that refuses, so that nothing may delay it. */
+    /** Sends to a queue without consumers, and to one that refuses, in groups of its own, so that nothing may delay it. */
     static ProducerWorker bystander(Workload workload) {
-        return new ProducerWorker(workload, Mode.AUTO, List.of(Target.SINK, Target.REFUSING));
+        ProducerWorker bystander = new ProducerWorker(workload, Mode.AUTO, List.of(Target.SINK, Target.REFUSING));
+        bystander.hasOwnGroups = true;
+        return bystander;
     }
 
     @Override
@@ -44,6 +47,9 @@ final class ProducerWorker implements Worker {
 
     @Override
     public void work(RecordingSession session) throws JMSException {
+        if (hasOwnGroups) {
+            session.useOwnGroups();
+        }
         do {
             Coroutine.delay(random.nextLong(VirtualScheduler.ms(random.nextInt(4) == 0 ? 500 : 5)));
             boolean isSent = sendBurst(session);

@@ -25,11 +25,18 @@ final class RecordingProducer {
     /** The asynchronous sends in the order in which their listeners must be called. */
     private final Queue<Integer> uncompleted = new ArrayDeque<>();
 
+    private String groupPrefix = Workload.SHARED_GROUPS;
+
     RecordingProducer(Workload workload, Session session, int number) throws JMSException {
         this.workload = workload;
         this.session = session;
         this.number = number;
         this.producer = session.createProducer(null);
+    }
+
+    /** Sends to groups that no other session uses. */
+    void useOwnGroups() {
+        groupPrefix = "own" + number + "-";
     }
 
     /** Sends outside a transaction; returns false if the call has thrown. */
@@ -75,7 +82,7 @@ final class RecordingProducer {
     private void call(Work work, SendStyle style, Consumer<JMSException> onOutcome) throws JMSException {
         int id = workload.recordSend(work, style);
         Message message = MessageBodies.create(session, id, style.length());
-        Optional<String> group = workload.drawGroup(id);
+        Optional<String> group = workload.drawGroup(id, style.target(), groupPrefix);
         if (group.isPresent()) {
             message.setStringProperty("JMSXGroupID", group.get());
         }

@@ -82,6 +82,10 @@ final class RecordingSession {
         return connection.isUsable() && !isInDoubt;
     }
 
+    void useOwnGroups() {
+        producer.useOwnGroups();
+    }
+
     boolean hasUnsettled() {
         return !unsettled.isEmpty();
     }
@@ -168,6 +172,7 @@ final class RecordingSession {
         } else if (mode == Mode.XA) {
             resource.commit(settled, mayBeRejected);
         } else if (mode == Mode.TRANSACTED) {
+            history.onCommit(settled);
             settle("commit", settled, session::commit, MAX_COMMIT_ATTEMPTS);
         } else if (!received.isEmpty()) {
             settle("acknowledge", settled, received.get(0).message()::acknowledge, 1);

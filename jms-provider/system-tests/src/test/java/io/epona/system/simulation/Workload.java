@@ -12,6 +12,8 @@ import java.util.Random;
 
 /** The state that all applications of a run share. */
 final class Workload {
+    static final String SHARED_GROUPS = "g";
+
     /** Large messages take most of a run's real time. */
     private static final int MAX_LARGE_MESSAGES = 2;
 
@@ -64,13 +66,13 @@ final class Workload {
         return id;
     }
 
-    /** With shards, puts some messages into groups. */
-    Optional<String> drawGroup(int id) {
+    /** With shards, puts some messages into groups, which all sessions with the same prefix share. */
+    Optional<String> drawGroup(int id, Target target, String prefix) {
         if (!uses(Feature.SHARDS, 2)) {
             return Optional.empty();
         }
-        String group = "g" + random.nextInt(4);
-        history.setGroup(id, group);
+        String group = prefix + random.nextInt(4);
+        history.setGroup(id, target.name(), group);
         observer.trace("group " + group);
         return Optional.of(group);
     }

@@ -186,6 +186,7 @@ final class XaCoordinator {
         }
 
         private void commitInOnePhase(Work work) {
+            workload.history.onCommit(work);
             workload.history.setOutcome(work, Outcome.UNKNOWN);
             VoidCall commit = () -> xa.commit(xidOf(work), true);
             int code = workload.random.nextBoolean()

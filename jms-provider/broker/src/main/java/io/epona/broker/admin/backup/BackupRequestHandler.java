@@ -29,6 +29,7 @@ public final class BackupRequestHandler {
     private final Journal journal;
     private final ShardMembership shards;
     private final JournalEffectWriter effects;
+    private final Runnable onHeld;
     private final boolean isDurable;
     private final BrokerEventLoop loop;
     private final EpochClock clock;
@@ -37,15 +38,18 @@ public final class BackupRequestHandler {
 
     private int pendingReadCount;
 
+    /** @param onHeld runs when a shard takes its snapshot */
     public BackupRequestHandler(
             IndexedJournal indexedJournal,
             ShardMembership shards,
             JournalEffectWriter effects,
+            Runnable onHeld,
             boolean isDurable,
             BrokerEventLoop loop,
             EpochClock clock) {
         this.shards = shards;
         this.effects = effects;
+        this.onHeld = onHeld;
         this.indexedJournal = indexedJournal;
         this.journal = indexedJournal.journal();
         this.isDurable = isDurable;
@@ -71,6 +75,7 @@ public final class BackupRequestHandler {
         SnapshotLeases.Lease lease = leases.add(journal.oldestPosition(), journal.appendPosition());
         if (isHeld) {
             leases.hold(lease, request.holdOtherClients());
+            onHeld.run();
         }
         request.authorizer().audit("backup started", "bytes", lease.end() - lease.start());
         respondWhenSynced(request, lease, clock.time());

@@ -46,6 +46,21 @@ public final class FlowControl {
         gateWaiters.await(gate, attempt, false);
     }
 
+    /** Like {@link #await(DestinationSendGate, Runnable)}, but runs the attempt after the timeout at the latest. */
+    public void await(DestinationSendGate gate, long timeoutMs, Runnable attempt) {
+        BrokerEventLoop.Timer[] timer = new BrokerEventLoop.Timer[1];
+        Runnable onOpen = () -> {
+            timer[0].cancel();
+            attempt.run();
+        };
+        timer[0] = loop.schedule(timeoutMs, () -> {
+            forget(gate, onOpen);
+            attempt.run();
+            loop.requestCycle();
+        });
+        await(gate, onOpen);
+    }
+
     /** Withdraws an attempt that still waits for the gate. */
     public void forget(DestinationSendGate gate, Runnable attempt) {
         gateWaiters.forget(gate, attempt);

@@ -51,6 +51,7 @@ public final class XaBranch {
     private BrokerEventLoop.Timer timer;
     private int rollbackCode;
     private String rollbackReason = "";
+    private long arrival = Long.MAX_VALUE;
     private long number;
     private long preparedMs;
     private int shards;
@@ -189,6 +190,12 @@ public final class XaBranch {
         rollbackCode = code;
         rollbackReason = reason;
         work.undo(redelivery);
+    }
+
+    /** Returns the number of the broker's last message when the prepare or one-phase commit was first requested. */
+    long arrive(long lastNumber) {
+        arrival = Math.min(arrival, lastNumber);
+        return arrival;
     }
 
     /** The XA code that gives the reason for the rollback. */

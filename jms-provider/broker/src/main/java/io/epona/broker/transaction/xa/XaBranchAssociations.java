@@ -19,6 +19,7 @@ import io.epona.logging.AsyncLogger;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.XidFormat;
 import io.epona.protocol.wire.BranchEnd;
 import io.epona.protocol.wire.BranchStart;
 import javax.transaction.xa.XAException;
@@ -39,6 +40,7 @@ public final class XaBranchAssociations {
     private final EarlyXaStarts earlyStarts;
     private final BrokerEventLoop loop;
     private final RedeliveryHandler redelivery;
+    private boolean hasShardSnapshot;
 
     public XaBranchAssociations(
             CoreSettings settings,
@@ -92,7 +94,15 @@ public final class XaBranchAssociations {
         return earlyStarts;
     }
 
+    /** Called when this shard takes its snapshot for a backup of all shards. */
+    public void onShardSnapshot() {
+        hasShardSnapshot = true;
+    }
+
     public XaBranchResult start(XaParticipantSession session, XaStartRequest start) {
+        if (start.kind() != BranchStart.REPLAY) {
+            session.onBranchStarted();
+        }
         XaAssociation former = session.association();
         if (former != null) {
             leave(session);
@@ -179,10 +189,28 @@ public final class XaBranchAssociations {
         if (known == null
                 && (store.outcomes().find(start.xid()) != null || windows.isSpent(part(session, start.part())))) {
             discard(session, start);
-        } else {
-            enter(session, start, known == null ? create(session, start) : known);
+            return XaBranchResult.OK;
+        }
+        XaBranch branch = known == null ? create(session, start) : known;
+        enter(session, start, branch);
+        if (known == null && isMissingFromBackup(session, start.xid())) {
+            rollBack(branch, XAException.XA_RBCOMMFAIL, "a restart had lost the branch when the shards were backed up");
         }
         return XaBranchResult.OK;
+    }
+
+    /**
+     * Whether a replayed branch is from before the restart, and a backup has been taken without it. It must not commit.
+     *
+     * <p>Otherwise: 1. Another shard prepares the branch. 2. This one restarts. 3. A backup finds the branch prepared, and open
+     * nowhere. 4. The client replays and prepares it here, and its transaction manager logs the commit. 5. After a restore,
+     * that commits only the other shard's part.
+     */
+    private boolean isMissingFromBackup(XaParticipantSession session, BranchXid xid) {
+        // The only start of a local transaction's branch is sent as a replay. The shards decide it by themselves.
+        boolean isLocal = xid.getFormatId() == XidFormat.CROSS_SHARD.id()
+                || xid.getFormatId() == XidFormat.LEGACY_CROSS_SHARD.id();
+        return hasShardSnapshot && !session.hasStartedBranch() && !isLocal;
     }
 
     private static XaBranch.XaBranchPart part(XaParticipantSession session, int number) {

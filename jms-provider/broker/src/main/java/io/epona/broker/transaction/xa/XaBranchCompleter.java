@@ -25,6 +25,7 @@ import io.epona.protocol.wire.BranchVerb;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import javax.transaction.xa.XAException;
 
 /**
@@ -44,6 +45,7 @@ public final class XaBranchCompleter {
     private final RedeliveryHandler redelivery;
     private final XaBranchStore store;
     private final ShardMembership membership;
+    private final CrossShardKeyHolds holds;
 
     public XaBranchCompleter(
             XaBranchAssociations branches,
@@ -54,7 +56,9 @@ public final class XaBranchCompleter {
             ProducerThrottle throttle,
             MessageRemover removal,
             RedeliveryHandler redelivery,
-            ShardMembership membership) {
+            ShardMembership membership,
+            CrossShardKeyHolds holds) {
+        this.holds = holds;
         this.membership = membership;
         this.branches = branches;
         this.effects = effects;
@@ -138,6 +142,29 @@ public final class XaBranchCompleter {
         return closed != null && !closed.isRejecting();
     }
 
+    /**
+     * The gate of an earlier cross-shard transaction that the request must wait for, or null. A cross-shard transaction waits at
+     * its commit, because its prepares could wait for each other. Any other waits in its first phase, while it can still roll back.
+     */
+    public DestinationSendGate keyGate(XaCompleteRequest request) {
+        XaBranch branch = store.find(request.xid());
+        if (branch == null) {
+            return null;
+        }
+        boolean isOrdered = branch.shards() == 0
+                ? request.isFirstPhase() && request.shards() == 0 && branch.is(XaBranch.XaBranchState.ACTIVE)
+                : request.verb() == BranchVerb.COMMIT;
+        return isOrdered ? holds.gateFor(branch) : null;
+    }
+
+    /** Called after a request to prepare a cross-shard transaction: see {@link CrossShardKeyHolds#onPrepare}. */
+    public void holdKeys(BranchXid xid, BooleanSupplier isClientConnected) {
+        XaBranch branch = store.find(xid);
+        if (branch != null) {
+            holds.onPrepare(branch, isClientConnected);
+        }
+    }
+
     private XaBranchResult preparedBefore(BranchXid xid) {
         XaOutcomeTable.XaOutcomeEntry outcome = store.outcomes().find(xid);
         if (outcome == null) {
@@ -200,7 +227,7 @@ public final class XaBranchCompleter {
         if (branch.is(XaBranch.XaBranchState.PREPARED)) {
             return XaBranchResult.OK;
         }
-        XaBranchResult rejection = checkPreconditions(branch, parts);
+        XaBranchResult rejection = checkPreconditions(branch, parts, shards);
         if (rejection != null) {
             return rejection;
         } else if (branch.work().isEmpty() && shards == 0) {
@@ -228,7 +255,7 @@ public final class XaBranchCompleter {
     }
 
     /** The response if the branch cannot be prepared or committed now, otherwise null. */
-    private XaBranchResult checkPreconditions(XaBranch branch, long parts) {
+    private XaBranchResult checkPreconditions(XaBranch branch, long parts, int shards) {
         if (branch.is(XaBranch.XaBranchState.ROLLED_BACK)) {
             return endRolledBack(branch);
         } else if (branch.hasAssociatedSession()) {
@@ -241,6 +268,7 @@ public final class XaBranchCompleter {
             return reject(branch, XAException.XA_RBROLLBACK, "destination of a send was deleted: " + gone);
         }
         DestinationSendGate closed = branch.work().closedGate();
+        closed = closed == null && shards == 0 ? holds.gateFor(branch) : closed;
         if (closed != null) {
             return reject(branch, XAException.XA_RBOTHER, closed.describe());
         }
@@ -268,7 +296,7 @@ public final class XaBranchCompleter {
         if (branch.is(XaBranch.XaBranchState.PREPARED)) {
             return XaBranchResult.protocol("branch is prepared: xid=" + branch.xid());
         }
-        XaBranchResult rejection = checkPreconditions(branch, parts);
+        XaBranchResult rejection = checkPreconditions(branch, parts, 0);
         if (rejection != null) {
             return rejection;
         } else if (branch.work().isEmpty()) {
@@ -289,6 +317,14 @@ public final class XaBranchCompleter {
         } else if (!hasRoom(branch)) {
             // The branch stays prepared, and the transaction manager retries.
             return new XaBranchResult(XAException.XAER_RMFAIL, throttle.describeFullDisk());
+        }
+        DestinationSendGate held = branch.shards() == 0 ? null : holds.gateFor(branch);
+        if (held != null && isCoordinator(branch)) {
+            undo(branch, BranchOutcome.ROLLED_BACK);
+            return XaBranchResult.rolledBack(ErrorCode.TRANSACTION_ROLLED_BACK, held.describe());
+        } else if (held != null) {
+            // The coordinator repeats its decision.
+            return new XaBranchResult(XAException.XAER_RMFAIL, held.describe());
         }
         apply(branch, BranchOutcome.COMMITTED);
         return XaBranchResult.OK;
@@ -344,6 +380,7 @@ public final class XaBranchCompleter {
             group.end();
         }
         store.remove(branch);
+        holds.release(branch);
     }
 
     private XaBranchResult rollBack(XaBranch branch) {

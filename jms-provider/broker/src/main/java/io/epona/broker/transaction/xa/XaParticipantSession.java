@@ -21,6 +21,11 @@ public interface XaParticipantSession {
     /** Replaces the association; null for none. */
     void associate(XaAssociation association);
 
+    /** Whether the session has started a branch in this run of the broker, other than by a replay. */
+    boolean hasStartedBranch();
+
+    void onBranchStarted();
+
     /** Transfers in-flight messages to a branch. */
     void transferTo(DeliveryIdRange range, XaBranchWork work);
 

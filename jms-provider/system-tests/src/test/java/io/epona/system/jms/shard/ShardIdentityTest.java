@@ -197,10 +197,10 @@ class ShardIdentityTest extends ShardedJmsTest {
             for (Queue queue : List.of(LOCAL, REMOTE, third)) {
                 send(session, queue, null, "m");
             }
-            // Shard 2 gets the prepare, but no decision.
+            // Shard 2 gets the prepare and its repetition, but no decision.
             AtomicInteger completions = new AtomicInteger();
             proxy.rule((isToBroker, template, frame) -> {
-                if (template == CompleteBranchDecoder.TEMPLATE_ID && completions.incrementAndGet() > 1
+                if (template == CompleteBranchDecoder.TEMPLATE_ID && completions.incrementAndGet() > 2
                         || template == ResolveBranchDecoder.TEMPLATE_ID) {
                     frame.putShort(Protocol.LENGTH_PREFIX + Short.BYTES, (short) HeartbeatDecoder.TEMPLATE_ID);
                 }

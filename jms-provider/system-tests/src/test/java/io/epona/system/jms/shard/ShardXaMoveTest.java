@@ -4,12 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.destination.EponaQueue;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.BranchResponseDecoder;
 import io.epona.protocol.wire.HeartbeatDecoder;
 import io.epona.system.proxy.FrameProxy;
+import io.epona.testing.production.Login;
 import jakarta.jms.Queue;
 import jakarta.jms.XAConnection;
 import jakarta.jms.XASession;
@@ -24,6 +26,7 @@ import javax.transaction.xa.Xid;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** XA branches that are open while the shards change. */
 class ShardXaMoveTest extends ShardedJmsTest {
@@ -108,6 +111,33 @@ class ShardXaMoveTest extends ShardedJmsTest {
 
             assertEquals(removal == Removal.NEVER ? List.of(1L, 0L, 0L) : List.of(1L, 0L), backlogs());
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldCommitABranchThatStartsOnADrainingShard(boolean isOnePhase) throws Exception {
+        place("queue://orders", 1);
+        XASession session = connect(uri(0)).createXASession();
+        XAResource resource = session.getXAResource();
+        send(session, ORDERS, "g", "first");
+        resource.start(xid, XAResource.TMNOFLAGS);
+        assertEquals(List.of("first"), receive(session.createConsumer(ORDERS), 1));
+        // The drain waits for that message. The branch starts on its shard only at the end.
+        BackgroundCall drain = new BackgroundCall(() -> admin.shards().drain(1, BOUNDED));
+        try (EponaAdmin observer = EponaAdmin.connect(uri(0), Login.OPERATOR.user(), Login.PASSWORD)) {
+            await(() -> observer.shards().status().rules().stream().anyMatch(rule -> !rule.move().isEmpty()), "drain has begun");
+        }
+
+        send(session, LOCAL, "g", "second");
+        resource.end(xid, XAResource.TMSUCCESS);
+        if (!isOnePhase) {
+            assertEquals(XAResource.XA_OK, resource.prepare(xid));
+        }
+        resource.commit(xid, isOnePhase);
+
+        drain.join();
+        assertEquals(List.of(1L), backlogs());
+        assertEquals(List.of("second"), receive(session.createConsumer(LOCAL), 1));
     }
 
     private interface Step {

@@ -38,14 +38,15 @@ public final class History {
 
     /** Returns the id of the new message. */
     public int send(Work work, List<String> sources, Failure survives) {
-        SentMessage message = new SentMessage(messages.size(), work, sources, survives);
+        SentMessage message = new SentMessage(messages.size(), work, sources, survives, ++step);
         messages.add(message);
         work.sends.add(message);
         return message.id;
     }
 
     /** Makes a message keep its order only with those of its group, which may be on another shard than the rest. */
-    public void setGroup(int id, String group) {
+    public void setGroup(int id, String destination, String group) {
+        messages.get(id).destination = destination;
         messages.get(id).group = group;
     }
 
@@ -65,6 +66,11 @@ public final class History {
     /** The worker has received a message, so the broker has completed its earlier requeues. */
     public void onProgress(Object worker) {
         requeues.onReceipt(worker, ++step);
+    }
+
+    /** The work is a JMS transaction that the brokers decide: a local one, or a branch that commits in one phase. */
+    public void onCommit(Work work) {
+        work.isDecidedByBroker = true;
     }
 
     /** Call with {@link Outcome#UNKNOWN} before the call that makes the work take effect, and with its result afterwards. */

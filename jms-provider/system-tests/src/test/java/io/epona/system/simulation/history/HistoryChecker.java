@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Checks a complete history, in which every message that was left in the broker has been received and acknowledged. */
 final class HistoryChecker {
@@ -42,6 +43,7 @@ final class HistoryChecker {
             message.sources.forEach(source -> checkMarks(message, source));
         }
         checkOrder();
+        checkCommitOrder();
         return violations;
     }
 
@@ -155,6 +157,54 @@ final class HistoryChecker {
                 }
             }
         }
+    }
+
+    /** Once a commit has shown anywhere, no session's send may overtake one of its messages with the same group. */
+    private void checkCommitOrder() {
+        record Lane(Reader reader, String destination, String group) {}
+        Map<Lane, SentMessage> lastSent = new HashMap<>();
+        for (Receipt receipt : receipts) {
+            SentMessage message = receipt.message();
+            Reader reader = receipt.reader();
+            if (isOrderedByGroup(message)
+                    && message.receiptsFrom(reader.source()).indexOf(receipt) == 0
+                    && mustBeInOrder(receipt)) {
+                SentMessage last = lastSent.merge(
+                        new Lane(reader, message.destination, message.group),
+                        message,
+                        (former, next) -> former.id > next.id ? former : next);
+                if (last != message && message.work.isDecidedByBroker && shownStep(message.work) < last.sentStep) {
+                    report("commit overtaken by " + last, receipt);
+                }
+            }
+        }
+    }
+
+    private static boolean isOrderedByGroup(SentMessage message) {
+        return message.group != null && message.survives != Failure.NONE && !message.isAtRisk;
+    }
+
+    /** When a commit was confirmed, one of its messages was received, or a group that it had consumed from went on. */
+    private long shownStep(Work work) {
+        Stream<Receipt> ofSends = work.sends.stream().flatMap(message -> message.receipts.stream());
+        return Stream.concat(ofSends, work.receipts.stream().flatMap(this::successors))
+                .mapToLong(Receipt::step)
+                .reduce(work.confirmedStep, Math::min);
+    }
+
+    /** What other sessions have received of the same group, and cannot have prefetched earlier. */
+    private Stream<Receipt> successors(Receipt first) {
+        SentMessage consumed = first.message();
+        String source = first.reader().source();
+        if (!isOrderedByGroup(consumed) || consumed.receiptsFrom(source).size() > 1) {
+            return Stream.empty();
+        }
+        return receipts.stream()
+                .filter(next -> next.reader().source().equals(source)
+                        && next.work().session != first.work().session
+                        && consumed.group.equals(next.message().group)
+                        && consumed.destination.equals(next.message().destination)
+                        && next.message().sentStep > first.step());
     }
 
     /** A message may be late only if a competitor can have prefetched and requeued it. */

@@ -197,6 +197,48 @@ class HistoryCheckerTest {
         assertViolations("redelivered without a mark");
     }
 
+    @Test
+    void shouldFindASendThatOvertakesAConfirmedCommit() {
+        Work commit = history.begin(history.newSession(), true);
+        int first = sendToGroup(commit, QUEUE);
+        history.onCommit(commit);
+        settle(commit, Outcome.CONFIRMED);
+
+        consume(reader(QUEUE, true), Outcome.CONFIRMED, sendToGroup(QUEUE), first);
+
+        assertViolations("commit overtaken");
+    }
+
+    @Test
+    void shouldFindAWorkerThatOvertakesTheCommitThatHasReleasedItsGroup() {
+        Reader worker = reader("input", false);
+        Work commit = history.begin(worker.session(), true);
+        history.receive(commit, worker, sendToGroup("input"), false);
+        int first = sendToGroup(commit, QUEUE);
+        history.onCommit(commit);
+        history.setOutcome(commit, Outcome.UNKNOWN);
+        int concurrent = sendToGroup(QUEUE);
+        consume(reader("input", false), Outcome.CONFIRMED, sendToGroup("input"));
+        int later = sendToGroup(QUEUE);
+
+        consume(reader(QUEUE, true), Outcome.CONFIRMED, concurrent, later, first);
+
+        assertViolations("commit overtaken by m" + later);
+    }
+
+    private int sendToGroup(String queue) {
+        Work work = history.begin(sender, true);
+        int id = sendToGroup(work, queue);
+        settle(work, Outcome.CONFIRMED);
+        return id;
+    }
+
+    private int sendToGroup(Work work, String queue) {
+        int id = history.send(work, List.of(queue), Failure.POWER_LOSS);
+        history.setGroup(id, queue, "group");
+        return id;
+    }
+
     private int send(Outcome outcome) {
         return send(outcome, Failure.POWER_LOSS, QUEUE);
     }

@@ -16,8 +16,13 @@ final class SentMessage {
     boolean isAtRisk;
     /** Null for none. */
     String group;
+    /** Where it was sent; null unless it has a group. */
+    String destination;
 
-    SentMessage(int id, Work work, List<String> sources, Failure survives) {
+    final long sentStep;
+
+    SentMessage(int id, Work work, List<String> sources, Failure survives, long sentStep) {
+        this.sentStep = sentStep;
         this.id = id;
         this.work = work;
         this.sources = sources;

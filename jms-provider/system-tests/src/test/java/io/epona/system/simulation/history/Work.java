@@ -17,6 +17,7 @@ public final class Work {
     long requestedStep = Long.MAX_VALUE;
 
     long confirmedStep = Long.MAX_VALUE;
+    boolean isDecidedByBroker;
 
     /** How the application has come to know the outcome; null if it was simply told. */
     private String reason;

@@ -240,6 +240,11 @@ public final class SimulatedBroker {
         crash = kill;
     }
 
+    /** The writes, fsyncs and other operations so far. */
+    public long diskOperationCount() {
+        return diskOperationCount;
+    }
+
     private void onDiskOperation() {
         diskOperationCount++;
         scheduler.pass(diskLatencyNs);

@@ -1,0 +1,164 @@
+package io.epona.broker.transaction.xa;
+
+import io.epona.broker.destination.DestinationSendGate;
+import io.epona.broker.destination.SendDestination;
+import io.epona.broker.destination.delivery.MessageNumberSequence;
+import io.epona.broker.destination.policy.ShardMembership;
+import io.epona.broker.transaction.SendKeyReader;
+import io.epona.broker.transaction.SendKeys;
+import io.epona.broker.transaction.TransactionSendBuffer;
+import io.epona.protocol.shard.ShardSets;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Keeps a key in order while a cross-shard transaction is half committed. A branch that is prepared here may have committed
+ * on its coordinator, so it <em>holds</em> the {@linkplain SendKeys keys} that it sends: a send or commit of one of them that
+ * arrives later waits until the branch is completed. Event loop only.
+ *
+ * <p>Otherwise: 1. The coordinator commits, and releases the group that the transaction has consumed from. 2. The client
+ * dies. 3. Another worker forwards the group's next message to this shard. 4. The shards finish the first transaction.
+ *
+ * <p>The waits have no cycle. A coordinator's branch is undecided, and holds nothing. Any other holds only once all shards are
+ * prepared, so it waits for no destination: only for its coordinator, which is a lower shard, and for earlier branches here.
+ */
+public final class CrossShardKeyHolds {
+    private final ShardMembership membership;
+    private final SendKeyReader reader;
+    private final MessageNumberSequence numbers;
+    /** In the order of their prepares. */
+    private final List<Hold> holds = new ArrayList<>();
+
+    private final class Hold {
+        private final XaBranch branch;
+        private final DestinationSendGate gate;
+        private BooleanSupplier isStillPreparing;
+        /** Null until a request may have to wait. */
+        private SendKeys keys;
+
+        private boolean isReleased;
+
+        Hold(XaBranch branch, BooleanSupplier isStillPreparing) {
+            this.branch = branch;
+            this.isStillPreparing = isStillPreparing;
+            this.gate = DestinationSendGate.closedWhile(() -> !isReleased, this::describe);
+        }
+
+        private String describe() {
+            return "an earlier cross-shard transaction with the same key is in doubt: xid=" + branch.xid()
+                    + " coordinator=" + ShardSets.lowest(branch.shards());
+        }
+
+        boolean precedes(long arrival) {
+            return branch.number() <= arrival && !isStillPreparing.getAsBoolean();
+        }
+
+        SendKeys keys() {
+            if (keys == null) {
+                keys = reader.keysOf(branch.work(), branch.producers());
+            }
+            return keys;
+        }
+    }
+
+    /** @param recovered the branches in the journal */
+    public CrossShardKeyHolds(
+            Collection<XaBranch> recovered,
+            ShardMembership membership,
+            SendKeyReader reader,
+            MessageNumberSequence numbers) {
+        this.membership = membership;
+        this.reader = reader;
+        this.numbers = numbers;
+        recovered.stream()
+                .filter(this::mayHold)
+                .sorted(Comparator.comparingLong(XaBranch::number))
+                .forEach(branch -> holds.add(new Hold(branch, () -> false)));
+    }
+
+    private boolean mayHold(XaBranch branch) {
+        return branch.shards() != 0
+                && ShardSets.lowest(branch.shards()) != membership.shard()
+                && branch.work().sentCount() > 0;
+    }
+
+    /**
+     * Called after a request to prepare a branch. Of two shards, this one is prepared last. With more, another may still wait for
+     * a full destination, and the client repeats the request once all are prepared.
+     */
+    void onPrepare(XaBranch branch, BooleanSupplier isClientConnected) {
+        Hold known = find(branch);
+        if (known != null) {
+            known.isStillPreparing = () -> false;
+        } else if (mayHold(branch)) {
+            holds.add(new Hold(branch, Integer.bitCount(branch.shards()) > 2 ? isClientConnected : () -> false));
+        }
+    }
+
+    /** Called when a branch has committed or rolled back. */
+    void release(XaBranch branch) {
+        Hold hold = find(branch);
+        if (hold != null) {
+            hold.isReleased = true;
+            holds.remove(hold);
+        }
+    }
+
+    private Hold find(XaBranch branch) {
+        for (int i = 0; i < holds.size(); i++) {
+            if (holds.get(i).branch == branch) {
+                return holds.get(i);
+            }
+        }
+        return null;
+    }
+
+    /** Marks the arrival of a request. It does not wait for branches that are prepared later, which could starve it. */
+    public long arrival() {
+        return numbers.last();
+    }
+
+    /**
+     * The gate that a message must wait for, or null.
+     *
+     * @param targets the destinations that store it
+     */
+    public DestinationSendGate gateFor(List<SendDestination> targets, long group, long producerId, long arrival) {
+        for (int i = 0; i < holds.size(); i++) {
+            Hold hold = holds.get(i);
+            for (int j = 0; j < targets.size() && hold.precedes(arrival); j++) {
+                if (hold.keys().contains(targets.get(j), group, producerId)) {
+                    return hold.gate;
+                }
+            }
+        }
+        return null;
+    }
+
+    /** The gate that the commit of a local transaction must wait for, or null. */
+    public DestinationSendGate gateFor(TransactionSendBuffer transaction, long producerId, long arrival) {
+        return hasAnyBefore(arrival) ? gateFor(reader.keysOf(transaction, producerId), arrival) : null;
+    }
+
+    /** The gate that a branch must wait for, or null. A prepared branch has arrived with its prepare, any other with the first call. */
+    DestinationSendGate gateFor(XaBranch branch) {
+        long arrival = branch.is(XaBranch.XaBranchState.PREPARED) ? branch.number() - 1 : branch.arrive(arrival());
+        return hasAnyBefore(arrival) ? gateFor(reader.keysOf(branch.work(), branch.producers()), arrival) : null;
+    }
+
+    private boolean hasAnyBefore(long arrival) {
+        return !holds.isEmpty() && holds.get(0).branch.number() <= arrival;
+    }
+
+    private DestinationSendGate gateFor(SendKeys keys, long arrival) {
+        for (Hold hold : holds) {
+            if (hold.precedes(arrival) && hold.keys().overlaps(keys)) {
+                return hold.gate;
+            }
+        }
+        return null;
+    }
+}

@@ -1,0 +1,229 @@
+package io.epona.system.jms.shard;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.epona.broker.settings.Limits;
+import io.epona.jms.destination.EponaQueue;
+import io.epona.jms.admin.Paused;
+import io.epona.protocol.BranchXid;
+import io.epona.protocol.Protocol;
+import io.epona.protocol.wire.BranchVerb;
+import io.epona.protocol.wire.CompleteBranchDecoder;
+import io.epona.system.proxy.FrameProxy;
+import jakarta.jms.JMSException;
+import jakarta.jms.Message;
+import jakarta.jms.MessageConsumer;
+import jakarta.jms.Queue;
+import jakarta.jms.Session;
+import jakarta.jms.XAConnection;
+import jakarta.jms.XASession;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+import javax.transaction.xa.XAException;
+import javax.transaction.xa.XAResource;
+import javax.transaction.xa.Xid;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A worker forwards to a queue on shard 1, and loses its link to that shard when it asks it to commit. */
+class ShardCommitOrderTest extends ShardedJmsTest {
+    private static final Queue INPUT = new EponaQueue("input");
+    private static final Queue OUTPUT = new EponaQueue("output");
+    private static final Queue LOCAL = new EponaQueue("local");
+    private static final int VERB_OFFSET =
+            Protocol.LENGTH_PREFIX + Protocol.HEADER_LENGTH + CompleteBranchDecoder.verbEncodingOffset();
+
+    private FrameProxy proxy;
+
+    /** The ways to send later. Each uses its name as the group. */
+    private enum Follower {
+        SEND,
+        LOCAL_COMMIT,
+        NEXT_WORKER,
+        ONE_PHASE,
+        TWO_PHASES
+    }
+
+    @BeforeEach
+    void placeOutput() throws Exception {
+        place("queue://output", 1);
+        proxy = new FrameProxy(port(1));
+        AtomicBoolean isCut = new AtomicBoolean();
+        proxy.rule((isToBroker, template, frame) -> {
+            if (template == CompleteBranchDecoder.TEMPLATE_ID && frame.get(VERB_OFFSET) == BranchVerb.COMMIT.value()) {
+                isCut.set(true);
+            }
+            return isCut.get() ? 0 : frame.limit();
+        });
+    }
+
+    @AfterEach
+    void closeProxy() throws Exception {
+        proxy.close();
+    }
+
+    @Override
+    Limits limits(int shard) {
+        return new Limits(1 << 20, 1 << 20, 10_000, 1_000);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "0, false, false, false",
+        "0, true, false, true",
+        "2, false, false, true",
+        "2, true, true, false",
+        "0, false, true, true"
+    })
+    void shouldKeepLaterSendsOfAKeyBehindAHalfCommittedTransaction(
+            int source, boolean isXa, boolean isRestarted, boolean isSpilled) throws Exception {
+        placeInput(source);
+        XAConnection worker = connect(proxy.uri() + "?prefetchMessages=0&earlyShardCommits=1");
+        Session session = isXa ? begin(worker, "first") : worker.createSession(Session.SESSION_TRANSACTED);
+        takeInput(session, "first");
+        send(session, LOCAL, null, "makes shard 0 the coordinator");
+        send(session, OUTPUT, "padding", "x".repeat(isSpilled ? 20_000 : 1));
+        for (Follower follower : Follower.values()) {
+            send(session, OUTPUT, follower.name(), "first");
+        }
+        if (isXa) {
+            commit((XASession) session, "first", true);
+        } else {
+            session.commit();
+        }
+        if (isRestarted) {
+            stop(1);
+            restart(1);
+        }
+
+        XAConnection healthy = connect(uri(0));
+        List<BackgroundCall> calls = Stream.of(Follower.values())
+                .map(follower -> new BackgroundCall(() -> follow(follower, healthy)))
+                .toList();
+        await(
+                () -> waitingOnOutputShard() + calls.stream().filter(BackgroundCall::isDone).count() >= calls.size(),
+                "followers have reached the shard");
+        send(healthy.createSession(), OUTPUT, "unrelated", "passes");
+        MessageConsumer output = healthy.createSession().createConsumer(OUTPUT);
+        assertEquals(List.of("passes"), receive(output, 1));
+        proxy.rule(FrameProxy.ALL);
+        for (BackgroundCall call : calls) {
+            call.join();
+        }
+
+        Map<String, List<String>> byGroup = new HashMap<>();
+        for (int i = 0; i < 1 + 2 * calls.size(); i++) {
+            Message message = output.receive(TIMEOUT_MS);
+            byGroup.computeIfAbsent(message.getStringProperty("JMSXGroupID"), group -> new ArrayList<>())
+                    .add(message.getBody(String.class));
+        }
+        for (Follower follower : Follower.values()) {
+            assertEquals(List.of("first", "second"), byGroup.get(follower.name()), follower.name());
+        }
+    }
+
+    @Test
+    void shouldNotHoldKeysWhileAThirdShardWaitsForItsDestination() throws Exception {
+        placeInput(2);
+        admin.pauseQueue("input", Paused.SENDERS, "");
+        Session session = connect(uri(0)).createSession(Session.SESSION_TRANSACTED);
+        for (Queue queue : List.of(LOCAL, OUTPUT, INPUT)) {
+            send(session, queue, "g", "waits");
+        }
+        BackgroundCall commit = new BackgroundCall(session::commit);
+        await(() -> admin.shards().status().shards().get(1).inDoubt() == 1, "shard 1 is prepared");
+
+        Session other = connect(uri(0)).createSession();
+        send(other, OUTPUT, "g", "passes");
+        admin.resumeQueue("input");
+
+        commit.join();
+        assertEquals(List.of("passes", "waits"), receive(other.createConsumer(OUTPUT), 2));
+    }
+
+    @Test
+    void shouldReleaseAGroupOnlyAfterATransactionManagersCommitHasReachedTheOtherShards() throws Exception {
+        placeInput(0);
+        XASession session = begin(connect(proxy.uri() + "?prefetchMessages=0&resumeTimeoutMs=200"), "first");
+        takeInput(session, "first");
+        send(session, OUTPUT, "g", "first");
+
+        XAException failure = assertThrows(XAException.class, () -> commit(session, "first", false));
+
+        assertEquals(XAException.XAER_RMFAIL, failure.errorCode);
+        XASession next = connect(uri(0)).createXASession();
+        MessageConsumer input = next.createConsumer(INPUT);
+        assertNull(input.receiveNoWait());
+        next.getXAResource().commit(xid("first"), false);
+        assertEquals(List.of("second"), receive(input, 1));
+        assertEquals(List.of("first"), receive(next.createConsumer(OUTPUT), 1));
+    }
+
+    private void placeInput(int shard) throws JMSException {
+        if (shard == 2) {
+            admin.shards().add(uri(2), BOUNDED);
+            place("queue://input", 2);
+        }
+        Session session = connect(uri(0)).createSession();
+        send(session, INPUT, "account", "first");
+        send(session, INPUT, "account", "second");
+    }
+
+    private static void takeInput(Session session, String expected) throws JMSException {
+        assertEquals(List.of(expected), receive(session.createConsumer(INPUT), 1));
+    }
+
+    private void follow(Follower follower, XAConnection connection) throws Exception {
+        Session session =
+                switch (follower) {
+                    case SEND -> connection.createSession();
+                    case LOCAL_COMMIT, NEXT_WORKER -> connection.createSession(Session.SESSION_TRANSACTED);
+                    case ONE_PHASE, TWO_PHASES -> begin(connection, follower.name());
+                };
+        if (follower == Follower.NEXT_WORKER) {
+            takeInput(session, "second");
+            send(session, LOCAL, null, "makes shard 0 the coordinator");
+        }
+        send(session, OUTPUT, follower.name(), "second");
+        if (follower == Follower.ONE_PHASE || follower == Follower.TWO_PHASES) {
+            commit((XASession) session, follower.name(), follower == Follower.ONE_PHASE);
+        } else if (follower != Follower.SEND) {
+            session.commit();
+        }
+    }
+
+    private long waitingOnOutputShard() throws JMSException {
+        List<Long> counts = new ArrayList<>();
+        admin.shards().forEachRow(1, "status", "", row -> counts.add((Long) row.get("waitingProducers")));
+        return counts.get(0);
+    }
+
+    private XASession begin(XAConnection connection, String name) throws JMSException, XAException {
+        XASession session = connection.createXASession();
+        session.getXAResource().start(xid(name), XAResource.TMNOFLAGS);
+        return session;
+    }
+
+    private void commit(XASession session, String name, boolean isOnePhase) throws XAException {
+        XAResource resource = session.getXAResource();
+        resource.end(xid(name), XAResource.TMSUCCESS);
+        if (!isOnePhase) {
+            resource.prepare(xid(name));
+        }
+        resource.commit(xid(name), isOnePhase);
+    }
+
+    private Xid xid(String name) {
+        return BranchXid.of(1, (directory.getFileName() + name).getBytes(StandardCharsets.UTF_8), new byte[0]);
+    }
+}
