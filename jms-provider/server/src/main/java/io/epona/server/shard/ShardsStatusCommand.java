@@ -57,7 +57,7 @@ final class ShardsStatusCommand implements Callable<Integer> {
                 printRules(overview.status(), out);
                 if (overview.status().rules().stream()
                         .anyMatch(rule -> !rule.move().isEmpty())) {
-                    out.println("a move is unfinished; unless its command is still running, run epona shards resume");
+                    out.println("a move is unfinished; run epona shards resume to see it through, or cancel it");
                 }
                 overview.status().blockers().forEach(blocker -> out.println("move waits for: " + blocker));
                 overview.findings().forEach(finding -> out.println(finding.line()));
