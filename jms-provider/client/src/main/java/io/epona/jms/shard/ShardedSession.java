@@ -51,7 +51,8 @@ public final class ShardedSession {
         this.lock = shards.lock();
         this.router = new SendRouter(shards, uri.option(UriOption.SEND_TIMEOUT_MS));
         this.consumers = new ShardedConsumers(shards);
-        this.transactions = new CommitCoordinator(shards, resources.platform(), uri.option(UriOption.EARLY_SHARD_COMMITS) == 1);
+        this.transactions =
+                new CommitCoordinator(shards, resources.platform(), uri.option(UriOption.EARLY_SHARD_COMMITS) == 1);
         this.branches = new XaCoordinator(shards, resources);
         this.onClosed = onClosed;
     }

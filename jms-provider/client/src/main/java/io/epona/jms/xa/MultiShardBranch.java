@@ -206,7 +206,8 @@ public final class MultiShardBranch {
 
     /** Asks the shards where a prepared branch has consumed, and returns that set. A shard that does not respond is left out. */
     public int querySources() {
-        return ShardSets.of(sessions.keySet().stream().filter(this::hasConsumedOn).toList());
+        return ShardSets.of(
+                sessions.keySet().stream().filter(this::hasConsumedOn).toList());
     }
 
     private boolean hasConsumedOn(int shard) {

@@ -184,7 +184,8 @@ class ShardedBackupTest {
     void shouldPrepareABranchThatARestartHasLostOnlyIfNoBackupLacksIt(boolean isBackedUp) throws Exception {
         Xid xid = xid("lost");
         try (FrameProxy proxy = new FrameProxy(ports[1]);
-                XAJMSContext both = new EponaXAConnectionFactory(proxy.uri() + "?resumeTimeoutMs=90000").createXAContext()) {
+                XAJMSContext both =
+                        new EponaXAConnectionFactory(proxy.uri() + "?resumeTimeoutMs=90000").createXAContext()) {
             XAResource resource = both.getXAResource();
             resource.start(xid, XAResource.TMNOFLAGS);
             both.createProducer().send(both.createQueue("debits"), "m").send(both.createQueue("credits"), "m");

@@ -86,8 +86,7 @@ class CommitRoundsSimulationTest {
         for (int shard = 0; shard < SHARD_COUNT; shard++) {
             JournalConfig.Builder journal =
                     JournalConfig.builder(Path.of("simulated")).segmentLength(Scenario.MIB);
-            brokers.add(new SimulatedBroker(
-                    scheduler, network, Scenario.port(shard), SETTINGS, journal, 0, false));
+            brokers.add(new SimulatedBroker(scheduler, network, Scenario.port(shard), SETTINGS, journal, 0, false));
             brokers.get(shard).start();
         }
         NetworkPath path = new NetworkPath(scheduler, latencyNs, Scenario.MIB, NetworkPath.FAST_BYTES_PER_S);

@@ -193,7 +193,8 @@ public final class CrossShardResolver {
         // A shard is removed only when it has no branch left.
         int waiting = outcome.shards() & ~progress.done & membership.map().shards();
         if (waiting == 0) {
-            // An fsync of its own would delay the client's next commit. If the record is lost, the shards confirm again.
+            // An fsync of its own would delay the client's next commit. If the record is lost, the shards confirm
+            // again.
             effects.deferrable(true).run(() -> store.recordOutcome(outcome.xid(), BranchOutcome.COMMITTED, effects));
         }
         return waiting;

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.epona.broker.settings.Limits;
-import io.epona.jms.destination.EponaQueue;
 import io.epona.jms.admin.Paused;
+import io.epona.jms.destination.EponaQueue;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.BranchVerb;
@@ -111,7 +111,9 @@ class ShardCommitOrderTest extends ShardedJmsTest {
                 .map(follower -> new BackgroundCall(() -> follow(follower, healthy)))
                 .toList();
         await(
-                () -> waitingOnOutputShard() + calls.stream().filter(BackgroundCall::isDone).count() >= calls.size(),
+                () -> waitingOnOutputShard()
+                                + calls.stream().filter(BackgroundCall::isDone).count()
+                        >= calls.size(),
                 "followers have reached the shard");
         send(healthy.createSession(), OUTPUT, "unrelated", "passes");
         MessageConsumer output = healthy.createSession().createConsumer(OUTPUT);

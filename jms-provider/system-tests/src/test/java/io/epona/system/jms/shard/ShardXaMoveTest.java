@@ -125,7 +125,10 @@ class ShardXaMoveTest extends ShardedJmsTest {
         // The drain waits for that message. The branch starts on its shard only at the end.
         BackgroundCall drain = new BackgroundCall(() -> admin.shards().drain(1, BOUNDED));
         try (EponaAdmin observer = EponaAdmin.connect(uri(0), Login.OPERATOR.user(), Login.PASSWORD)) {
-            await(() -> observer.shards().status().rules().stream().anyMatch(rule -> !rule.move().isEmpty()), "drain has begun");
+            await(
+                    () -> observer.shards().status().rules().stream()
+                            .anyMatch(rule -> !rule.move().isEmpty()),
+                    "drain has begun");
         }
 
         send(session, LOCAL, "g", "second");
