@@ -303,6 +303,33 @@
         <field name="restoredFromMs" id="3" type="int64" sinceVersion="19" />
         <data name="text" id="2" type="shortText" />
     </sbe:message>
+    <!-- The batch that this shard is handing to another; 0 for none. The scope is the wire's HandoverScope. For a schedule, the only
+         message has its number; for duplicate ids, there is none. -->
+    <sbe:message name="HandoverTaken" id="90" sinceVersion="19">
+        <field name="batch" id="1" type="int64" />
+        <field name="mapVersion" id="2" type="int64" />
+        <field name="destination" id="3" type="uint32" />
+        <field name="target" id="4" type="uint8" />
+        <field name="scope" id="5" type="uint8" />
+        <group name="messages" id="6" dimensionType="groupSizeEncoding">
+            <field name="number" id="1" type="int64" />
+            <field name="dueMs" id="2" type="int64" />
+        </group>
+    </sbe:message>
+    <!-- The message numbers that this shard has reserved for a move, and the last batch that it has received from each shard. -->
+    <sbe:message name="HandoverReceived" id="91" sinceVersion="19">
+        <field name="expected" id="1" type="int64" />
+        <field name="mapVersion" id="2" type="int64" />
+        <field name="after" id="3" type="int64" />
+        <field name="lastFree" id="4" type="int64" />
+        <field name="last" id="5" type="int64" />
+        <group name="sources" id="6" dimensionType="groupSizeEncoding">
+            <field name="mapVersion" id="1" type="int64" />
+            <field name="batch" id="2" type="int64" />
+            <field name="shard" id="3" type="uint8" />
+            <field name="stored" id="4" type="uint8" />
+        </group>
+    </sbe:message>
     <!-- A destination's duplicate window has these ids, with consecutive ordinals from first, and none below start. -->
     <sbe:message name="DuplicateIdsAdded" id="49" sinceVersion="13">
         <field name="start" id="1" type="int64" />

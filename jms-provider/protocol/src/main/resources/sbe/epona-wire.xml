@@ -113,6 +113,29 @@
             <validValue name="ROLLBACK">3</validValue>
             <validValue name="DONE">4</validValue>
         </enum>
+        <!-- What a shard hands over -->
+        <enum name="HandoverScope" encodingType="uint8">
+            <validValue name="OPEN_BATCH">0</validValue>
+            <validValue name="MOVING_KEYS">1</validValue>
+            <validValue name="ALL">2</validValue>
+            <validValue name="SCHEDULES">3</validValue>
+            <validValue name="DUPLICATE_IDS">4</validValue>
+        </enum>
+        <enum name="BatchOutcome" encodingType="uint8">
+            <validValue name="PENDING">0</validValue>
+            <validValue name="STORED">1</validValue>
+            <validValue name="REFUSED">2</validValue>
+        </enum>
+        <!-- Locates a piece of a batch, which is an encoded BacklogBatch (the head) and then the external body of its only message, if any -->
+        <composite name="PieceHeader">
+            <type name="batch" primitiveType="int64" />
+            <type name="mapVersion" primitiveType="int64" />
+            <type name="source" primitiveType="uint8" />
+            <type name="target" primitiveType="uint8" />
+            <type name="headLength" primitiveType="int32" />
+            <type name="headChecksum" primitiveType="int32" />
+            <type name="start" primitiveType="int32" />
+        </composite>
         <set name="DeliveryFlags" encodingType="uint8">
             <choice name="persistent">0</choice>
             <choice name="grouped">1</choice>
@@ -823,6 +846,63 @@
         <data name="subscription" id="5" type="shortText" />
         <data name="topic" id="6" type="shortText" />
         <data name="selector" id="7" type="shortText" />
+    </sbe:message>
+    <sbe:message name="TakeBacklog" id="230" sinceVersion="24">
+        <field name="request" id="1" type="uint32" />
+        <field name="scope" id="2" type="HandoverScope" />
+        <field name="targets" id="3" type="shardSet" />
+        <field name="mapVersion" id="4" type="int64" />
+        <field name="lastMessage" id="5" type="int64" />
+        <field name="batch" id="6" type="int64" />
+        <field name="outcome" id="7" type="BatchOutcome" />
+        <field name="received" id="8" type="int32" />
+        <data name="reason" id="9" type="shortText" />
+    </sbe:message>
+    <sbe:message name="BacklogTaken" id="231" sinceVersion="24">
+        <field name="request" id="1" type="uint32" />
+        <field name="complete" id="2" type="uint8" />
+        <field name="piece" id="3" type="PieceHeader" />
+        <data name="content" id="4" type="data" />
+        <data name="blocker" id="5" type="shortText" />
+    </sbe:message>
+    <sbe:message name="PutBacklog" id="232" sinceVersion="24">
+        <field name="request" id="1" type="uint32" />
+        <field name="expected" id="2" type="int64" />
+        <field name="piece" id="3" type="PieceHeader" />
+        <data name="content" id="4" type="data" />
+    </sbe:message>
+    <sbe:message name="BacklogPut" id="233" sinceVersion="24">
+        <field name="request" id="1" type="uint32" />
+        <field name="batch" id="2" type="int64" />
+        <field name="outcome" id="3" type="BatchOutcome" />
+        <field name="received" id="4" type="int32" />
+        <data name="reason" id="5" type="shortText" />
+    </sbe:message>
+    <!-- No frame: messages of one queue or durable subscription, a schedule, or duplicate ids of one destination, for another shard -->
+    <sbe:message name="BacklogBatch" id="234" sinceVersion="24">
+        <field name="scope" id="1" type="HandoverScope" />
+        <field name="kind" id="2" type="DestinationKind" />
+        <group name="entries" id="3" dimensionType="groupSizeEncoding">
+            <field name="dueMs" id="1" type="int64" />
+            <field name="deliveryCount" id="2" type="uint16" />
+            <field name="checksum" id="3" type="checksum" />
+            <data name="message" id="4" type="data" />
+        </group>
+        <group name="schedules" id="4" dimensionType="groupSizeEncoding">
+            <field name="lastDueMs" id="1" type="int64" />
+            <group name="properties" id="2" dimensionType="groupSizeEncoding">
+                <data name="key" id="1" type="shortText" />
+                <data name="value" id="2" type="shortText" />
+            </group>
+            <data name="name" id="3" type="shortText" />
+            <data name="cron" id="4" type="shortText" />
+            <data name="zone" id="5" type="shortText" />
+            <data name="body" id="6" type="data" />
+        </group>
+        <data name="destination" id="5" type="shortText" />
+        <data name="clientId" id="6" type="shortText" />
+        <data name="subscription" id="7" type="shortText" />
+        <data name="duplicateIds" id="8" type="data" />
     </sbe:message>
 
     <!-- The message: encoded once by the producing client, stored and delivered as these bytes -->

@@ -1,18 +1,25 @@
 package io.epona.broker;
 
 import io.epona.buffer.NioBuffer;
+import io.epona.protocol.MessageChecksum;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.shard.BacklogPiece;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.ShardRule;
 import io.epona.protocol.shard.ShardSets;
+import io.epona.protocol.wire.BacklogBatchEncoder;
+import io.epona.protocol.wire.BatchOutcome;
 import io.epona.protocol.wire.CreateSubscriptionEncoder;
+import io.epona.protocol.wire.HandoverScope;
 import io.epona.protocol.wire.MessageHeaderEncoder;
+import io.epona.protocol.wire.PutBacklogEncoder;
 import io.epona.protocol.wire.ReconcileShardEncoder;
 import io.epona.protocol.wire.ResolutionStep;
 import io.epona.protocol.wire.ResolveBranchEncoder;
 import io.epona.protocol.wire.SetShardMapEncoder;
 import io.epona.protocol.wire.ShardMapAppliedEncoder;
 import io.epona.protocol.wire.ShardMapChangedEncoder;
+import io.epona.protocol.wire.TakeBacklogEncoder;
 import java.util.List;
 
 /** Encodes random frames of shards. They make the broker shard 0 of two, and move the destinations that fuzzing clients use. */
@@ -37,7 +44,7 @@ final class FuzzShardFrames {
     }
 
     private int encode(byte[] branchId) {
-        return switch (values.random().nextInt(13)) {
+        return switch (values.random().nextInt(17)) {
             // Only a broker may send this one.
             case 0 ->
                 new ShardMapChangedEncoder()
@@ -60,6 +67,8 @@ final class FuzzShardFrames {
                         .end((short) values.near(0))
                         .text(map())
                         .encodedLength();
+            case 9, 10 -> takeBacklog();
+            case 11, 12 -> putBacklog();
             default ->
                 new SetShardMapEncoder()
                         .wrapAndApplyHeader(buffer, 0, header)
@@ -102,6 +111,48 @@ final class FuzzShardFrames {
                 .topic(values.name(values.oneIn(10) ? Protocol.TEMPORARY_PREFIX : "topic.", 3))
                 .selector(values.oneIn(4) ? "colour = 1" : values.oneIn(20) ? "'" : "")
                 .encodedLength();
+    }
+
+    /** Names no target as ready, since a batch that nobody settles would lock the well-behaved client's messages. */
+    private int takeBacklog() {
+        return new TakeBacklogEncoder()
+                .wrapAndApplyHeader(buffer, 0, header)
+                .request(values.number(9))
+                .scope(HandoverScope.values()[values.random().nextInt(HandoverScope.values().length)])
+                .targets(0)
+                .mapVersion(values.number(VERSIONS))
+                .lastMessage(values.random().nextLong())
+                .batch(values.number(3))
+                .outcome(BatchOutcome.values()[values.random().nextInt(BatchOutcome.values().length)])
+                .received((int) values.number(3))
+                .reason("")
+                .encodedLength();
+    }
+
+    /** The batch has a valid header and checksum, so that its random fields are decoded. */
+    private int putBacklog() {
+        byte[] content = new byte[Protocol.HEADER_LENGTH + values.random().nextInt(40)];
+        for (int i = 0; i < content.length; i++) {
+            content[i] = (byte) (values.oneIn(3) ? values.number(4) : 0);
+        }
+        NioBuffer batch = new NioBuffer();
+        batch.wrap(content);
+        new BacklogBatchEncoder().wrapAndApplyHeader(batch, 0, header);
+        PutBacklogEncoder frame = new PutBacklogEncoder()
+                .wrapAndApplyHeader(buffer, 0, header)
+                .request(values.number(9))
+                .expected(values.random().nextInt(1_000) - 1);
+        new BacklogPiece(
+                        values.number(1_000),
+                        values.number(VERSIONS),
+                        (short) values.near(1),
+                        shard(),
+                        (int) values.near(content.length),
+                        MessageChecksum.of(content, 0, content.length),
+                        (int) values.near(0),
+                        content)
+                .encode(frame.piece());
+        return frame.putContent(content, 0, content.length).encodedLength();
     }
 
     private int resolveBranch(byte[] id) {

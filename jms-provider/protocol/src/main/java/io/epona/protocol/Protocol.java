@@ -66,6 +66,9 @@ public final class Protocol {
     /** The first version in which a shard holds the keys that a prepared cross-shard transaction sends. */
     public static final int KEY_HOLD_VERSION = 24;
 
+    /** The first version in which a shard hands its stored messages to another. */
+    public static final int HANDOVER_VERSION = 24;
+
     /** The maximum number of connections that share a socket. */
     public static final int MAX_LINKS = 1_000;
     /** Length of the length field in front of each frame. */

@@ -62,7 +62,7 @@ public final class AdminRequest {
     }
 
     /** As {@link #check}, and returns the result. */
-    <T> T get(RequestFailureGuard.Query<T> query) throws RequestRejectedException {
+    public <T> T get(RequestFailureGuard.Query<T> query) throws RequestRejectedException {
         return responses.failureGuard().get(connection, query);
     }
 

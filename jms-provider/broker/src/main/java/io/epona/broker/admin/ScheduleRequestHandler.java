@@ -86,7 +86,8 @@ public final class ScheduleRequestHandler {
         }
     }
 
-    private static CronExpression parse(String cron, String zone) throws RequestRejectedException {
+    /** Rejects an invalid expression or time zone. */
+    public static CronExpression parse(String cron, String zone) throws RequestRejectedException {
         if (Utf8.encode(cron).length > Protocol.MAX_TEXT_LENGTH) {
             throw rejection("cron line is too long: limit=" + Protocol.MAX_TEXT_LENGTH);
         }
@@ -108,6 +109,9 @@ public final class ScheduleRequestHandler {
                 ? PermissionScope.queue(schedule.destination())
                 : PermissionScope.topic(schedule.destination());
         request.authorizer().require(Permission.ADMINISTER, scope);
+        if (scheduler.isLeaving(schedule)) {
+            throw rejection("schedule is moving to another shard, try again: name=" + name);
+        }
         scheduler.remove(schedule);
         request.authorizer().audit("unscheduled", "name", name, "destination", scope);
         request.doneWhenDurable();

@@ -5,11 +5,13 @@ import io.epona.broker.destination.Topic;
 import io.epona.broker.destination.policy.RouteTable;
 import io.epona.broker.destination.policy.ShardMembership;
 import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.message.queue.QueueGapFiller;
 import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.session.ShardConnections;
 import io.epona.broker.settings.DestinationProperties;
 import io.epona.broker.storage.archive.HistoryGaps;
+import io.epona.broker.storage.effect.EffectType;
 import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;
@@ -22,6 +24,9 @@ import org.agrona.concurrent.EpochClock;
 
 /** Changes the shard map at an administrator's request. Event loop only. */
 public final class ShardMapHandler {
+    /** For messages that reach the sources after they were counted. So many numbers stand for a millisecond. */
+    private static final long SPARE_NUMBERS = 100_000;
+
     private final BrokerState state;
     private final DestinationRegistry destinations;
     private final ShardMembership shards;
@@ -61,6 +66,9 @@ public final class ShardMapHandler {
         ShardMap previous = shards.map();
         if (previous != null && previous.moving() != null && map.moving() == null && !cancels(map)) {
             recordHistoryGaps(previous.moving(), shard);
+        }
+        if (startsToHold(map, shard) && versions.allows(EffectType.HANDOVER_RECEIVED)) {
+            reserveNumbers(map);
         }
         destinations.setShardMap(shard, map);
         changedMs = clock.time();
@@ -113,6 +121,29 @@ public final class ShardMapHandler {
         } catch (IllegalArgumentException e) {
             throw new RequestRejectedException(ErrorCode.ILLEGAL_STATE, e.getMessage());
         }
+    }
+
+    private boolean startsToHold(ShardMap map, int shard) {
+        ShardRule rule = map.moving();
+        return rule != null
+                && rule.holdsDeliveryOn(shard)
+                && (shards.arriving() == null || !rule.isSameMove(shards.arriving()));
+    }
+
+    /** The backlog that the sources hand over must sort before all that this shard accepts from now on. The record precedes the map's. */
+    private void reserveNumbers(ShardMap map) {
+        state.numbers().refine();
+        long after = state.numbers().take();
+        long last = after + shards.incoming().expected() + SPARE_NUMBERS;
+        state.numbers().resumeAfter(last);
+        shards.incoming().reserve(map.version(), after, last, state.effects());
+        destinations
+                .queuesAndSubscriptions()
+                .filter(queue -> map.moving()
+                        .concerns(
+                                queue.fullName().destination(),
+                                !queue.fullName().isTopic()))
+                .forEach(QueueGapFiller::beginGap);
     }
 
     /**

@@ -2,6 +2,7 @@ package io.epona.broker.core;
 
 import io.epona.broker.admin.ClusterLeaderControl;
 import io.epona.broker.admin.IdleDestinationSweeper;
+import io.epona.broker.admin.handover.HandoverSource;
 import io.epona.broker.admin.metrics.MetricsHistorySampler;
 import io.epona.broker.core.inbound.ClientSocketHandler;
 import io.epona.broker.core.inbound.ConnectionAcceptor;
@@ -61,6 +62,7 @@ public final class BrokerCore {
     private final IdleDestinationSweeper sweeper;
     private final Checkpointer checkpoints;
     private final ConsistencyCheck check;
+    private final HandoverSource handover;
     private final MetricsHistorySampler metrics;
     private final ClientResumeGracePeriod gracePeriod;
     private final ClusterLeaderControl leadership;
@@ -91,6 +93,7 @@ public final class BrokerCore {
         sweeper = components.sweeper;
         checkpoints = components.checkpoints;
         check = components.check;
+        handover = components.handover;
         metrics = components.metrics;
         gracePeriod = components.gracePeriod;
         leadership = components.leadership;
@@ -227,7 +230,10 @@ public final class BrokerCore {
      * the state is consistent. Takes time in proportion to the number of messages.
      */
     public List<String> audit() {
-        return check.run(connections::audit);
+        return check.run(references -> {
+            connections.audit(references);
+            handover.audit(references);
+        });
     }
 
     /** Disconnects all clients and, on a graceful shutdown, writes a checkpoint. */

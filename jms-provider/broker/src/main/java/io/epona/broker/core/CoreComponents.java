@@ -12,6 +12,9 @@ import io.epona.broker.admin.ShardMapHandler;
 import io.epona.broker.admin.SubscriptionAdminHandler;
 import io.epona.broker.admin.SubscriptionSeekHandler;
 import io.epona.broker.admin.backup.BackupRequestHandler;
+import io.epona.broker.admin.handover.HandoverSource;
+import io.epona.broker.admin.handover.HandoverTarget;
+import io.epona.broker.admin.handover.ScheduleHandover;
 import io.epona.broker.admin.metrics.MetricsHistoryReport;
 import io.epona.broker.admin.metrics.MetricsHistorySampler;
 import io.epona.broker.admin.report.ReportRequestHandler;
@@ -22,6 +25,7 @@ import io.epona.broker.core.inbound.AdminRequestDecoder;
 import io.epona.broker.core.inbound.ClientRequestDecoder;
 import io.epona.broker.core.inbound.ConnectionAcceptor;
 import io.epona.broker.core.inbound.GatewayRequestDecoder;
+import io.epona.broker.core.inbound.HandoverRequestDecoder;
 import io.epona.broker.core.inbound.LargeSendReceiver;
 import io.epona.broker.core.inbound.XaRequestDecoder;
 import io.epona.broker.destination.backlog.BacklogIndexRegistry;
@@ -107,6 +111,7 @@ final class CoreComponents {
     final Checkpointer checkpoints;
     final BrokerState state;
     final ConsistencyCheck check;
+    final HandoverSource handover;
     final IdleDestinationSweeper sweeper;
     final MetricsHistorySampler metrics;
     final DutyCycle dutyCycle;
@@ -166,6 +171,8 @@ final class CoreComponents {
         this.resolver = resolver();
         this.gracePeriod = new ClientResumeGracePeriod(settings, loop, state, connections);
         this.scheduler = scheduler();
+        this.handover =
+                new HandoverSource(state, deliveries, catchUp, scheduleHandover(), loop, settings.wholeFrameLimit());
         this.sweeper = new IdleDestinationSweeper(state, deliveries, connections, access, throttle.heap(), loop);
         this.metrics = new MetricsHistorySampler(state, deliveries, journal, loop, clock);
         this.acceptor = acceptor(requests(policies));
@@ -341,7 +348,13 @@ final class CoreComponents {
                 new BrokerControlHandler(access, connections, leadership, loop),
                 new BackupRequestHandler(
                         indexedJournal, policies.shards(), effects, branches::onShardSnapshot, isDurable, loop, clock),
-                shardMaps);
+                shardMaps,
+                new HandoverRequestDecoder(
+                        handover, new HandoverTarget(state, flow.throttle(), catchUp, scheduleHandover())));
+    }
+
+    private ScheduleHandover scheduleHandover() {
+        return new ScheduleHandover(state, scheduler, flow.throttle());
     }
 
     private TransactionStatusCheckSender transactionChecks() {

@@ -21,7 +21,8 @@ public record ExternalBody(long id, int length, int checksum, boolean isSalvaged
     /** The id of a body that the broker did not accept. */
     public static final long DISCARDED = 0;
 
-    private static final int ENCODED_LENGTH = Long.BYTES + 2 * Integer.BYTES + Byte.BYTES;
+    /** The length of the reference in a head. */
+    public static final int ENCODED_LENGTH = Long.BYTES + 2 * Integer.BYTES + Byte.BYTES;
 
     /** Whether an encoded message is a head. */
     public static boolean isIn(DirectBuffer message, int offset, int length) {

@@ -150,6 +150,8 @@ public record BrokerState(
                 effects.versions(),
                 destinations.shards(),
                 destinations.shards().changes(),
+                destinations.shards().outgoing(),
+                destinations.shards().incoming(),
                 destinations.records(),
                 destinations.duplicateIds(),
                 duplicateDetector,

@@ -16,6 +16,8 @@ import io.epona.broker.effects.DestinationCreatedDecoder;
 import io.epona.broker.effects.DestinationDeletedDecoder;
 import io.epona.broker.effects.DuplicateIdsAddedDecoder;
 import io.epona.broker.effects.FormatActivatedDecoder;
+import io.epona.broker.effects.HandoverReceivedDecoder;
+import io.epona.broker.effects.HandoverTakenDecoder;
 import io.epona.broker.effects.Kind;
 import io.epona.broker.effects.MessagesIndexedDecoder;
 import io.epona.broker.effects.MessagesRemovedDecoder;
@@ -187,6 +189,18 @@ final class EffectApplier implements EffectHandler {
     @Override
     public void onDefinitionChanged(DefinitionChangedDecoder effect, long position) {
         destinations.shards().changes().restore(effect, position);
+    }
+
+    @Override
+    public void onHandoverTaken(HandoverTakenDecoder effect, long position) {
+        numbers.resumeAfter(effect.batch());
+        destinations.shards().outgoing().restore(effect, position);
+    }
+
+    @Override
+    public void onHandoverReceived(HandoverReceivedDecoder effect, long position) {
+        numbers.resumeAfter(effect.last());
+        destinations.shards().incoming().restore(effect, position);
     }
 
     @Override

@@ -209,6 +209,12 @@ public final class ConnectionAuthorizer implements DestinationAuthorizer, Report
         return !access.users().hasRights() || has(Permission.SEND, destination);
     }
 
+    /** Whether the client administers the destination of a queue or subscription. A denial is not audited. */
+    public boolean mayAdminister(QueueName queue) {
+        String name = queue.destination();
+        return has(Permission.ADMINISTER, queue.isTopic() ? PermissionScope.topic(name) : PermissionScope.queue(name));
+    }
+
     @Override
     public void checkSend(String name, boolean isQueue) throws RequestRejectedException {
         requireSend(name, isQueue);

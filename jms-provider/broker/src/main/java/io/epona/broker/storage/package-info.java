@@ -7,6 +7,7 @@
  *   <li>{@code producer} holds the sequence numbers that detect a resent message.
  *   <li>{@code memory} holds non-persistent messages, the reference counts and the heap budget.
  *   <li>{@code index} and {@code archive} locate stored and retained messages.
+ *   <li>{@code handover} holds the progress of messages that change shards.
  * </ul>
  */
 package io.epona.broker.storage;

@@ -67,6 +67,11 @@ class CoreSimulationTest {
             "SetShardMap",
             "ReconcileShard",
             "ResolveBranch",
+            "TakeBacklog",
+            "BacklogTaken",
+            "PutBacklog",
+            "BacklogPut",
+            "BacklogBatch",
             "EndBackupHold",
             "CreateSubscription");
 

@@ -14,6 +14,7 @@ import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.ShardRule;
 import io.epona.protocol.shard.ShardSets;
 import io.epona.protocol.shard.SupervisorState;
+import io.epona.protocol.wire.HandoverScope;
 import jakarta.jms.JMSException;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,6 +48,8 @@ final class ShardMapEditor {
     /** Whether shard 0 has rejected the last map, since another client was first. */
     private boolean hasLostRace;
 
+    private final ShardHandover handover;
+
     /** Describes what is being waited for; empty once there is nothing. */
     interface Blockers {
         List<String> find() throws JMSException;
@@ -58,6 +61,7 @@ final class ShardMapEditor {
         this.link = link;
         this.lock = link.lock();
         this.options = options;
+        this.handover = new ShardHandover(shards, lock::nowNs);
     }
 
     /** Reports an invalid address, pattern or map like a broker's rejection. */
@@ -198,12 +202,13 @@ final class ShardMapEditor {
         return finishUncancelled(next);
     }
 
-    /** A schedule sends on its own shard, which therefore cannot leave the rule. */
+    /** A schedule sends on its own shard, and leaves that only in the handover of a source. */
     void checkSchedules(ShardRule rule, int leavingShards) throws JMSException {
         for (int shard : ShardSets.list(leavingShards)) {
             for (ScheduleRow schedule : shards.on(shard).rows(ReportType.SCHEDULES, "")) {
                 EponaDestination destination = EponaDestination.parse(schedule.destination());
-                if (rule.concerns(destination.name(), destination.isQueue())) {
+                if (rule.concerns(destination.name(), destination.isQueue())
+                        && !(ShardSets.contains(rule.sources(), shard) && handover.canMove(schedule, rule))) {
                     throw JmsExceptionFactory.of(
                             ErrorCode.ILLEGAL_STATE,
                             "a schedule cannot move, delete it and create it again afterwards: name=" + schedule.name()
@@ -224,22 +229,46 @@ final class ShardMapEditor {
                 await(
                         "connections may still be sending",
                         () -> lock.nowNs() - startNs > FENCE_NS ? List.of() : behind());
-            } else if (rule.phase() == MovePhase.ASSIGNED && !options.isForced()) {
+                handover.announce(rule);
+            } else {
                 for (int source : ShardSets.list(rule.sources())) {
-                    awaitDrained(shards.on(source));
+                    handOver(map, shards.on(source));
                 }
             }
             map = map.with(rule.advance());
             publish(map);
         }
+        for (AdminSession shard : shards.all()) {
+            handover.settle(map, shard);
+        }
         return map;
+    }
+
+    /** The targets need the duplicate ids before senders reach them, and the schedules must stop before the backlog is taken. */
+    private void handOver(ShardMap map, AdminSession source) throws JMSException {
+        if (map.moving().phase() == MovePhase.CLOSED) {
+            copyDuplicateIds(map, source);
+        } else if (options.isForced()) {
+            handover.step(map, source, HandoverScope.SCHEDULES, 0).forEach(options.progress());
+        } else {
+            await(
+                    "shard " + source.shard() + " has schedules",
+                    () -> handover.step(map, source, HandoverScope.SCHEDULES, 0));
+            awaitDrained(map, source);
+        }
+    }
+
+    private void copyDuplicateIds(ShardMap map, AdminSession source) throws JMSException {
+        await(
+                "shard " + source.shard() + " has duplicate ids",
+                () -> handover.step(map, source, HandoverScope.DUPLICATE_IDS, 0));
     }
 
     /**
      * A transaction that has sent before the slots were closed numbers its messages when it commits, and a catch-up may number its
      * copies as it makes them. The last number that counts is therefore known only after both.
      */
-    private void awaitDrained(AdminSession source) throws JMSException {
+    private void awaitDrained(ShardMap map, AdminSession source) throws JMSException {
         String what = "shard " + source.shard() + " has earlier messages";
         String closedAt = Long.toString(ShardState.read(source).lastMessage());
         await(
@@ -247,8 +276,22 @@ final class ShardMapEditor {
                 () -> ShardState.backlog(source, closedAt).stream()
                         .filter(line -> line.startsWith("transaction") || line.endsWith(ShardBacklogRow.CATCHING_UP))
                         .toList());
-        String committedAt = Long.toString(ShardState.read(source).lastMessage());
-        await(what, () -> ShardState.backlog(source, committedAt));
+        copyDuplicateIds(map, source);
+        long committedAt = ShardState.read(source).lastMessage();
+        await(
+                what,
+                () -> ShardHandover.isSupportedBy(source)
+                        ? handover.step(map, source, HandoverScope.MOVING_KEYS, committedAt)
+                        : ShardState.backlog(source, Long.toString(committedAt)));
+    }
+
+    /** Hands over all that a shard without slots still has, and waits for the rest to end. */
+    void awaitEmpty(ShardMap map, AdminSession shard) throws JMSException {
+        await("shard " + shard.shard() + " is not empty", () -> {
+            List<String> lines = new ArrayList<>(handover.step(map, shard, HandoverScope.SCHEDULES, 0));
+            lines.addAll(handover.step(map, shard, HandoverScope.ALL, 0));
+            return lines.isEmpty() ? ShardState.backlog(shard, "") : lines;
+        });
     }
 
     private List<String> behind() throws JMSException {

@@ -58,6 +58,8 @@ public final class ShardSupervisor implements AutoCloseable {
     /** Of the last map that all shards are known to have. */
     private long publishedVersion;
 
+    private long settledVersion;
+
     /** Connects with the shard's credentials and TLS settings. */
     public interface Connector {
         /**
@@ -159,6 +161,7 @@ public final class ShardSupervisor implements AutoCloseable {
             if (local.shard() == 0 && unreachable(admin).isEmpty() && isAbandoned(local.map())) {
                 finishChange();
             }
+            settleHandover(local.map());
             outcome = SupervisorState.CONNECTED;
         } catch (JMSException e) {
             outcome = new SupervisorState(Kind.FAILED, e.getMessage());
@@ -181,6 +184,20 @@ public final class ShardSupervisor implements AutoCloseable {
         }
         boolean isFenced = map.moving() != null && map.moving().phase() != MovePhase.ASSIGNED;
         return map.version() != publishedVersion && nowNs - seenNs >= (isFenced ? FENCE_TAKEOVER_NS : TAKEOVER_NS);
+    }
+
+    /** A command that dies as it forces a move or drains a shard may leave a batch of messages locked. */
+    private void settleHandover(ShardMap map) throws JMSException {
+        boolean mayHaveBatch =
+                map.version() != settledVersion || !ShardSets.contains(map.shardsWithSlots(), local.shard());
+        if (mayHaveBatch
+                && map.moving() == null
+                && ShardSets.contains(map.shards(), local.shard())
+                && unreachable(admin).isEmpty()) {
+            new ShardHandover(admin.fanOut(), admin.link().lock()::nowNs)
+                    .settle(map, admin.fanOut().on(local.shard()));
+            settledVersion = map.version();
+        }
     }
 
     private void finishChange() throws JMSException {

@@ -220,8 +220,8 @@ public final class Shards {
     }
 
     /**
-     * Places destinations on one shard, or partitions them evenly over several. New messages go there at once. Stored ones are consumed
-     * where they are, and the shards that gain slots deliver these destinations again once that is done, which keeps each group in order.
+     * Places destinations on one shard, or partitions them evenly over several. New messages go there at once, and stored ones
+     * follow. The new shards deliver the keys that they gain once the old ones have none of their messages left, which keeps each in order.
      *
      * @param destinations {@code queue://pattern} or {@code topic://pattern}; it must equal that of a rule, or overlap with none
      * @param isUnordered whether a session's messages without a group are spread over the shards, which gives up their order
@@ -277,8 +277,8 @@ public final class Shards {
     }
 
     /**
-     * Moves a shard's slots to the other shards of each rule, or to shard 0, waits until it is empty, and removes it. It can then be
-     * stopped. Not even a forced drain removes a shard that has messages.
+     * Moves a shard's slots to the other shards of each rule, or to shard 0, hands over its dead letters, and removes it once it is
+     * empty. It can then be stopped. Not even a forced drain removes a shard that has messages.
      */
     public void drain(int shard, MoveOptions options) throws JMSException {
         ShardMapEditor editor = new ShardMapEditor(connection, shards, session.link(), options);
@@ -295,8 +295,7 @@ public final class Shards {
                 map = editor.move(map, rule.moveTo(others == 0 ? ShardSets.of(0) : others, rule.isUnordered()));
             }
         }
-        AdminSession drained = shards.on(shard);
-        editor.await("shard " + shard + " is not empty", () -> ShardState.backlog(drained, ""));
+        editor.awaitEmpty(map, shards.on(shard));
         ShardMap next = map.withoutShard(shard);
         editor.publish(next);
         // It then sends the clients that still name it to the others.

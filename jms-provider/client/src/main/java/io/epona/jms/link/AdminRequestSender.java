@@ -157,7 +157,7 @@ public final class AdminRequestSender {
         String problem;
         try {
             int length = Protocol.HEADER_LENGTH
-                    + request.encoding().encode(0, NioBuffer.allocate(maxLength), 0, new MessageHeaderEncoder());
+                    + request.encoding().encode(0, NioBuffer.growable(maxLength), 0, new MessageHeaderEncoder());
             if (length <= Protocol.MAX_FRAME_LENGTH) {
                 return length;
             }

@@ -11,9 +11,13 @@ import io.epona.protocol.MessageChecksum;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.backup.BackupChunk;
 import io.epona.protocol.backup.BackupSnapshot;
+import io.epona.protocol.shard.BacklogOffer;
+import io.epona.protocol.shard.BacklogReceipt;
 import io.epona.protocol.shard.BranchResolution;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.wire.AcknowledgeConfirmedDecoder;
+import io.epona.protocol.wire.BacklogPutDecoder;
+import io.epona.protocol.wire.BacklogTakenDecoder;
 import io.epona.protocol.wire.BackupBegunDecoder;
 import io.epona.protocol.wire.BackupReadDecoder;
 import io.epona.protocol.wire.BranchResponseDecoder;
@@ -124,6 +128,12 @@ final class InboundFrameRouter {
             ShardMapChangedDecoder frame = new ShardMapChangedDecoder().wrapAndApplyHeader(buffer, offset, header);
             shards.onMap(frame.shard(), ShardMap.parse(frame.text()));
             afterMap.run();
+        } else if (header.templateId() == BacklogTakenDecoder.TEMPLATE_ID) {
+            BacklogTakenDecoder frame = new BacklogTakenDecoder().wrapAndApplyHeader(buffer, offset, header);
+            onAdminResponse(frame.request(), BacklogOffer.decode(frame));
+        } else if (header.templateId() == BacklogPutDecoder.TEMPLATE_ID) {
+            BacklogPutDecoder frame = new BacklogPutDecoder().wrapAndApplyHeader(buffer, offset, header);
+            onAdminResponse(frame.request(), BacklogReceipt.decode(frame));
         } else if (header.templateId() == ResolveBranchDecoder.TEMPLATE_ID) {
             shards.onResolution(
                     BranchResolution.decode(new ResolveBranchDecoder().wrapAndApplyHeader(buffer, offset, header)));
@@ -304,14 +314,14 @@ final class InboundFrameRouter {
     }
 
     private void onBackupBegun(BackupBegunDecoder frame) {
-        onBackupResponse(frame.request(), BackupSnapshot.decode(frame));
+        onAdminResponse(frame.request(), BackupSnapshot.decode(frame));
     }
 
     private void onBackupRead(BackupReadDecoder frame) {
-        onBackupResponse(frame.request(), BackupChunk.decode(frame));
+        onAdminResponse(frame.request(), BackupChunk.decode(frame));
     }
 
-    private void onBackupResponse(long request, Object response) {
+    private void onAdminResponse(long request, Object response) {
         ClientSession session = routingTable.takeRequest(request);
         if (session != null) {
             session.administration().onResponse((int) request, response);

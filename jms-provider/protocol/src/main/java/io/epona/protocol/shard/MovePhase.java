@@ -9,8 +9,8 @@ public enum MovePhase {
     NONE,
     /** Clients hold back their sends to the moving slots. The sources still accept those in transit. */
     FENCED,
-    /** The sources reject the moving slots. The targets stop delivering the rule's destinations. */
+    /** The sources reject the moving slots. The targets hold the messages of those slots. */
     CLOSED,
-    /** Clients send to the targets, which deliver again when the move ends: once the sources have no earlier message left. */
+    /** Clients send to the targets, and the sources hand over their backlog. The move ends once they have none left. */
     ASSIGNED
 }

@@ -174,6 +174,28 @@ public final class ShardRule {
         return sources;
     }
 
+    /** The set of shards that gain slots. */
+    public int targets() {
+        return targets;
+    }
+
+    /** The shard of a slot before the move. */
+    public int sourceOf(int slot) {
+        return shardOf(sourceSlots, slot);
+    }
+
+    /** The shard of a slot after the move. */
+    public int targetOf(int slot) {
+        return shardOf(targetSlots, slot);
+    }
+
+    /** Whether another rule is this one's move in any of its phases. */
+    public boolean isSameMove(ShardRule other) {
+        return destinations.equals(other.destinations)
+                && sourceSlots.equals(other.sourceSlots)
+                && targetSlots.equals(other.targetSlots);
+    }
+
     /** Whether the slots are on several shards once the move has ended. */
     public boolean isPartitioned() {
         return Integer.bitCount(finalShards) > 1;
@@ -202,7 +224,7 @@ public final class ShardRule {
                 : ShardSets.contains(finalShards, shard);
     }
 
-    /** Whether a shard must not deliver the rule's destinations, because other shards may have earlier messages of the same keys. */
+    /** Whether a shard must not deliver the keys that it gains, because other shards may have earlier messages of them. */
     public boolean holdsDeliveryOn(int shard) {
         return phase != MovePhase.FENCED && ShardSets.contains(targets, shard);
     }

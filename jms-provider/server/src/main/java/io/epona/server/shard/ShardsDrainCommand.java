@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "drain",
         description = {
-            "Move all destinations off a shard, wait until it is empty, and remove it. It can then be stopped.",
+            "Move all destinations and messages off a shard, and remove it. It can then be stopped.",
             "Not even --force removes a shard that has messages."
         })
 final class ShardsDrainCommand implements Callable<Integer> {

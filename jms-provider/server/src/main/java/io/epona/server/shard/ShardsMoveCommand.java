@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
         name = "move",
         description = {
             "Place destinations on one shard, or partition them over several by JMSXGroupID.",
-            "Waits until the earlier messages are consumed, which keeps each group in order."
+            "Hands the stored messages over, and keeps each group in order."
         })
 final class ShardsMoveCommand implements Callable<Integer> {
     private static final String ALL = "all";

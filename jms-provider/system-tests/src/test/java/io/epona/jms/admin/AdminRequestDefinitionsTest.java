@@ -23,6 +23,9 @@ import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.backup.BackupRange;
 import io.epona.protocol.backup.BackupSnapshot;
+import io.epona.protocol.shard.BacklogPiece;
+import io.epona.protocol.shard.BacklogReceipt;
+import io.epona.protocol.shard.BacklogSelection;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.text.StartPosition;
 import io.epona.protocol.wire.MessageHeaderDecoder;
@@ -50,7 +53,7 @@ class AdminRequestDefinitionsTest extends JmsTest {
     /** The frames with a request number that are responses, or belong to a session's messaging. */
     private static final Set<String> NOT_ADMINISTRATIVE = Set.of("""
             Response SessionOpened ConsumerOpened DestinationChecked Browsed BrowseResponse BranchResponse BranchesListed
-            DestinationsListed MessagesHandled BackupBegun BackupRead Inspected
+            DestinationsListed MessagesHandled BackupBegun BackupRead Inspected BacklogTaken BacklogPut
             OpenSession CloseSession OpenConsumer CloseConsumer Look Recover Unsubscribe CheckDestination Browse
             BrowseSubscription StartBranch EndBranch CompleteBranch ListBranches CreateTemporary DeleteTemporary Load
             """.split("\\s+"));
@@ -117,6 +120,8 @@ class AdminRequestDefinitionsTest extends JmsTest {
                         BrokerRequests.reconcileShard(0, ShardMap.first(1, "epona://a"), false),
                         ILLEGAL_STATE,
                         ILLEGAL_STATE),
+                repeatable(HandoverRequests.take(BacklogSelection.OPEN_BATCH, BacklogReceipt.NONE)),
+                repeatable(HandoverRequests.put(BacklogPiece.NONE, 1)),
                 repeatable(BrokerRequests.setShardMap(
                         0, ShardMap.first(1, EponaUri.parse(uri()).address()))));
     }

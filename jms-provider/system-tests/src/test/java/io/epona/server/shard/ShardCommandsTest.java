@@ -3,14 +3,18 @@ package io.epona.server.shard;
 import static io.epona.server.shard.ShardFixture.GROUPS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.EponaXAConnectionFactory;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.ShardStatus;
 import io.epona.protocol.BranchXid;
 import io.epona.server.cli.CliRun;
 import io.epona.server.http.HttpBrokerFixture;
+import jakarta.jms.JMSConsumer;
+import jakarta.jms.JMSContext;
 import jakarta.jms.JMSException;
 import jakarta.jms.XAJMSContext;
 import java.nio.file.Files;
@@ -79,17 +83,23 @@ class ShardCommandsTest {
         assertLine(out(0, "status"), "^SHARD +0 +1$");
         assertLine(out(0, "connections list"), "NAME +SHARD$");
 
-        assertLine(err(1, "shards drain 1 --timeout 1"), "blocked.*shard 1 has earlier messages.*orders");
-        assertLine(out(0, "shards status"), "move waits for: shard=1 .*orders");
-        assertLine(out(0, "shards status"), "run epona shards resume");
-        assertLine(out(4, "status"), "unfinished move: destinations=queue://orders phase=assigned");
-        out(0, "shards resume --force");
-        assertLine(err(1, "shards drain 1 --force --timeout 1"), "shard 1 is not empty");
+        try (JMSContext slow = new EponaConnectionFactory(shards.uri(0)).createContext(JMSContext.SESSION_TRANSACTED)) {
+            JMSConsumer consumer = slow.createConsumer(slow.createQueue("orders"));
+            for (int i = 0; i < GROUPS; i++) {
+                assertNotNull(consumer.receive(30_000));
+            }
+            assertLine(err(1, "shards drain 1 --timeout 1"), "blocked.*shard 1 has earlier messages.*orders");
+            assertLine(out(0, "shards status"), "move waits for: shard=1 .*orders");
+            assertLine(out(0, "shards status"), "run epona shards resume");
+            assertLine(out(4, "status"), "unfinished move: destinations=queue://orders phase=assigned");
+            out(0, "shards resume --force");
+            assertLine(err(1, "shards drain 1 --force --timeout 1"), "shard 1 is not empty");
+        }
+        assertEquals(List.of("removed=1"), out(0, "shards drain 1"));
         assertEquals(
                 GROUPS,
                 out(0, "receive queue://orders --timeout 30000 --count " + GROUPS)
                         .size());
-        assertEquals(List.of("removed=1"), out(0, "shards drain 1"));
         assertEquals(List.of(0L), messagesByShard());
     }
 

@@ -12,6 +12,16 @@ final class Placement {
 
     private final Map<Source, Integer> shards = new EnumMap<>(Source.class);
     private final Set<Source> moving = EnumSet.noneOf(Source.class);
+    private final Set<Target> needingKeys = EnumSet.noneOf(Target.class);
+
+    /** Notes that the destination's backlog must change shards without a consumer, which a message without a group or id cannot. */
+    void setNeedsKeys(Target target) {
+        needingKeys.add(target);
+    }
+
+    boolean needsKeys(Target target) {
+        return needingKeys.contains(target);
+    }
 
     /** Notes that the destination moves whole during the run, so that its clients may be at the wrong shard. */
     void setMovesWhole(Target target) {

@@ -135,6 +135,11 @@ record Scenario(
         return features.contains(feature);
     }
 
+    /** Whether disks and heap have room for a backlog that nobody consumes. */
+    boolean hasRoom() {
+        return !has(Feature.TINY_DISK) && !has(Feature.SMALL_HEAP);
+    }
+
     boolean isHealthy() {
         return faults.isEmpty();
     }

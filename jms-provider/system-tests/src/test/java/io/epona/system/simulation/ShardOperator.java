@@ -45,6 +45,7 @@ final class ShardOperator {
     private final Scenario scenario;
     private final ClientMachine machine;
     private final boolean isSupervised;
+    private final List<String> movable = new ArrayList<>();
     private Coroutine changes;
     private int entryShard;
 
@@ -69,14 +70,32 @@ final class ShardOperator {
                         ? "topic://shop.#"
                         : target.address().replaceFirst("/(\\w+)/", "$1://");
                 shards.move(destinations, holders, false, MoveOptions.DEFAULT);
-                boolean mayMove =
-                        scenario.has(Feature.SHARD_MOVES) && (target == Target.SOLO || target == Target.COMPETED);
-                workload.placement.set(target, mayMove ? List.of(0, 1, THIRD) : holders);
+                if (mayMove(target)) {
+                    movable.add(destinations);
+                    if (target == Target.SINK || target == Target.NEWS) {
+                        workload.placement.setNeedsKeys(target);
+                    }
+                }
+                workload.placement.set(target, movable.contains(destinations) ? List.of(0, 1, THIRD) : holders);
             }
             if (movesJobs()) {
                 workload.placement.setMovesWhole(Target.JOBS);
             }
         });
+    }
+
+    /** A backlog that nobody consumes needs room on its new shard. Some runs leave it whole, for the clients of gateways. */
+    private boolean mayMove(Target target) {
+        boolean hasRoom = scenario.hasRoom();
+        return scenario.has(Feature.SHARD_MOVES)
+                && switch (target) {
+                    case SOLO -> true;
+                    case COMPETED -> scenario.has(Feature.COMPETING_CONSUMERS);
+                    // The bystander of a healthy run sends there, and may not be fenced.
+                    case SINK -> hasRoom && !scenario.isHealthy() && !mustBeWhole(target) && workload.random.nextInt(4) > 0;
+                    case NEWS -> hasRoom && workload.uses(Feature.TOPIC, 2);
+                    default -> false;
+                };
     }
 
     /** Makes empty destinations whole on a shard. */
@@ -120,10 +139,13 @@ final class ShardOperator {
         return target == Target.JOBS || target == Target.SINK && scenario.has(Feature.LARGE_SENDERS);
     }
 
-    /** Starts the changes. They concern the queues that have consumers, without which no move ends. */
+    /** Starts the changes. They must end although a moving queue or subscription has no consumer. */
     void start() {
         if (!scenario.has(Feature.SHARD_MOVES)) {
             return;
+        }
+        if (scenario.hasRoom()) {
+            movable.add(ParkedWork.DESTINATION);
         }
         changes = Coroutine.start(machine.process(), "shard operator", () -> {
             if (movesJobs()) {
@@ -131,8 +153,7 @@ final class ShardOperator {
             }
             repeat("shard added", shards -> shards.add(scenario.address(THIRD), options()));
             for (int left = 1 + workload.random.nextInt(4); left > 0; left--) {
-                String queue = "queue://"
-                        + (workload.uses(Feature.COMPETING_CONSUMERS, 3) ? Source.COMPETED : Source.SOLO).label();
+                String queue = Scenario.oneOf(workload.random, movable);
                 List<Integer> targets = Scenario.oneOf(workload.random, LATER_PLACEMENTS);
                 switch (workload.random.nextInt(4)) {
                     case 0 -> abandonMove(queue, targets);

@@ -51,6 +51,7 @@ final class Simulation implements AutoCloseable {
     private final SimulatedNetwork network;
     private final List<SimulatedBroker> brokers = new ArrayList<>();
     private final ShardOperator shardOperator;
+    private final ParkedWork parked;
     private final Workload workload;
     private final XaCoordinator coordinator;
     private final GatewayApplications gateways;
@@ -90,6 +91,7 @@ final class Simulation implements AutoCloseable {
         }
         operator = machine(100_000, NetworkPath.FAST_BYTES_PER_S);
         shardOperator = new ShardOperator(workload, operator, supervisors.isEnabled());
+        parked = new ParkedWork(workload, operator);
         trace.accept(scenario + " " + settings.limits());
         scenario.features().forEach(feature -> occurred.add(feature.name()));
     }
@@ -106,6 +108,7 @@ final class Simulation implements AutoCloseable {
             shardOperator.setUp();
             shardOperator.replaceOne(brokers);
             operate("setup", this::setUp);
+            operate("park work", connection -> parked.create(connection.jms()));
             startApplications();
             FaultInjector faults = new FaultInjector(workload, network, brokers, machines);
             faults.start();
@@ -264,6 +267,7 @@ final class Simulation implements AutoCloseable {
             XaCoordinator.checkNoneInDoubt(xaResource(connection));
             drain(connection, undelivered);
         });
+        operate("check parked work", connection -> parked.check(connection.jms()));
         shardOperator.checkEmpty();
         new ShardOutage(workload, operator, brokers).run(shardOperator);
         brokers.forEach(broker -> broker.stop(SimulatedBroker.Stop.GRACEFUL));

@@ -9,6 +9,8 @@ import io.epona.broker.effects.DestinationCreatedDecoder;
 import io.epona.broker.effects.DestinationDeletedDecoder;
 import io.epona.broker.effects.DuplicateIdsAddedDecoder;
 import io.epona.broker.effects.FormatActivatedDecoder;
+import io.epona.broker.effects.HandoverReceivedDecoder;
+import io.epona.broker.effects.HandoverTakenDecoder;
 import io.epona.broker.effects.MessagesIndexedDecoder;
 import io.epona.broker.effects.MessagesRemovedDecoder;
 import io.epona.broker.effects.MessagesReturnedDecoder;
@@ -208,6 +210,18 @@ final class EffectFieldDescriber implements EffectHandler {
     public void onDefinitionChanged(DefinitionChangedDecoder effect, long position) {
         rows.accept(new EffectRows.DefinitionChanged(
                 effect.timeUs(), effect.subject(), effect.change(), effect.clientId(), effect.name()));
+    }
+
+    @Override
+    public void onHandoverTaken(HandoverTakenDecoder effect, long position) {
+        rows.accept(new EffectRows.HandoverTaken(
+                effect.batch(), effect.destination(), effect.target(), effect.messages().count()));
+    }
+
+    @Override
+    public void onHandoverReceived(HandoverReceivedDecoder effect, long position) {
+        rows.accept(
+                new EffectRows.HandoverReceived(effect.mapVersion(), effect.after(), effect.lastFree(), effect.last()));
     }
 
     @Override

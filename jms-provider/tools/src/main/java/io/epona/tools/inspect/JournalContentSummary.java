@@ -127,6 +127,8 @@ public final class JournalContentSummary implements AutoCloseable {
                     SCHEDULE_DELETED,
                     SHARD_MAP_SET,
                     DEFINITION_CHANGED,
+                    HANDOVER_TAKEN,
+                    HANDOVER_RECEIVED,
                     DUPLICATE_IDS_ADDED,
                     BATCH_AGREED,
                     FORMAT_ACTIVATED,

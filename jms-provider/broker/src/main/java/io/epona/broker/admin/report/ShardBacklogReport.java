@@ -152,7 +152,8 @@ public final class ShardBacklogReport implements Report<ShardBacklogRow> {
         return false;
     }
 
-    private static String describe(MessageQueue queue) {
+    /** Names a queue with its counts. */
+    public static String describe(MessageQueue queue) {
         QueueName name = queue.fullName();
         return "destination=" + name.uri()
                 + (name.subscription().isEmpty() ? "" : " subscription=" + name.subscription()) + " messages="

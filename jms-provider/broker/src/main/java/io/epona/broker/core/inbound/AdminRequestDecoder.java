@@ -43,6 +43,7 @@ import io.epona.protocol.wire.MessageHeaderDecoder;
 import io.epona.protocol.wire.MoveMessagesDecoder;
 import io.epona.protocol.wire.PurgeMessagesDecoder;
 import io.epona.protocol.wire.PurgeSubscriptionDecoder;
+import io.epona.protocol.wire.PutBacklogDecoder;
 import io.epona.protocol.wire.ReadBackupDecoder;
 import io.epona.protocol.wire.ReconcileShardDecoder;
 import io.epona.protocol.wire.ReloadDecoder;
@@ -52,6 +53,7 @@ import io.epona.protocol.wire.SeekSubscriptionDecoder;
 import io.epona.protocol.wire.SetPropertiesDecoder;
 import io.epona.protocol.wire.SetShardMapDecoder;
 import io.epona.protocol.wire.StepDownDecoder;
+import io.epona.protocol.wire.TakeBacklogDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
@@ -75,6 +77,7 @@ public final class AdminRequestDecoder {
     private final BrokerControlHandler control;
     private final BackupRequestHandler backups;
     private final ShardMapHandler shardMaps;
+    private final HandoverRequestDecoder handover;
 
     public AdminRequestDecoder(
             ResponseSender responses,
@@ -87,7 +90,8 @@ public final class AdminRequestDecoder {
             ReportRequestHandler reports,
             BrokerControlHandler control,
             BackupRequestHandler backups,
-            ShardMapHandler shardMaps) {
+            ShardMapHandler shardMaps,
+            HandoverRequestDecoder handover) {
         this.responses = responses;
         this.destinations = destinations;
         this.bulkOperations = bulkOperations;
@@ -99,6 +103,7 @@ public final class AdminRequestDecoder {
         this.control = control;
         this.backups = backups;
         this.shardMaps = shardMaps;
+        this.handover = handover;
     }
 
     /** @throws ProtocolViolationException if the frame is not an administrative request */
@@ -159,6 +164,14 @@ public final class AdminRequestDecoder {
     private void handleShardRequest(
             BrokerConnection connection, MessageHeaderDecoder header, DirectBuffer buffer, int offset) {
         switch (header.templateId()) {
+            case TakeBacklogDecoder.TEMPLATE_ID -> {
+                TakeBacklogDecoder frame = new TakeBacklogDecoder().wrapAndApplyHeader(buffer, offset, header);
+                run(connection, frame.request(), request -> handover.take(request, frame));
+            }
+            case PutBacklogDecoder.TEMPLATE_ID -> {
+                PutBacklogDecoder frame = new PutBacklogDecoder().wrapAndApplyHeader(buffer, offset, header);
+                run(connection, frame.request(), request -> handover.put(request, frame));
+            }
             case SetShardMapDecoder.TEMPLATE_ID ->
                 decode(connection, new SetShardMapDecoder().wrapAndApplyHeader(buffer, offset, header));
             case ReconcileShardDecoder.TEMPLATE_ID ->

@@ -237,6 +237,11 @@ public final class BacklogIndex implements QueueEntryObserver {
     }
 
     @Override
+    public void onInserted(QueueEntryChunk chunk, int index) {
+        scan(chunk, index);
+    }
+
+    @Override
     public void beforeChange(QueueEntryChunk chunk, int index) {
         formerDueMs = isNotYetDue(chunk, index) ? chunk.dueMs(index) : 0;
         DestinationBacklog backlog = backlogOf(chunk.number(index));
@@ -306,8 +311,8 @@ public final class BacklogIndex implements QueueEntryObserver {
     }
 
     /** Whether a message waits for its first delivery, as opposed to a redelivery. */
-    private static boolean isNotYetDue(QueueEntryChunk chunk, int index) {
-        return chunk.dueMs(index) != 0 && chunk.deliveryCount(index) == 0;
+    private boolean isNotYetDue(QueueEntryChunk chunk, int index) {
+        return (chunk.dueMs(index) != 0 || queue.isLockedEarly(chunk.number(index))) && chunk.deliveryCount(index) == 0;
     }
 
     private void noteIfReturned(QueueEntryChunk chunk, int index) {

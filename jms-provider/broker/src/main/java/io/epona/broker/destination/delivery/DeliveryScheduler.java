@@ -61,6 +61,7 @@ public final class DeliveryScheduler {
     private final EncodedMessageCopier copier = new EncodedMessageCopier();
     private final RelocationOrigins origins;
     private final QueueDispatchTurn turn;
+    private final ArrivingKeyHold hold;
     private final CpuCachePrefetcher prefetch = new CpuCachePrefetcher();
     /** See {@link #afterTurn}. */
     private final Map<MessageQueue, Deque<AfterTurnTask>> afterTurnTasks = new HashMap<>();
@@ -93,6 +94,7 @@ public final class DeliveryScheduler {
         this.message = message;
         this.origins = origins;
         this.turn = new QueueDispatchTurn(message, origins::originOf);
+        this.hold = new ArrivingKeyHold(policies.shards(), message);
         this.stages = new MessageStageLatencies(journal);
     }
 
@@ -220,6 +222,7 @@ public final class DeliveryScheduler {
                 scheduled.add(queue);
                 continue;
             }
+            queue.restrict(hold.filterFor(queue.fullName()));
             expiry.begin(nowMs);
             statistics.trace().begin(queue, nowMs);
             int limit = !historyQueues.isEmpty() && historyQueues.contains(queue) ? HISTORY_TURN_LIMIT : TURN_LIMIT;

@@ -7,9 +7,12 @@ import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournaledState;
 import io.epona.broker.storage.effect.RewriteBudget;
 import io.epona.broker.storage.effect.ShardMapRecordEncoder;
+import io.epona.broker.storage.handover.IncomingHandover;
+import io.epona.broker.storage.handover.OutgoingHandover;
 import io.epona.protocol.Durability;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.ShardRule;
+import io.epona.protocol.shard.ShardSets;
 import io.epona.protocol.shard.SupervisedShard;
 import java.util.List;
 import java.util.function.Consumer;
@@ -29,6 +32,9 @@ public final class ShardMembership implements JournaledState {
 
     private final SupervisedShard supervised = new SupervisedShard();
     private final DefinitionChangeLog changes = new DefinitionChangeLog();
+    private final OutgoingHandover outgoing = new OutgoingHandover();
+    private final IncomingHandover incoming = new IncomingHandover();
+
     private ShardMap map;
     private ShardMap durableMap;
     private int shard;
@@ -126,12 +132,27 @@ public final class ShardMembership implements JournaledState {
         return supervised;
     }
 
-    /** Whether a queue must not deliver, because the shards that its slots come from may still have earlier messages. */
-    boolean holdsDelivery(QueueName queue) {
+    public OutgoingHandover outgoing() {
+        return outgoing;
+    }
+
+    public IncomingHandover incoming() {
+        return incoming;
+    }
+
+    /** The moving rule, if this shard holds the keys that it gains by it; otherwise null. */
+    public ShardRule arriving() {
         ShardRule moving = map == null ? null : map.moving();
-        return moving != null
-                && moving.holdsDeliveryOn(shard)
-                && moving.concerns(queue.destination(), !queue.isTopic());
+        return moving != null && moving.holdsDeliveryOn(shard) ? moving : null;
+    }
+
+    /** Whether a queue must deliver nothing: all its keys are arriving, or the shard was too old to tell them apart when that began. */
+    boolean holdsDelivery(QueueName queue) {
+        ShardRule rule = arriving();
+        return rule != null
+                && rule.concerns(queue.destination(), !queue.isTopic())
+                && (incoming.mapVersion() == 0
+                        || !ShardSets.contains(rule.initialShards(), shard) && !queue.isWildcard());
     }
 
     private void write(JournalEffectWriter effects) {

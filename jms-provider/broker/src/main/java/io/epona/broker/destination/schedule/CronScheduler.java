@@ -92,10 +92,24 @@ public final class CronScheduler {
 
     /** Adds a schedule, whose first due time is after now. */
     public void add(CronSchedule schedule) {
-        long nowMs = clock.time();
-        schedules.add(schedule, effects, nowMs);
-        duplicateDetector.advance(schedule.number(), nowMs, effects.lastPosition());
+        add(schedule, clock.time());
+    }
+
+    /** Adds a schedule whose due times up to this one have been served. */
+    public void add(CronSchedule schedule, long lastDueMs) {
+        schedules.add(schedule, effects, lastDueMs);
+        duplicateDetector.advance(schedule.number(), lastDueMs, effects.lastPosition());
         arm();
+    }
+
+    /** The time up to which a schedule's due times have been served. */
+    public long lastDueMs(CronSchedule schedule) {
+        return duplicateDetector.lastSequence(schedule.number());
+    }
+
+    /** Whether a schedule is suspended, because another shard may have taken it over. */
+    public boolean isLeaving(CronSchedule schedule) {
+        return destinations.shards().outgoing().hasSchedule(schedule.number());
     }
 
     public void remove(CronSchedule schedule) {
@@ -141,7 +155,7 @@ public final class CronScheduler {
 
     private boolean isBlocked(CronSchedule schedule) {
         OverdueSchedule late = overdue.get(schedule.number());
-        return late != null && (late.awaited != null || late.isRefused);
+        return late != null && (late.awaited != null || late.isRefused) || isLeaving(schedule);
     }
 
     private void arm() {
@@ -180,7 +194,7 @@ public final class CronScheduler {
     private int sendDue(CronSchedule schedule, long nowMs, int limit) {
         int count = 0;
         while (nextMs(schedule) != 0 && nextMs(schedule) <= nowMs) {
-            if (count == limit || !trySend(schedule, nextMs(schedule), nowMs)) {
+            if (count == limit || isLeaving(schedule) || !trySend(schedule, nextMs(schedule), nowMs)) {
                 return count;
             }
             count++;

@@ -43,6 +43,9 @@ final class ConsumerDispatcher {
     /** The active consumer of an exclusive queue, or null if there is none. */
     private QueueConsumer exclusiveConsumer;
 
+    /** Applies to all consumers, beside their own filters; usually null. */
+    private QueueEntryFilter restriction;
+
     private int lockedCount;
 
     /**
@@ -99,6 +102,9 @@ final class ConsumerDispatcher {
     void attach(QueueConsumer consumer) {
         consumer.setAttached(true);
         attached.add(consumer);
+        if (restriction != null) {
+            consumer.restrict(restriction);
+        }
         if (consumer.isSelective()) {
             selectiveConsumers.add(consumer);
         }
@@ -106,6 +112,29 @@ final class ConsumerDispatcher {
             groups.attach(consumer);
         }
         chooseExclusiveConsumer();
+    }
+
+    /** Every cursor starts again at the head, since it may have passed messages that are now accepted. */
+    void restrict(QueueEntryFilter filter) {
+        if (filter == restriction) {
+            return;
+        }
+        restriction = filter;
+        selectiveConsumers.clear();
+        for (QueueConsumer consumer : attached) {
+            consumer.restrict(filter);
+            if (consumer.isSelective()) {
+                selectiveConsumers.add(consumer);
+            }
+            if (groups != null) {
+                groups.dropOffers(consumer);
+            }
+        }
+        for (QueuePriorityLane lane : lanes) {
+            if (lane != null) {
+                lane.resetCursor();
+            }
+        }
     }
 
     /** Removes the consumer at once, not in the next turn: an idle queue would otherwise keep it reachable. */
@@ -460,7 +489,7 @@ final class ConsumerDispatcher {
         if (groups != null) {
             groups.dropOffers(consumer);
         }
-        consumer.skipTooLong(length);
+        consumer.skipTooLong(length, restriction);
     }
 
     /** Returns the first consumer that can accept a message, and dequeues those before it that cannot. */

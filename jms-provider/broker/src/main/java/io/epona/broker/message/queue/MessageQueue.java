@@ -4,6 +4,7 @@ import io.epona.broker.message.collections.DeadlineHeap;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -39,6 +40,7 @@ public final class MessageQueue implements DeliveryBudget.Waiter {
     long delayedCount;
     long addedCount;
     QueueEntryObserver observer;
+    private Set<Long> lockedEarly = Set.of();
 
     /** Creates a JMS queue that is not paged, and whose deadlines and compaction no duty cycle runs. */
     public MessageQueue(int number, String name, boolean isDurable, Consumer<MessageQueue> onWork) {
@@ -165,6 +167,15 @@ public final class MessageQueue implements DeliveryBudget.Waiter {
 
     public void markUpTo(long messageNumber) {
         markedUpTo = messageNumber;
+    }
+
+    /** Names the delayed messages that are about to be locked for a handover, and so must not count as having become due. */
+    public void setLockedEarly(Set<Long> messageNumbers) {
+        lockedEarly = messageNumbers;
+    }
+
+    public boolean isLockedEarly(long messageNumber) {
+        return !lockedEarly.isEmpty() && lockedEarly.contains(messageNumber);
     }
 
     /** The number of delayed messages. */
@@ -334,6 +345,11 @@ public final class MessageQueue implements DeliveryBudget.Waiter {
     /** An exclusive queue delivers to one consumer only, until that consumer closes and has settled its messages. */
     public void setExclusive(boolean isExclusive) {
         dispatcher.setExclusive(isExclusive);
+    }
+
+    /** Restricts all consumers to the messages that a filter accepts; null for no restriction. */
+    public void restrict(QueueEntryFilter filter) {
+        dispatcher.restrict(filter);
     }
 
     /** Enqueues a consumer for dispatch if it can accept a message. */

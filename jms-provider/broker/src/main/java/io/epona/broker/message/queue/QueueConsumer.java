@@ -17,6 +17,8 @@ public final class QueueConsumer {
     private final MessageQueue queue;
     private final ConsumerDeliverySender sender;
     /** Null unless the consumer has a selector, or has met a message that is too long for it. */
+    private QueueEntryFilter filter;
+    /** Null unless the consumer or its queue has a filter. */
     private SelectorQueueCursor cursor;
 
     private final InFlightDeliveries inFlight = new InFlightDeliveries();
@@ -66,7 +68,14 @@ public final class QueueConsumer {
     public QueueConsumer(MessageQueue queue, ConsumerDeliverySender sender, QueueEntryFilter filter) {
         this.queue = queue;
         this.sender = sender;
-        this.cursor = filter == null ? null : queue.cursor(filter, this);
+        this.filter = filter;
+        restrict(null);
+    }
+
+    /** Gives the consumer a new cursor, for the messages that both its own filter and this one accept. Either may be null. */
+    void restrict(QueueEntryFilter restriction) {
+        QueueEntryFilter both = QueueEntryFilter.both(restriction, filter);
+        cursor = both == null ? null : queue.cursor(both, this);
     }
 
     public MessageQueue queue() {
@@ -238,8 +247,9 @@ public final class QueueConsumer {
     }
 
     /** Makes the consumer selective, with a new cursor that leaves out the messages that are too long for it. */
-    void skipTooLong(int length) {
-        cursor = queue.cursor(new MaxLengthFilter(sender.maxLength(), cursor == null ? null : cursor.filter()), this);
+    void skipTooLong(int length, QueueEntryFilter restriction) {
+        filter = QueueEntryFilter.both(new MaxLengthFilter(sender.maxLength()), filter);
+        restrict(restriction);
         sender.onTooLong(length);
     }
 

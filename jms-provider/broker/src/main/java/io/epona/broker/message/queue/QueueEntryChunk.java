@@ -8,7 +8,7 @@ import java.util.function.IntConsumer;
  *
  * <p>A chunk and an index identify an entry until the {@link SparseChunkCompactor} runs next. A {@link #handle} does so
  * until the entry is removed: it holds the entry's <i>slot</i>, the index that it would have without compaction. Entries
- * are inserted in the middle only during recovery or a seek, when no handles exist.
+ * are inserted in the middle of a chunk only during recovery or a seek, when no handles exist.
  *
  * <p>A chunk waits in a {@link DeadlineHeap} for the earliest due time or expiration of its entries, so a delayed or
  * expiring message needs no object or timer of its own.
@@ -346,13 +346,17 @@ public final class QueueEntryChunk extends DeadlineHeap.Node {
         retainedBytes += share(index);
     }
 
-    /** Moves the upper half of the entries to a new chunk. The slots must have been reset. */
-    QueueEntryChunk split() {
+    /** Uses up the free slots, so that the next message starts a new chunk. */
+    void seal() {
+        compactedCount = (short) (CAPACITY - size);
+    }
+
+    /** Moves the entries from an index on to a new chunk, which invalidates their handles. */
+    QueueEntryChunk split(int from) {
         modify();
-        int half = size / 2;
         QueueEntryChunk upper = new QueueEntryChunk(lane);
-        upper.size = size - half;
-        upper.columns.copyFrom(columns, half, upper.size);
+        upper.size = size - from;
+        upper.columns.copyFrom(columns, from, upper.size);
         upper.forEachLive(index -> {
             upper.setPosition(index, upper.position(index));
             upper.liveCount++;
@@ -360,8 +364,8 @@ public final class QueueEntryChunk extends DeadlineHeap.Node {
         });
         liveCount -= upper.liveCount;
         retainedBytes -= upper.retainedBytes;
-        size = half;
-        resize(half);
+        size = from;
+        resize(from);
         updateCache();
         upper.isPageable = isPageable;
         upper.updateCache();

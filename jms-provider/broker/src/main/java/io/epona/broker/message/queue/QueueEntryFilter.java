@@ -15,4 +15,27 @@ public interface QueueEntryFilter {
     default int cost() {
         return 0;
     }
+
+    /** Accepts what both filters do. Null stands for no filter. */
+    static QueueEntryFilter both(QueueEntryFilter first, QueueEntryFilter second) {
+        if (first == null || second == null) {
+            return first == null ? second : first;
+        }
+        return new QueueEntryFilter() {
+            @Override
+            public boolean matches(QueueEntryChunk chunk, int index) {
+                return first.matches(chunk, index) && second.matches(chunk, index);
+            }
+
+            @Override
+            public boolean mayMatch(QueueEntryChunk chunk, int index, QueueScanBudget budget) {
+                return first.mayMatch(chunk, index, budget) && second.mayMatch(chunk, index, budget);
+            }
+
+            @Override
+            public int cost() {
+                return first.cost() + second.cost();
+            }
+        };
+    }
 }

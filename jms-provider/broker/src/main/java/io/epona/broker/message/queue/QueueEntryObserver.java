@@ -5,6 +5,9 @@ public interface QueueEntryObserver {
     /** A message of this length was added. Its changes are reported once it has been {@linkplain QueueObserverView#scan scanned}. */
     void onAdded(int length);
 
+    /** The entry that was added last lies among the scanned ones, so no scan will find it. The queue may be used. */
+    void onInserted(QueueEntryChunk chunk, int index);
+
     /** The state of a scanned entry is about to change; {@link #afterChange} follows before any other call. */
     void beforeChange(QueueEntryChunk chunk, int index);
 

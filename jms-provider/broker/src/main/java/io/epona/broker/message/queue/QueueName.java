@@ -1,5 +1,7 @@
 package io.epona.broker.message.queue;
 
+import io.epona.protocol.Wildcards;
+
 /**
  * The name of a {@link MessageQueue}, which is either a JMS queue or a topic subscription.
  *
@@ -22,6 +24,11 @@ public record QueueName(String destination, boolean isTopic, String clientId, St
     /** Names a durable or shared subscription. */
     public static QueueName ofSubscription(String topic, String clientId, String subscription) {
         return new QueueName(topic, true, clientId, subscription);
+    }
+
+    /** Whether this names a subscription to a pattern, whose messages may be of many topics. */
+    public boolean isWildcard() {
+        return isTopic && Wildcards.isPattern(destination);
     }
 
     /** For logs and errors. */

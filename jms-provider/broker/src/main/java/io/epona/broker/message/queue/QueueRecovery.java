@@ -135,7 +135,7 @@ public final class QueueRecovery {
         if (!lane.isFull(chunk)) {
             return chunk;
         }
-        QueueEntryChunk upper = chunk.split();
+        QueueEntryChunk upper = chunk.split(chunk.size() / 2);
         lane.addChunk(at + 1, upper);
         if (chunk.isScheduled()) {
             QueueEntryDeadlines.schedule(queue.deadlines, upper);

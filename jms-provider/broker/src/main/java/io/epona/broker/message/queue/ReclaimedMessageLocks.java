@@ -26,7 +26,7 @@ public final class ReclaimedMessageLocks {
         return MessageReclaimResult.LOCKED;
     }
 
-    /** After recovery, locks and visits the message with this number for a prepared XA branch, if it is present. */
+    /** Locks and visits the message with this number for a recovered XA branch or a handover, if it is present. */
     public static void lockNumber(MessageQueue queue, long messageNumber, QueueEntryVisitor visitor) {
         QueuePriorityLane lane = queue.laneOf(messageNumber);
         if (lane == null) {

@@ -48,10 +48,6 @@ final class SelectorQueueCursor {
         return cursors[priority];
     }
 
-    QueueEntryFilter filter() {
-        return filter;
-    }
-
     long skippedBytes() {
         long bytes = 0;
         for (SelectorPriorityCursor cursor : cursors) {

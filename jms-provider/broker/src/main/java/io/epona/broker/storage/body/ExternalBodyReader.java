@@ -5,7 +5,7 @@ import io.epona.protocol.transport.FrameTail;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Reads an external body from start to end, and pins it until it is closed. It reads on past damage, since a frame cannot
+ * Reads an external body from an offset to its end, and pins it until it is closed. It reads on past damage, since a frame cannot
  * be taken back: the client finds the wrong checksum and resumes, and the message is then quarantined. Event loop only.
  */
 final class ExternalBodyReader implements FrameTail {
@@ -14,10 +14,11 @@ final class ExternalBodyReader implements FrameTail {
     private final ExternalBody reference;
     private int readLength;
 
-    ExternalBodyReader(ExternalBodyStore store, BodyChunkReader chunks, ExternalBody reference) {
+    ExternalBodyReader(ExternalBodyStore store, BodyChunkReader chunks, ExternalBody reference, int start) {
         this.store = store;
         this.chunks = chunks;
         this.reference = reference;
+        this.readLength = start;
         store.pin(reference);
     }
 

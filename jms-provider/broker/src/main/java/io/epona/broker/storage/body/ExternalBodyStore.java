@@ -104,7 +104,12 @@ public final class ExternalBodyStore implements JournaledState, EffectHandler.Bo
 
     /** Starts reading a {@linkplain #isDeliverable deliverable} body. */
     public FrameTail read(ExternalBody reference) {
-        return new ExternalBodyReader(this, chunks, reference);
+        return read(reference, 0);
+    }
+
+    /** Like {@link #read(ExternalBody)}, from an offset on. */
+    public FrameTail read(ExternalBody reference, int start) {
+        return new ExternalBodyReader(this, chunks, reference, start);
     }
 
     /**

@@ -19,6 +19,8 @@ import io.epona.broker.effects.DestinationCreatedDecoder;
 import io.epona.broker.effects.DestinationDeletedDecoder;
 import io.epona.broker.effects.DuplicateIdsAddedDecoder;
 import io.epona.broker.effects.FormatActivatedDecoder;
+import io.epona.broker.effects.HandoverReceivedDecoder;
+import io.epona.broker.effects.HandoverTakenDecoder;
 import io.epona.broker.effects.HistoryArchivedDecoder;
 import io.epona.broker.effects.HistoryCommittedDecoder;
 import io.epona.broker.effects.HistoryDeletedDecoder;
@@ -93,6 +95,10 @@ public interface EffectHandler {
     void onShardMapSet(ShardMapSetDecoder effect, long position);
 
     void onDefinitionChanged(DefinitionChangedDecoder effect, long position);
+
+    void onHandoverTaken(HandoverTakenDecoder effect, long position);
+
+    void onHandoverReceived(HandoverReceivedDecoder effect, long position);
 
     void onDuplicateIdsAdded(DuplicateIdsAddedDecoder effect, long position);
 

@@ -19,6 +19,8 @@ import io.epona.broker.effects.DestinationCreatedDecoder;
 import io.epona.broker.effects.DestinationDeletedDecoder;
 import io.epona.broker.effects.DuplicateIdsAddedDecoder;
 import io.epona.broker.effects.FormatActivatedDecoder;
+import io.epona.broker.effects.HandoverReceivedDecoder;
+import io.epona.broker.effects.HandoverTakenDecoder;
 import io.epona.broker.effects.HistoryArchivedDecoder;
 import io.epona.broker.effects.HistoryCommittedDecoder;
 import io.epona.broker.effects.HistoryDeletedDecoder;
@@ -292,6 +294,16 @@ public enum EffectType {
             MessageRole.NONE,
             Store.CHECKPOINT,
             handler -> decode(new BodyIndexedDecoder()::wrapAndApplyHeader, handler.bodies()::onBodyIndexed)),
+    HANDOVER_TAKEN(
+            HandoverTakenDecoder.TEMPLATE_ID,
+            19,
+            MessageRole.NONE,
+            handler -> decode(new HandoverTakenDecoder()::wrapAndApplyHeader, handler::onHandoverTaken)),
+    HANDOVER_RECEIVED(
+            HandoverReceivedDecoder.TEMPLATE_ID,
+            19,
+            MessageRole.NONE,
+            handler -> decode(new HandoverReceivedDecoder()::wrapAndApplyHeader, handler::onHandoverReceived)),
     DEFINITION_CHANGED(
             DefinitionChangedDecoder.TEMPLATE_ID,
             19,

@@ -143,6 +143,16 @@ public final class DuplicateIdStore implements JournaledState {
         }
     }
 
+    /** Whether a destination remembers an id. */
+    public boolean contains(int destination, UUID id) {
+        return windows.containsKey(destination) && windows.get(destination).contains(id);
+    }
+
+    /** Up to so many of a destination's latest ids, oldest first. */
+    public List<UUID> latest(int destination, int count) {
+        return windows.containsKey(destination) ? windows.get(destination).latest(count) : List.of();
+    }
+
     /** How many ids a destination remembers. */
     public int idCount(int destination) {
         DuplicateWindow window = windows.get(destination);

@@ -112,6 +112,23 @@ final class DuplicateWindow {
         return ids.size();
     }
 
+    boolean contains(UUID id) {
+        return ids.contains(id);
+    }
+
+    /** Up to so many of the latest ids, oldest first. */
+    List<UUID> latest(int limit) {
+        List<UUID> latest = new ArrayList<>();
+        for (long ordinal = Math.max(start, end - limit); ordinal < end; ordinal++) {
+            Block block = blocks.get(blockOf(ordinal));
+            UUID id = block == null ? null : block.ids[(int) (ordinal % BLOCK_SIZE)];
+            if (id != null) {
+                latest.add(id);
+            }
+        }
+        return latest;
+    }
+
     /** Whether an id has ever left the window. */
     boolean hasForgotten() {
         return start > 0;

@@ -239,24 +239,23 @@ class ShardMoveTest extends ShardedJmsTest {
     }
 
     @Test
-    void shouldHoldNewMessagesUntilAnOfflineSubscriberHasTheEarlierOnes() throws Exception {
+    void shouldHoldNewMessagesUntilANonDurableSubscriberHasTheEarlierOnes() throws Exception {
         early.createSharedDurableConsumer(NEWS, "archive").close();
         send(early, NEWS, "g", "before");
 
-        assertFails(ErrorCode.ILLEGAL_STATE, "subscription=archive", () -> moveUntilAssigned("topic://news.#"));
+        assertFails(ErrorCode.ILLEGAL_STATE, "not durable", () -> moveUntilAssigned("topic://news.#"));
         send(early, NEWS, "g", "during");
         stop(1);
         restart(1);
         assertEquals("assigned", admin.shards().status().rules().get(0).move());
-        assertTrue(admin.shards().status().blockers().toString().contains("subscription=archive"));
+        assertTrue(admin.shards().status().blockers().toString().contains("topic://news.#"));
         MessageConsumer archive = connect(uri(1)).createSession().createSharedDurableConsumer(NEWS, "archive");
-        assertEquals(List.of("before"), receive(archive, 1));
         assertEquals(List.of("before"), receive(earlySubscriber, 1));
         assertNull(archive.receiveNoWait());
 
         admin.shards().resume(MoveOptions.DEFAULT);
 
-        assertEquals(List.of("during"), receive(archive, 1));
+        assertEquals(List.of("before", "during"), receive(archive, 2));
         // The restart has ended its subscription on shard 1, which it renews by itself.
         await(
                 () -> {
@@ -286,6 +285,8 @@ class ShardMoveTest extends ShardedJmsTest {
     void shouldForceAMoveButNeverRemoveAShardWithMessages() throws Exception {
         place("queue://orders", 1);
         send(early, ORDERS, null, "m");
+        Session slow = connect(uri(0)).createSession(Session.SESSION_TRANSACTED);
+        assertEquals(List.of("m"), receive(slow.createConsumer(ORDERS), 1));
         MoveOptions forced = new MoveOptions(Duration.ofSeconds(1), true, line -> {});
 
         await(
@@ -295,9 +296,10 @@ class ShardMoveTest extends ShardedJmsTest {
                 "drain is blocked by the message");
 
         assertEquals(List.of(), admin.shards().status().rules());
-        assertEquals(List.of("m"), receive(early.createConsumer(ORDERS), 1));
+        slow.close();
         admin.shards().drain(1, MoveOptions.DEFAULT);
         assertEquals(Set.of(0), admin.shards().addresses().keySet());
+        assertEquals(List.of("m"), receive(early.createConsumer(ORDERS), 1));
     }
 
     @Test

@@ -48,6 +48,7 @@ class ShardMoveWithoutRoutingTest extends ShardedJmsTest {
             send(source, orders, null, "first");
             send(source, orders, null, "second");
             MessageConsumer early = source.createConsumer(orders);
+            await(() -> admin.queue("orders").inFlight() == 2, "consumer has prefetched the backlog");
 
             assertFails(ErrorCode.ILLEGAL_STATE, "earlier messages", () -> moveUntilAssigned("queue://orders"));
 
@@ -92,9 +93,11 @@ class ShardMoveWithoutRoutingTest extends ShardedJmsTest {
         Session source = connect(uri(0) + "?shardRouting=0").createSession();
         Topic news = source.createTopic("news");
         source.createSharedDurableConsumer(news, "archive").close();
-        send(source, news, null, "before");
+        Session open = connect(uri(0)).createSession(Session.SESSION_TRANSACTED);
+        send(open, news, null, "before");
 
-        assertFails(ErrorCode.ILLEGAL_STATE, "subscription=archive", () -> moveUntilAssigned("topic://news"));
+        assertFails(ErrorCode.ILLEGAL_STATE, "transaction", () -> moveUntilAssigned("topic://news"));
+        open.commit();
 
         Session target = connect(uri(1) + "?shardRouting=0").createSession();
         send(target, news, null, "during");

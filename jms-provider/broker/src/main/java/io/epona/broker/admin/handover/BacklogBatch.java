@@ -1,0 +1,201 @@
+package io.epona.broker.admin.handover;
+
+import io.epona.broker.message.ExternalBody;
+import io.epona.broker.message.queue.QueueName;
+import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
+import io.epona.buffer.BufferBoundsException;
+import io.epona.buffer.NioBuffer;
+import io.epona.protocol.Protocol;
+import io.epona.protocol.message.EncodedMessage;
+import io.epona.protocol.wire.BacklogBatchDecoder;
+import io.epona.protocol.wire.BacklogBatchEncoder;
+import io.epona.protocol.wire.DestinationKind;
+import io.epona.protocol.wire.HandoverScope;
+import io.epona.protocol.wire.MessageHeaderDecoder;
+import io.epona.protocol.wire.MessageHeaderEncoder;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.UUID;
+
+/**
+ * The content of a batch: messages, a schedule or duplicate ids, as its scope says. It has none of them if the source cannot read them.
+ *
+ * @param queue for a schedule or duplicate ids, their destination
+ * @param entries of one priority, oldest first. A message with an external body is the only one
+ * @param schedule null for none
+ * @param duplicateIds oldest first
+ */
+record BacklogBatch(
+        HandoverScope scope, QueueName queue, List<Entry> entries, Schedule schedule, List<UUID> duplicateIds) {
+    static final int MAX_MESSAGES = 1_000;
+
+    /** A longer message, unless its body is external, can only be from an old journal. It stays where it is. */
+    static final int MAX_INLINE_LENGTH = Protocol.MAX_FRAME_LENGTH + Protocol.MAX_HEADERS_LENGTH;
+
+    /** Allows for the other messages of the batch. */
+    static final int MAX_LENGTH = MAX_INLINE_LENGTH + Protocol.MAX_HEADERS_LENGTH;
+
+    private static final int ID_LENGTH = 2 * Long.BYTES;
+    private static final int INITIAL_LENGTH = 4096;
+
+    record Entry(StoredMessage message, long dueMs, int deliveryCount) {}
+
+    /** @param lastDueMs the due times up to this one have been served */
+    record Schedule(
+            String name, String cron, String zone, Map<String, String> properties, String body, long lastDueMs) {}
+
+    static BacklogBatch ofMessages(HandoverScope scope, QueueName queue, List<Entry> entries) {
+        return new BacklogBatch(scope, queue, entries, null, List.of());
+    }
+
+    /** Whether the target appends the messages, instead of putting them before its own. */
+    boolean isDraining() {
+        return scope == HandoverScope.ALL;
+    }
+
+    /** The reference to the body that follows the encoded batch; null for none. */
+    ExternalBody externalBody() {
+        return entries.isEmpty() ? null : entries.get(0).message().externalBody();
+    }
+
+    /** The total size of the messages. */
+    long size() {
+        return entries.stream().mapToLong(entry -> entry.message().size()).sum();
+    }
+
+    byte[] encode() {
+        NioBuffer buffer = NioBuffer.growable(INITIAL_LENGTH);
+        BacklogBatchEncoder batch = new BacklogBatchEncoder()
+                .wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
+                .scope(scope)
+                .kind(queue.isTopic() ? DestinationKind.TOPIC : DestinationKind.QUEUE);
+        BacklogBatchEncoder.EntriesEncoder group = batch.entriesCount(entries.size());
+        for (Entry entry : entries) {
+            StoredMessage message = entry.message();
+            group.next()
+                    .dueMs(entry.dueMs())
+                    .deliveryCount(entry.deliveryCount())
+                    .checksum(message.checksumToKeep())
+                    .putMessage(message.buffer(), message.offset(), message.length());
+        }
+        encodeSchedule(batch.schedulesCount(schedule == null ? 0 : 1));
+        ByteBuffer ids = ByteBuffer.allocate(ID_LENGTH * duplicateIds.size());
+        duplicateIds.forEach(id -> ids.putLong(id.getMostSignificantBits()).putLong(id.getLeastSignificantBits()));
+        batch.destination(queue.destination())
+                .clientId(queue.clientId())
+                .subscription(queue.subscription())
+                .putDuplicateIds(ids.array(), 0, ids.capacity());
+        byte[] bytes = new byte[Protocol.HEADER_LENGTH + batch.encodedLength()];
+        buffer.getBytes(0, bytes);
+        return bytes;
+    }
+
+    private void encodeSchedule(BacklogBatchEncoder.SchedulesEncoder group) {
+        if (schedule != null) {
+            BacklogBatchEncoder.SchedulesEncoder.PropertiesEncoder properties = group.next()
+                    .lastDueMs(schedule.lastDueMs())
+                    .propertiesCount(schedule.properties().size());
+            schedule.properties()
+                    .forEach((key, value) -> properties.next().key(key).value(value));
+            byte[] body = schedule.body().getBytes(StandardCharsets.UTF_8);
+            group.name(schedule.name())
+                    .cron(schedule.cron())
+                    .zone(schedule.zone())
+                    .putBody(body, 0, body.length);
+        }
+    }
+
+    /** Returns null if the bytes are no valid batch. */
+    static BacklogBatch decode(byte[] bytes) {
+        NioBuffer buffer = new NioBuffer();
+        buffer.wrap(bytes);
+        try {
+            MessageHeaderDecoder header = new MessageHeaderDecoder().wrap(buffer, 0);
+            if (header.templateId() != BacklogBatchDecoder.TEMPLATE_ID) {
+                return null;
+            }
+            BacklogBatch batch = decode(new BacklogBatchDecoder().wrapAndApplyHeader(buffer, 0, header));
+            return batch.isValid() ? batch : null;
+        } catch (BufferBoundsException | IllegalArgumentException e) {
+            return null;
+        }
+    }
+
+    private static BacklogBatch decode(BacklogBatchDecoder batch) {
+        HandoverScope scope = batch.scope();
+        boolean isTopic = batch.kindRaw() == DestinationKind.TOPIC.value();
+        List<Entry> entries = new ArrayList<>();
+        for (BacklogBatchDecoder.EntriesDecoder entry : batch.entries()) {
+            int offset = batch.limit() + BacklogBatchDecoder.EntriesDecoder.messageHeaderLength();
+            int length = entry.messageLength();
+            batch.buffer().boundsCheck(offset, length);
+            StoredMessage message = new StoredMessage(batch.buffer(), offset, length, entry.checksum());
+            entries.add(new Entry(message, entry.dueMs(), entry.deliveryCount()));
+            entry.skipMessage();
+        }
+        Schedule schedule = null;
+        for (BacklogBatchDecoder.SchedulesDecoder each : batch.schedules()) {
+            long lastDueMs = each.lastDueMs();
+            Map<String, String> properties = new TreeMap<>();
+            each.properties().forEach(property -> properties.put(property.key(), property.value()));
+            schedule = new Schedule(
+                    each.name(),
+                    each.cron(),
+                    each.zone(),
+                    properties,
+                    new String(readData(batch, each.bodyLength()), StandardCharsets.UTF_8),
+                    lastDueMs);
+        }
+        QueueName queue = new QueueName(batch.destination(), isTopic, batch.clientId(), batch.subscription());
+        List<UUID> ids = new ArrayList<>();
+        ByteBuffer bytes = ByteBuffer.wrap(readData(batch, batch.duplicateIdsLength()));
+        while (bytes.remaining() >= ID_LENGTH) {
+            ids.add(new UUID(bytes.getLong(), bytes.getLong()));
+        }
+        return new BacklogBatch(scope, queue, entries, schedule, ids);
+    }
+
+    /** Reads the next field, whose length is checked before anything is allocated. */
+    private static byte[] readData(BacklogBatchDecoder batch, int length) {
+        int offset = batch.limit() + BacklogBatchDecoder.duplicateIdsHeaderLength();
+        batch.buffer().boundsCheck(offset, length);
+        byte[] bytes = new byte[length];
+        batch.buffer().getBytes(offset, bytes);
+        batch.limit(offset + length);
+        return bytes;
+    }
+
+    private boolean isValid() {
+        EncodedMessage encoded = new EncodedMessage();
+        for (Entry entry : entries) {
+            StoredMessage message = entry.message();
+            if (!encoded.wrap(message.buffer(), message.offset(), message.length())
+                    || !encoded.isWellFormed()
+                    || !message.isIntact()
+                    || encoded.priority() != priority()
+                    || entry.dueMs() < 0
+                    || message.externalBody() != null && !isValidHead(message, encoded)) {
+                return false;
+            }
+        }
+        return entries.size() <= (scope == HandoverScope.MOVING_KEYS || isDraining() ? MAX_MESSAGES : 0);
+    }
+
+    private boolean isValidHead(StoredMessage message, EncodedMessage encoded) {
+        int length = message.externalBody().length();
+        return entries.size() == 1
+                && length >= 0
+                && length <= Protocol.HIGHEST_MESSAGE_LIMIT
+                && encoded.length(EncodedMessage.MessagePart.BODY) == ExternalBody.ENCODED_LENGTH
+                && encoded.end(EncodedMessage.MessagePart.BODY) == message.offset() + message.length();
+    }
+
+    /** Requires an entry. */
+    int priority() {
+        return entries.get(0).message().decode().priority();
+    }
+}

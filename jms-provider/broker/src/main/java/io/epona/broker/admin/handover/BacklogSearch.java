@@ -1,0 +1,128 @@
+package io.epona.broker.admin.handover;
+
+import io.epona.broker.admin.report.ShardBacklogReport;
+import io.epona.broker.destination.DestinationRegistry;
+import io.epona.broker.destination.delivery.MovingKeys;
+import io.epona.broker.destination.delivery.QueuedMessageReader;
+import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.message.queue.QueueName;
+import io.epona.broker.message.queue.QueueScanBudget;
+import io.epona.broker.storage.handover.OutgoingHandover.TakenMessage;
+import io.epona.protocol.TransactionStatusCheckProtocol;
+import io.epona.protocol.shard.BacklogSelection;
+import io.epona.protocol.shard.ShardMap;
+import io.epona.protocol.shard.ShardRule;
+import io.epona.protocol.shard.ShardSets;
+import io.epona.protocol.wire.HandoverScope;
+import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiFunction;
+
+/**
+ * A source's search for the batches of one move, or of its removal. It stays with a queue until that is complete or has to wait. It is
+ * not journaled: a new search finds what is left.
+ */
+final class BacklogSearch {
+    private final BacklogSelection selection;
+    private final Deque<QueueSweep> sweeps = new ArrayDeque<>();
+    private final Map<QueueSweep, Refusal> refusals = new HashMap<>();
+    private final QueueScanBudget budget = new QueueScanBudget();
+    /** How many sweeps in a row have had to wait. */
+    private int waitingCount;
+    /** The sweep of the open batch; null if this search has not found that. */
+    private QueueSweep current;
+
+    /**
+     * A batch, or else what all remaining queues wait for. With neither, the search needs another step unless it is complete.
+     *
+     * @param blocker empty for none
+     */
+    record Result(MessageQueue queue, int target, List<TakenMessage> batch, String blocker) {}
+
+    BacklogSearch(BacklogSelection selection, DestinationRegistry destinations, QueuedMessageReader reader) {
+        this.selection = selection;
+        ShardMap map = destinations.shards().map();
+        ShardRule rule = selection.scope() == HandoverScope.ALL ? null : map.moving();
+        MovingKeys keys =
+                rule == null ? null : new MovingKeys(rule, destinations.shards().shard(), reader);
+        List<MessageQueue> queues = destinations
+                .queuesAndSubscriptions()
+                .filter(queue -> queue.messageCount() > 0)
+                .sorted(Comparator.comparingInt(MessageQueue::number))
+                .toList();
+        for (MessageQueue queue : queues) {
+            for (int target : ShardSets.list(targetsOf(queue.fullName(), map, rule))) {
+                sweeps.add(new QueueSweep(queue, target, reader, keys, selection.lastMessage()));
+            }
+        }
+    }
+
+    /** @param moving null if the shard is being removed */
+    private static int targetsOf(QueueName queue, ShardMap map, ShardRule moving) {
+        if (moving != null) {
+            return moving.concerns(queue.destination(), !queue.isTopic()) ? moving.targets() : 0;
+        } else if (!queue.isTopic() && queue.destination().startsWith(TransactionStatusCheckProtocol.queueOf(""))) {
+            // The requests are about this shard's own branches.
+            return 0;
+        }
+        return ShardSets.of(ShardSets.lowest(map.shardsOf(queue.destination(), !queue.isTopic())));
+    }
+
+    /** Whether this search serves a request. Any last message of the same move is as good as another. */
+    boolean isFor(BacklogSelection other) {
+        return selection.scope() == other.scope() && selection.mapVersion() == other.mapVersion();
+    }
+
+    boolean isComplete() {
+        return sweeps.isEmpty();
+    }
+
+    /**
+     * Takes one bounded step.
+     *
+     * @param vetoes says why no message of a queue may be taken for a target now; null if they may
+     */
+    Result next(BiFunction<MessageQueue, Integer, String> vetoes, long nowNs) {
+        budget.refill(1);
+        while (!sweeps.isEmpty() && !budget.isSpent()) {
+            QueueSweep sweep = sweeps.getFirst();
+            refusals.computeIfPresent(sweep, (key, old) -> old.isRecent(nowNs) ? old : null);
+            Refusal refusal = refusals.get(sweep);
+            QueueSweep.Step step = sweep.next(
+                    budget, refusal != null ? refusal.reason() : vetoes.apply(sweep.queue(), sweep.target()));
+            if (!step.batch().isEmpty()) {
+                waitingCount = 0;
+                current = sweep;
+                return new Result(sweep.queue(), sweep.target(), step.batch(), "");
+            } else if (step.isComplete()) {
+                waitingCount = 0;
+                refusals.remove(sweeps.removeFirst());
+            } else if (step.obstacle() != null && ++waitingCount >= sweeps.size()) {
+                waitingCount = 0;
+                sweeps.add(sweeps.removeFirst());
+                return new Result(null, 0, List.of(), describe(sweep.queue(), step.obstacle()));
+            } else if (step.obstacle() != null) {
+                sweeps.add(sweeps.removeFirst());
+            }
+        }
+        return new Result(null, 0, List.of(), "");
+    }
+
+    private static String describe(MessageQueue queue, String reason) {
+        return "backlog " + ShardBacklogReport.describe(queue) + " reason=\"" + reason + '"';
+    }
+
+    /** @param refusal null if the target has stored the open batch */
+    void onSettled(Refusal refusal) {
+        if (current != null && refusal == null) {
+            current.onStored();
+        } else if (current != null) {
+            refusals.put(current, refusal);
+        }
+        current = null;
+    }
+}

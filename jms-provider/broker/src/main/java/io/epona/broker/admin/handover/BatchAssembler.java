@@ -1,0 +1,113 @@
+package io.epona.broker.admin.handover;
+
+import io.epona.broker.message.ExternalBody;
+import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.storage.body.ExternalBodyStore;
+import io.epona.broker.storage.body.ExternalBodyWriter;
+import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
+import io.epona.buffer.NioBuffer;
+import io.epona.protocol.ErrorCode;
+import io.epona.protocol.MessageChecksum;
+import io.epona.protocol.shard.BacklogPiece;
+import java.io.ByteArrayOutputStream;
+import java.util.List;
+
+/** Puts the pieces of one batch together on its target. An external body goes to the journal as it arrives. */
+final class BatchAssembler {
+    private final long batch;
+    private final int headLength;
+    private final int headChecksum;
+    private final ByteArrayOutputStream head = new ByteArrayOutputStream();
+    private int received;
+    /** Null until the head is complete. */
+    private BacklogBatch content;
+
+    private ExternalBodyWriter writer;
+
+    BatchAssembler(BacklogPiece piece) {
+        this.batch = piece.batch();
+        this.headLength = piece.headLength();
+        this.headChecksum = piece.headChecksum();
+    }
+
+    /** A batch differs after a restart of its source, which loses the non-persistent messages. */
+    boolean isFor(BacklogPiece piece) {
+        return batch == piece.batch() && headLength == piece.headLength() && headChecksum == piece.headChecksum();
+    }
+
+    /** The offset of the next piece. */
+    int received() {
+        return received;
+    }
+
+    /** The batch as the source has it; null while its head is incomplete. */
+    BacklogBatch content() {
+        return content;
+    }
+
+    boolean isComplete() {
+        return content != null && received == length();
+    }
+
+    /** Includes an external body once the head is complete. */
+    int length() {
+        return headLength
+                + (content == null || content.externalBody() == null
+                        ? 0
+                        : content.externalBody().length());
+    }
+
+    /** Takes the next piece, which lies either in the head or in the body. */
+    void add(byte[] bytes, ExternalBodyStore bodies) throws RequestRejectedException {
+        if (headLength > BacklogBatch.MAX_LENGTH || bytes.length == 0 || bytes.length > (long) length() - received) {
+            throw damaged();
+        }
+        received += bytes.length;
+        if (content != null) {
+            writer = writer == null ? bodies.begin(content.externalBody().length()) : writer;
+            NioBuffer buffer = new NioBuffer();
+            buffer.wrap(bytes);
+            writer.write(buffer, 0, bytes.length);
+            return;
+        }
+        head.writeBytes(bytes);
+        if (received == headLength) {
+            byte[] encoded = head.toByteArray();
+            content = MessageChecksum.of(encoded, 0, headLength) == headChecksum ? BacklogBatch.decode(encoded) : null;
+            if (content == null) {
+                throw damaged();
+            }
+        }
+    }
+
+    /** The complete batch, in which a head refers to this shard's copy of its body. */
+    BacklogBatch finish() throws RequestRejectedException {
+        ExternalBody original = content.externalBody();
+        if (original == null) {
+            return content;
+        }
+        ExternalBody copy = writer == null ? new ExternalBody(ExternalBody.DISCARDED, 0, 0, false) : writer.reference();
+        if (copy.checksum() != original.checksum() && !original.isSalvaged()) {
+            throw damaged();
+        }
+        BacklogBatch.Entry entry = content.entries().get(0);
+        StoredMessage message = entry.message();
+        byte[] newHead = new ExternalBody(copy.id(), copy.length(), original.checksum(), original.isSalvaged())
+                .head(original.prefix(message.buffer(), message.offset(), message.length()));
+        return BacklogBatch.ofMessages(
+                content.scope(),
+                content.queue(),
+                List.of(new BacklogBatch.Entry(StoredMessage.of(newHead), entry.dueMs(), entry.deliveryCount())));
+    }
+
+    private static RequestRejectedException damaged() {
+        return new RequestRejectedException(ErrorCode.ILLEGAL_STATE, "batch is damaged");
+    }
+
+    /** Leaves the body to the message that has it, or else to compaction. */
+    void close() {
+        if (writer != null) {
+            writer.close();
+        }
+    }
+}

@@ -1,0 +1,154 @@
+package io.epona.broker.admin.handover;
+
+import io.epona.broker.destination.DestinationRegistry;
+import io.epona.broker.destination.DurableSubscription;
+import io.epona.broker.destination.SubscriptionKey;
+import io.epona.broker.destination.flow.ProducerThrottle;
+import io.epona.broker.history.catchup.SubscriptionCatchUpCoordinator;
+import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.message.queue.NewQueueEntry;
+import io.epona.broker.message.queue.QueueEntryAttributes;
+import io.epona.broker.message.queue.QueueGapFiller;
+import io.epona.broker.message.queue.QueueName;
+import io.epona.broker.message.selector.MessageGroupReader;
+import io.epona.broker.recovery.BrokerState;
+import io.epona.broker.runtime.ObjectSizeEstimates;
+import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.settings.DestinationLimits;
+import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
+import io.epona.broker.storage.effect.RecordGroup;
+import io.epona.broker.storage.handover.IncomingHandover;
+import io.epona.broker.storage.memory.HeapBudget;
+import io.epona.protocol.ErrorCode;
+import io.epona.protocol.message.EncodedMessage;
+import io.epona.protocol.shard.BacklogPiece;
+import io.epona.protocol.shard.ShardRule;
+import io.epona.shaded.org.agrona.collections.IntArrayList;
+import io.epona.shaded.org.agrona.collections.LongArrayList;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Adds a batch to its queue on the target. The messages are journaled as relocations, like those of compaction, so they keep their delivery
+ * counts and due times, and are not routed, counted as sent or retained again.
+ */
+final class BatchStore {
+    private final BrokerState state;
+    private final DestinationRegistry destinations;
+    private final IncomingHandover incoming;
+    private final ProducerThrottle throttle;
+    private final SubscriptionCatchUpCoordinator catchUp;
+    private final MessageGroupReader groups = new MessageGroupReader();
+
+    BatchStore(BrokerState state, ProducerThrottle throttle, SubscriptionCatchUpCoordinator catchUp) {
+        this.state = state;
+        this.destinations = state.destinations();
+        this.incoming = state.shards().incoming();
+        this.throttle = throttle;
+        this.catchUp = catchUp;
+    }
+
+    /** Returns the queue of a batch, unless that cannot take it now. */
+    MessageQueue admit(BacklogBatch batch, long mapVersion) throws RequestRejectedException {
+        QueueName name = batch.queue();
+        ShardRule rule = state.shards().arriving();
+        require(!batch.entries().isEmpty(), "source has no readable message left in the batch");
+        if (!batch.isDraining()) {
+            require(
+                    rule != null
+                            && rule.concerns(name.destination(), !name.isTopic())
+                            && incoming.mapVersion() != 0
+                            && incoming.mapVersion() <= mapVersion,
+                    "target does not expect this backlog");
+            require(
+                    incoming.lastFree() - incoming.after() >= batch.entries().size(),
+                    "target has not reserved enough message numbers");
+        }
+        MessageQueue queue = queueOf(batch);
+        require(!catchUp.isReadingHistory(queue), "subscription is catching up or seeking on the target");
+        for (BacklogBatch.Entry entry : batch.entries()) {
+            checkEntry(batch, queue, entry.message());
+        }
+        return queue;
+    }
+
+    /** A queue of dead letters may exist only where they arose. */
+    private MessageQueue queueOf(BacklogBatch batch) throws RequestRejectedException {
+        QueueName name = batch.queue();
+        if (!name.isTopic()) {
+            MessageQueue queue = batch.isDraining()
+                    ? destinations.createQueue(name.destination())
+                    : destinations.findQueue(name.destination());
+            require(queue != null, "target has no such queue");
+            return queue;
+        }
+        DurableSubscription subscription =
+                destinations.subscription(new SubscriptionKey(name.clientId(), name.subscription()));
+        require(
+                subscription != null && subscription.queue().fullName().equals(name),
+                "target has no such subscription");
+        return subscription.queue();
+    }
+
+    /** Compaction finds a message's queues by its destination. A limit that only holds back senders may be exceeded. */
+    private void checkEntry(BacklogBatch batch, MessageQueue queue, StoredMessage message)
+            throws RequestRejectedException {
+        require(state.router().lookup().queuesOf(message).contains(queue), "message is not for its queue");
+        String destination = message.decode().text(EncodedMessage.MessagePart.DESTINATION);
+        DestinationLimits limits =
+                destinations.policies().limits(destination, batch.queue().isTopic());
+        if (limits.isForOldest()) {
+            long count = queue.messageCount() + batch.entries().size();
+            require(
+                    (limits.maxMessages() == 0 || count <= limits.maxMessages())
+                            && (limits.maxBytes() == 0 || queue.byteCount() + batch.size() <= limits.maxBytes()),
+                    "target would evict messages at its limit");
+        }
+    }
+
+    private static void require(boolean isMet, String problem) throws RequestRejectedException {
+        if (!isMet) {
+            throw new RequestRejectedException(ErrorCode.ILLEGAL_STATE, problem);
+        }
+    }
+
+    /** Stores a batch that was just {@linkplain #admit admitted} in one record group with its outcome, or changes nothing and throws. */
+    void store(BacklogPiece piece, BacklogBatch batch, MessageQueue queue) throws RequestRejectedException {
+        int count = batch.entries().size();
+        throttle.heap().charge(HeapBudget.Use.STORAGE, (long) ObjectSizeEstimates.ENTRY * count);
+        require(
+                batch.isDraining() || QueueGapFiller.openGap(queue, batch.priority(), incoming.lastFree()),
+                "a later message is in flight on the target");
+        long first = batch.isDraining() ? state.numbers().take() : incoming.lastFree() - count + 1;
+        state.numbers().resumeAfter(first + count - 1);
+        List<QueueGapFiller.Entry> entries = new ArrayList<>();
+        try (RecordGroup group = state.effects().openGroup()) {
+            for (BacklogBatch.Entry entry : batch.entries()) {
+                entries.add(record(entry, queue, first + entries.size()));
+            }
+            incoming.decide(piece, true, batch.isDraining() ? 0 : count, state.effects());
+            group.end();
+        }
+        QueueGapFiller.fill(queue, batch.priority(), first, entries);
+    }
+
+    private QueueGapFiller.Entry record(BacklogBatch.Entry entry, MessageQueue queue, long number) {
+        StoredMessage message = entry.message();
+        boolean isSpilled = !message.isPersistent();
+        state.bodies().addReference(message, 0, number, false);
+        long position = state.effects()
+                .messageRelocated(
+                        number,
+                        isSpilled,
+                        new IntArrayList(new int[] {queue.number()}, 1, -1),
+                        new IntArrayList(new int[] {entry.deliveryCount()}, 1, -1),
+                        new LongArrayList(new long[] {entry.dueMs()}, 1, -1),
+                        message);
+        int traits = QueueEntryAttributes.of(1, isSpilled, entry.deliveryCount());
+        state.references().retain(position, QueueEntryAttributes.share(message.size(), traits));
+        EncodedMessage encoded = message.decode();
+        NewQueueEntry fields = new NewQueueEntry();
+        fields.set(message.size(), encoded.priority(), encoded.expirationMs(), entry.dueMs(), groups.groupOf(encoded));
+        return new QueueGapFiller.Entry(fields, position, traits);
+    }
+}

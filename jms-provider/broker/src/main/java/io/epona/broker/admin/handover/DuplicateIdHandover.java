@@ -1,0 +1,141 @@
+package io.epona.broker.admin.handover;
+
+import io.epona.broker.destination.DestinationRegistry;
+import io.epona.broker.destination.Topic;
+import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.message.queue.QueueName;
+import io.epona.broker.recovery.BrokerState;
+import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.settings.DuplicateDetection;
+import io.epona.broker.storage.effect.RecordGroup;
+import io.epona.broker.storage.producer.DuplicateIdStore;
+import io.epona.protocol.ErrorCode;
+import io.epona.protocol.shard.BacklogPiece;
+import io.epona.protocol.shard.MovePhase;
+import io.epona.protocol.shard.ShardMap;
+import io.epona.protocol.shard.ShardRule;
+import io.epona.protocol.shard.ShardSets;
+import io.epona.protocol.wire.HandoverScope;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/**
+ * Both sides of copying duplicate windows. An id does not tell its key, so every target gets a source's whole window: while the move is
+ * closed, and again once it is assigned, for the ids of transactions that have committed late.
+ */
+final class DuplicateIdHandover {
+    /** They fill half of the longest batch. */
+    private static final int MAX_IDS = 500_000;
+
+    private final BrokerState state;
+    private final DestinationRegistry destinations;
+    private final DuplicateIdStore ids;
+    private final Deque<Copy> pending = new ArrayDeque<>();
+    /** The version of the map for which {@link #pending} was listed. */
+    private long mapVersion;
+
+    /** @param destination the number of a queue or topic */
+    record Copy(int destination, int target) {}
+
+    DuplicateIdHandover(BrokerState state) {
+        this.state = state;
+        this.destinations = state.destinations();
+        this.ids = destinations.duplicateIds();
+    }
+
+    /** Takes the next copy that this phase of the move needs; null if there is none. */
+    Copy next() {
+        ShardMap map = state.shards().map();
+        if (mapVersion != map.version()) {
+            mapVersion = map.version();
+            pending.clear();
+            Stream.concat(
+                            destinations.queues().stream().map(MessageQueue::number),
+                            destinations.topics().stream().map(Topic::number))
+                    .filter(number -> ids.idCount(number) > 0 && isConcerned(map.moving(), nameOf(number)))
+                    .sorted()
+                    .forEach(number -> ShardSets.list(map.moving().targets())
+                            .forEach(target -> pending.add(new Copy(number, target))));
+        }
+        return pending.poll();
+    }
+
+    private static boolean isConcerned(ShardRule rule, QueueName name) {
+        return rule.concerns(name.destination(), !name.isTopic());
+    }
+
+    /** Returns null if the destination has been deleted. */
+    QueueName nameOf(int destination) {
+        MessageQueue queue = destinations.queueByNumber(destination);
+        Topic topic = destinations.topicByNumber(destination);
+        if (queue != null) {
+            return queue.fullName();
+        }
+        return topic == null ? null : QueueName.ofTopic(topic.name());
+    }
+
+    /** Returns null if the destination has been deleted. */
+    Parcel parcelOf(int destination) {
+        QueueName name = nameOf(destination);
+        return name == null ? null : new Window(destination, name, ids);
+    }
+
+    private record Window(int destination, QueueName queue, DuplicateIdStore ids) implements Parcel {
+        @Override
+        public boolean isGone() {
+            return ids.idCount(destination) == 0;
+        }
+
+        @Override
+        public BacklogBatch read() {
+            return new BacklogBatch(
+                    HandoverScope.DUPLICATE_IDS, queue, List.of(), null, ids.latest(destination, MAX_IDS));
+        }
+
+        @Override
+        public void settle(boolean isStored) {
+            // The source keeps its window, for the keys that stay.
+        }
+    }
+
+    /** Adds ids in one record group with the batch's outcome, or changes nothing and throws. */
+    void store(BacklogPiece piece, BacklogBatch batch) throws RequestRejectedException {
+        QueueName name = batch.queue();
+        ShardRule rule = state.shards().arriving();
+        MessageQueue queue = name.isTopic() ? null : destinations.findQueue(name.destination());
+        Topic topic = name.isTopic() ? destinations.findTopic(name.destination()) : null;
+        DuplicateDetection detection = destinations.policies().duplicateDetection(name.destination(), name.isTopic());
+        if (rule == null || !isConcerned(rule, name) || queue == null && topic == null || !detection.isOn()) {
+            throw new RequestRejectedException(ErrorCode.ILLEGAL_STATE, "target does not expect these ids");
+        }
+        int destination = queue == null ? topic.number() : queue.number();
+        List<UUID> all = batch.duplicateIds();
+        int count = Math.min(all.size(), quota(rule, destination, detection.window(), all));
+        try (RecordGroup group = state.effects().openGroup()) {
+            all.subList(all.size() - count, all.size())
+                    .forEach(id -> ids.add(destination, id, detection.window(), state.effects()));
+            ids.record(destination, state.effects());
+            state.shards().incoming().decide(piece, true, 0, state.effects());
+            group.end();
+        }
+    }
+
+    /** How many of the source's latest ids are added. Each may displace one of the target's own. */
+    private int quota(ShardRule rule, int destination, int window, List<UUID> all) {
+        int room = Math.max(0, window - ids.idCount(destination));
+        if (rule.phase() == MovePhase.CLOSED) {
+            return ShardSets.contains(rule.initialShards(), state.shards().shard())
+                    ? Math.max(room, window / 2)
+                    : window;
+        }
+        for (int newer = 0; newer < Math.min(all.size(), window); newer++) {
+            if (ids.contains(destination, all.get(all.size() - 1 - newer))) {
+                return newer;
+            }
+        }
+        return room;
+    }
+}

@@ -1,0 +1,133 @@
+package io.epona.broker.admin.handover;
+
+import io.epona.broker.destination.delivery.DeliveryScheduler;
+import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.message.queue.QueueEntryChunk;
+import io.epona.broker.message.queue.QueueName;
+import io.epona.broker.message.queue.ReclaimedMessageLocks;
+import io.epona.broker.storage.effect.JournalEffectWriter;
+import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
+import io.epona.broker.storage.effect.RequeueRecordEncoder;
+import io.epona.broker.storage.effect.RequeuedMessages;
+import io.epona.broker.storage.handover.OutgoingHandover.Batch;
+import io.epona.broker.storage.handover.OutgoingHandover.TakenMessage;
+import io.epona.broker.storage.memory.ReferenceCountCheck;
+import io.epona.buffer.NioBuffer;
+import io.epona.shaded.org.agrona.collections.LongArrayList;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** The messages of a source's open batch. They are in flight, so nothing delivers, expires or purges them. */
+final class LockedMessages implements Parcel {
+    private final Batch batch;
+    private final MessageQueue queue;
+    private final DeliveryScheduler deliveries;
+    private final JournalEffectWriter effects;
+    /** A restart loses the non-persistent ones. */
+    private final List<Locked> messages = new ArrayList<>();
+
+    private record Locked(QueueEntryChunk chunk, int handle, long dueMs) {
+        int index() {
+            return chunk.resolve(handle);
+        }
+    }
+
+    /** Locks the messages. */
+    LockedMessages(Batch batch, MessageQueue queue, DeliveryScheduler deliveries, JournalEffectWriter effects) {
+        this.effects = effects;
+        this.batch = batch;
+        this.queue = queue;
+        this.deliveries = deliveries;
+        queue.setLockedEarly(batch.messages().stream()
+                .filter(message -> message.dueMs() != 0)
+                .map(TakenMessage::number)
+                .collect(Collectors.toSet()));
+        for (TakenMessage message : batch.messages()) {
+            ReclaimedMessageLocks.lockNumber(
+                    queue,
+                    message.number(),
+                    (chunk, index) -> messages.add(new Locked(chunk, chunk.handle(index), message.dueMs())));
+        }
+    }
+
+    @Override
+    public QueueName queue() {
+        return queue.fullName();
+    }
+
+    @Override
+    public boolean isGone() {
+        return queue.isDiscarded();
+    }
+
+    @Override
+    public BacklogBatch read() {
+        return BacklogBatch.ofMessages(batch.scope(), queue(), readEntries());
+    }
+
+    private List<BacklogBatch.Entry> readEntries() {
+        List<BacklogBatch.Entry> entries = new ArrayList<>();
+        for (Locked locked : messages) {
+            QueueEntryChunk chunk = locked.chunk();
+            int index = locked.index();
+            StoredMessage message = deliveries.reader().intact(chunk, index);
+            if (message == null) {
+                return List.of();
+            }
+            NioBuffer copy = new NioBuffer();
+            copy.wrap(message.bytes());
+            // The queue's redelivery mark stays behind.
+            int minCount = chunk.number(index) <= queue.markedUpTo() && locked.dueMs() == 0 ? 1 : 0;
+            entries.add(new BacklogBatch.Entry(
+                    new StoredMessage(copy, 0, message.length(), message.checksumToKeep()),
+                    locked.dueMs(),
+                    Math.max(minCount, chunk.deliveryCount(index))));
+        }
+        return entries;
+    }
+
+    @Override
+    public void settle(boolean isStored) {
+        if (isStored) {
+            remove();
+        } else {
+            unlock();
+        }
+        queue.setLockedEarly(Set.of());
+    }
+
+    private void remove() {
+        LongArrayList removed = new LongArrayList();
+        for (Locked locked : messages) {
+            int index = locked.index();
+            deliveries.statistics().trace().onLeft(queue, locked.chunk().number(index), "moved");
+            deliveries.remove(queue, locked.chunk(), index, removed);
+        }
+        deliveries.statistics().onTaken(queue, messages.size());
+        effects.messagesRemoved(queue.number(), removed);
+    }
+
+    /** A checkpoint or compaction may have recorded the messages without their due times. */
+    private void unlock() {
+        RequeuedMessages delayed = new RequeuedMessages();
+        for (Locked locked : messages) {
+            QueueEntryChunk chunk = locked.chunk();
+            int index = locked.index();
+            if (locked.dueMs() == 0) {
+                queue.requeue(chunk, index);
+            } else {
+                delayed.add(chunk.number(index), chunk.deliveryCount(index), locked.dueMs());
+                queue.delay(chunk, index, locked.dueMs());
+            }
+        }
+        new RequeueRecordEncoder(effects).messagesRescheduled(queue.number(), delayed);
+        // Until the group is durable, a crash would lock them again, although a consumer had them.
+        queue.withhold(0, effects.lastPosition());
+    }
+
+    void audit(ReferenceCountCheck check) {
+        messages.forEach(locked -> check.addInFlight(locked.chunk(), locked.index()));
+    }
+}

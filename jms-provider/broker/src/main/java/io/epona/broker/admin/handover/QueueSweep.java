@@ -1,0 +1,137 @@
+package io.epona.broker.admin.handover;
+
+import io.epona.broker.destination.delivery.MovingKeys;
+import io.epona.broker.destination.delivery.QueuedMessageReader;
+import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.message.queue.QueueEntryChunk;
+import io.epona.broker.message.queue.QueueIterator;
+import io.epona.broker.message.queue.QueueScanBudget;
+import io.epona.broker.message.queue.ReverseQueueIterator;
+import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
+import io.epona.broker.storage.handover.OutgoingHandover.TakenMessage;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+
+/**
+ * Finds the batches of one queue for one target. For a move it goes from the tail to the head, and never passes a message that may be for
+ * the target. So the messages of a key that are left always precede those that the target has.
+ */
+final class QueueSweep {
+    /** No message is added to a batch that has this many bytes. */
+    private static final int BATCH_LENGTH = 512 * 1024;
+
+    private final MessageQueue queue;
+    private final int target;
+    private final QueuedMessageReader reader;
+    /** Null if all messages go to the target, oldest first. */
+    private final MovingKeys keys;
+
+    private ReverseQueueIterator position;
+    /** Where the sweep continues once the target has stored the last batch. */
+    private ReverseQueueIterator afterBatch;
+
+    private final List<TakenMessage> found = new ArrayList<>();
+    private long foundLength;
+    private int foundPriority;
+    private String obstacle;
+
+    /**
+     * The next batch. If that is empty and there is no obstacle, the sweep needs another step unless it is complete.
+     *
+     * @param obstacle why the next message cannot be taken; null if it can
+     */
+    record Step(List<TakenMessage> batch, String obstacle, boolean isComplete) {}
+
+    QueueSweep(MessageQueue queue, int target, QueuedMessageReader reader, MovingKeys keys, long lastMessage) {
+        this.queue = queue;
+        this.target = target;
+        this.reader = reader;
+        this.keys = keys;
+        this.position = new ReverseQueueIterator(queue, lastMessage);
+    }
+
+    MessageQueue queue() {
+        return queue;
+    }
+
+    int target() {
+        return target;
+    }
+
+    /** @param veto why no message may be taken now; null if they may */
+    Step next(QueueScanBudget budget, String veto) {
+        found.clear();
+        foundLength = 0;
+        obstacle = null;
+        boolean isAtEnd = keys == null ? searchFromHead(budget, veto) : searchFromTail(budget, veto);
+        return new Step(List.copyOf(found), obstacle, isAtEnd && found.isEmpty());
+    }
+
+    private boolean searchFromTail(QueueScanBudget budget, String veto) {
+        ReverseQueueIterator iterator = position.copy();
+        while (iterator.next(budget)) {
+            QueueEntryChunk chunk = iterator.chunk();
+            int index = iterator.index();
+            budget.chargeMessage(Math.min(chunk.length(index), BATCH_LENGTH), 0);
+            int wanted = keys.targetOf(chunk, index);
+            boolean isUnknown = wanted == MovingKeys.UNKNOWN;
+            String problem = isUnknown ? "a message has neither a group nor an id, and must be consumed" : veto;
+            if ((isUnknown || wanted == target) && !tryAdd(chunk, index, iterator.priority(), problem)) {
+                iterator.stepBack();
+                break;
+            }
+        }
+        Collections.reverse(found);
+        afterBatch = iterator.copy();
+        if (found.isEmpty()) {
+            position = afterBatch;
+        }
+        return iterator.isAtEnd();
+    }
+
+    private boolean searchFromHead(QueueScanBudget budget, String veto) {
+        QueueIterator iterator = new QueueIterator(queue, Long.MAX_VALUE, MessageQueue.PRIORITIES - 1, 0);
+        boolean hasRoom = true;
+        while (hasRoom && iterator.next(budget)) {
+            hasRoom = iterator.chunk().isInFlight(iterator.index())
+                    || tryAdd(iterator.chunk(), iterator.index(), iterator.priority(), veto);
+        }
+        if (obstacle == null && found.isEmpty() && queue.messageCount() > 0) {
+            obstacle = "messages are in flight";
+        }
+        return queue.messageCount() == 0;
+    }
+
+    /** Returns false if the message cannot join this batch. */
+    private boolean tryAdd(QueueEntryChunk chunk, int index, int priority, String veto) {
+        if (veto != null || chunk.isInFlight(index)) {
+            obstacle = veto != null ? veto : "a message is in flight";
+            return false;
+        }
+        StoredMessage message = reader.intact(chunk, index);
+        if (message == null || message.length() > BacklogBatch.MAX_INLINE_LENGTH) {
+            obstacle = message == null ? "a message is damaged" : "a message is too long, and must be consumed";
+            return false;
+        }
+        boolean isAlone = message.externalBody() != null;
+        if (!found.isEmpty()
+                && (isAlone
+                        || priority != foundPriority
+                        || foundLength >= BATCH_LENGTH
+                        || found.size() == BacklogBatch.MAX_MESSAGES)) {
+            return false;
+        }
+        found.add(new TakenMessage(chunk.number(index), chunk.dueMs(index)));
+        foundPriority = priority;
+        foundLength += isAlone ? BATCH_LENGTH : message.length();
+        return true;
+    }
+
+    /** Called when the target has stored the last batch. */
+    void onStored() {
+        if (keys != null) {
+            position = afterBatch;
+        }
+    }
+}

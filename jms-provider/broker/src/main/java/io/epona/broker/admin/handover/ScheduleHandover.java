@@ -1,0 +1,126 @@
+package io.epona.broker.admin.handover;
+
+import io.epona.broker.admin.ScheduleRequestHandler;
+import io.epona.broker.destination.flow.ProducerThrottle;
+import io.epona.broker.destination.policy.DestinationNameValidator;
+import io.epona.broker.destination.schedule.CronSchedule;
+import io.epona.broker.destination.schedule.CronScheduler;
+import io.epona.broker.destination.schedule.ScheduleSizeValidator;
+import io.epona.broker.message.queue.QueueName;
+import io.epona.broker.recovery.BrokerState;
+import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.storage.effect.RecordGroup;
+import io.epona.broker.storage.memory.HeapBudget;
+import io.epona.protocol.ErrorCode;
+import io.epona.protocol.shard.BacklogPiece;
+import io.epona.protocol.shard.ShardRule;
+import io.epona.protocol.shard.ShardSets;
+import io.epona.protocol.wire.HandoverScope;
+import java.util.List;
+
+/**
+ * Both sides of a schedule's move. The source suspends it while its batch is open, and the target continues after the last due time that
+ * was served, so each still yields one message.
+ */
+public final class ScheduleHandover {
+    private final BrokerState state;
+    private final CronScheduler scheduler;
+    private final ProducerThrottle throttle;
+
+    public ScheduleHandover(BrokerState state, CronScheduler scheduler, ProducerThrottle throttle) {
+        this.state = state;
+        this.scheduler = scheduler;
+        this.throttle = throttle;
+    }
+
+    /** The first schedule whose destination has left this shard; null if there is none. */
+    CronSchedule firstLeaving() {
+        return scheduler.schedules().all().stream()
+                .filter(schedule -> !ShardSets.contains(
+                        ruleOf(schedule).finalShards(), state.shards().shard()))
+                .findFirst()
+                .orElse(null);
+    }
+
+    ShardRule ruleOf(CronSchedule schedule) {
+        return state.shards().map().ruleFor(schedule.destination(), schedule.isForQueue());
+    }
+
+    static QueueName destinationOf(CronSchedule schedule) {
+        return new QueueName(schedule.destination(), !schedule.isForQueue(), "", "");
+    }
+
+    /** Returns null if there is no schedule with this number. */
+    Parcel parcelOf(long number) {
+        return scheduler.schedules().all().stream()
+                .filter(schedule -> schedule.number() == number)
+                .findFirst()
+                .map(SuspendedSchedule::new)
+                .orElse(null);
+    }
+
+    private final class SuspendedSchedule implements Parcel {
+        private final CronSchedule schedule;
+
+        SuspendedSchedule(CronSchedule schedule) {
+            this.schedule = schedule;
+        }
+
+        @Override
+        public QueueName queue() {
+            return destinationOf(schedule);
+        }
+
+        @Override
+        public boolean isGone() {
+            return scheduler.schedules().find(schedule.name()) != schedule;
+        }
+
+        @Override
+        public BacklogBatch read() {
+            BacklogBatch.Schedule copy = new BacklogBatch.Schedule(
+                    schedule.name(),
+                    schedule.cron().toString(),
+                    schedule.cron().zone().getId(),
+                    schedule.properties(),
+                    schedule.body(),
+                    scheduler.lastDueMs(schedule));
+            return new BacklogBatch(HandoverScope.SCHEDULES, queue(), List.of(), copy, List.of());
+        }
+
+        @Override
+        public void settle(boolean isStored) {
+            if (isStored) {
+                scheduler.remove(schedule);
+            }
+        }
+    }
+
+    /** Adds the schedule in one record group with the batch's outcome, or changes nothing and throws. */
+    void store(BacklogPiece piece, BacklogBatch batch) throws RequestRejectedException {
+        BacklogBatch.Schedule copy = batch.schedule();
+        if (copy == null || copy.lastDueMs() <= 0) {
+            throw new RequestRejectedException(ErrorCode.ILLEGAL_STATE, "batch has no valid schedule");
+        } else if (scheduler.schedules().find(copy.name()) != null) {
+            throw new RequestRejectedException(
+                    ErrorCode.ILLEGAL_STATE, "target has another schedule of this name, delete one of them");
+        }
+        DestinationNameValidator.check(copy.name());
+        DestinationNameValidator.check(batch.queue().destination());
+        ScheduleSizeValidator.check(copy.properties(), copy.body());
+        CronSchedule schedule = new CronSchedule(
+                state.numbers().take(),
+                copy.name(),
+                ScheduleRequestHandler.parse(copy.cron(), copy.zone()),
+                !batch.queue().isTopic(),
+                batch.queue().destination(),
+                copy.properties(),
+                copy.body());
+        throttle.heap().charge(HeapBudget.Use.STORAGE, schedule.heapBytes());
+        try (RecordGroup group = state.effects().openGroup()) {
+            scheduler.add(schedule, copy.lastDueMs());
+            state.shards().incoming().decide(piece, true, 0, state.effects());
+            group.end();
+        }
+    }
+}

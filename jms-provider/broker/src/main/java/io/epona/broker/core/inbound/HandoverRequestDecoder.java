@@ -1,0 +1,33 @@
+package io.epona.broker.core.inbound;
+
+import io.epona.broker.admin.AdminRequest;
+import io.epona.broker.admin.handover.HandoverSource;
+import io.epona.broker.admin.handover.HandoverTarget;
+import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.protocol.shard.BacklogPiece;
+import io.epona.protocol.shard.BacklogReceipt;
+import io.epona.protocol.shard.BacklogSelection;
+import io.epona.protocol.wire.BatchOutcome;
+import io.epona.protocol.wire.HandoverScope;
+import io.epona.protocol.wire.PutBacklogDecoder;
+import io.epona.protocol.wire.TakeBacklogDecoder;
+
+/** Decodes the requests by which a client carries stored messages from one shard to another. Event loop only. */
+public record HandoverRequestDecoder(HandoverSource source, HandoverTarget target) {
+    void take(AdminRequest request, TakeBacklogDecoder frame) throws RequestRejectedException {
+        HandoverScope scope = EnumFieldDecoder.of(frame::scope, HandoverScope.NULL_VAL);
+        BatchOutcome outcome = EnumFieldDecoder.of(frame::outcome, BatchOutcome.NULL_VAL);
+        source.take(
+                request,
+                new BacklogSelection(scope, frame.targets(), frame.mapVersion(), frame.lastMessage()),
+                new BacklogReceipt(frame.batch(), outcome, frame.received(), frame.reason()));
+    }
+
+    void put(AdminRequest request, PutBacklogDecoder frame) throws RequestRejectedException {
+        int offset = frame.limit() + PutBacklogDecoder.contentHeaderLength();
+        target.put(
+                request,
+                frame.expected(),
+                BacklogPiece.decode(frame.piece(), frame.buffer(), offset, frame.contentLength()));
+    }
+}

@@ -1,0 +1,109 @@
+package io.epona.broker.destination.delivery;
+
+import io.epona.broker.message.queue.MessageGroupKey;
+import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.message.queue.QueueEntryChunk;
+import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
+import io.epona.protocol.message.EncodedMessage;
+import io.epona.protocol.message.EncodedMessage.MessagePart;
+import io.epona.protocol.shard.ShardRule;
+import io.epona.protocol.shard.ShardSets;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+
+/**
+ * Tells which messages of a queue that a moving rule concerns have keys that change shards. A message does not record its slot. That
+ * follows from its group, or else from its id, which starts with the producer id of its session. Event loop only.
+ */
+public final class MovingKeys {
+    /** The result of {@link #targetOf} for a message that stays. */
+    public static final int STAYS = -1;
+
+    /** The result of {@link #targetOf} for a message that may have any key, since it has neither a group nor an id, or is corrupt. */
+    public static final int UNKNOWN = -2;
+
+    /** Stands for the slot of a wildcard subscription's message whose topic the rule does not place. */
+    private static final int OTHER_RULE = -3;
+
+    /** Stands for the slot of a message without a group under an unordered rule. */
+    private static final int UNORDERED = -4;
+
+    /** Stands for the slot of a message whose sender does not route, such as a gateway or a schedule. */
+    private static final int FOREIGN = -5;
+
+    /** The id of a schedule's message ends with a time instead of a count, and that has more digits. */
+    private static final Pattern SESSION_ID = Pattern.compile("ID:([0-9a-f]{1,16})-\\d{1,12}");
+
+    private static final int HEXADECIMAL = 16;
+
+    private final ShardRule rule;
+    private final int shard;
+    private final QueuedMessageReader reader;
+    /** The targets of this shard's slots if it gives up all of them; otherwise empty. */
+    private final List<Integer> heirs;
+
+    public MovingKeys(ShardRule rule, int shard, QueuedMessageReader reader) {
+        this.rule = rule;
+        this.shard = shard;
+        this.reader = reader;
+        this.heirs = IntStream.range(0, ShardSets.contains(rule.finalShards(), shard) ? 0 : ShardRule.SLOTS)
+                .filter(slot -> rule.sourceOf(slot) == shard)
+                .map(rule::targetOf)
+                .distinct()
+                .sorted()
+                .boxed()
+                .toList();
+    }
+
+    /** On a source: the shard to which a message goes, {@link #STAYS} or {@link #UNKNOWN}. A shard that leaves the rule keeps nothing. */
+    public int targetOf(QueueEntryChunk chunk, int index) {
+        int slot = slotOf(chunk, index);
+        if (slot == OTHER_RULE) {
+            return STAYS;
+        } else if (heirs.size() == 1) {
+            return heirs.get(0);
+        } else if (slot == UNKNOWN) {
+            return UNKNOWN;
+        } else if (slot >= 0 && rule.sourceOf(slot) == shard) {
+            return rule.targetOf(slot) == shard ? STAYS : rule.targetOf(slot);
+        } else if (heirs.isEmpty()) {
+            return STAYS;
+        }
+        return heirs.get(slot == UNORDERED ? (int) (chunk.number(index) % heirs.size()) : 0);
+    }
+
+    /** On a target: whether a source may have earlier messages of a message's key. */
+    boolean mayBeArriving(QueueEntryChunk chunk, int index) {
+        int slot = slotOf(chunk, index);
+        return slot >= 0 ? rule.sourceOf(slot) != shard : slot == UNKNOWN || slot == FOREIGN;
+    }
+
+    private int slotOf(QueueEntryChunk chunk, int index) {
+        long group = chunk.group(index);
+        boolean isWildcard = MessageQueue.of(chunk).fullName().isWildcard();
+        EncodedMessage message = null;
+        if (isWildcard || group == MessageGroupKey.NONE && !rule.isUnordered()) {
+            StoredMessage stored = reader.intact(chunk, index);
+            if (stored == null) {
+                return UNKNOWN;
+            }
+            message = stored.decode();
+        }
+        if (isWildcard && !rule.concerns(message.text(MessagePart.DESTINATION), false)) {
+            return OTHER_RULE;
+        } else if (group != MessageGroupKey.NONE) {
+            return ShardRule.slotOfGroup(group);
+        }
+        return rule.isUnordered() ? UNORDERED : slotOfSender(message);
+    }
+
+    private static int slotOfSender(EncodedMessage message) {
+        if (!message.has(MessagePart.MESSAGE_ID)) {
+            return UNKNOWN;
+        }
+        Matcher id = SESSION_ID.matcher(message.text(MessagePart.MESSAGE_ID));
+        return id.matches() ? ShardRule.slotOfProducer(Long.parseUnsignedLong(id.group(1), HEXADECIMAL)) : FOREIGN;
+    }
+}

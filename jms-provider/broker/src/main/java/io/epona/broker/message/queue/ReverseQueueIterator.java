@@ -1,0 +1,83 @@
+package io.epona.broker.message.queue;
+
+/**
+ * Iterates over a queue against the order of delivery, including in-flight messages, from a message number down. A new iterator can
+ * continue where an earlier one stopped, even if the queue has changed.
+ */
+public final class ReverseQueueIterator {
+    private final MessageQueue queue;
+    private final long lastNumber;
+    private int priority;
+    /** The highest number that is yet to be visited at this priority. */
+    private long nextNumber;
+
+    private QueueEntryChunk chunk;
+    private int index;
+
+    /** @param lastNumber messages with higher numbers are skipped */
+    public ReverseQueueIterator(MessageQueue queue, long lastNumber) {
+        this.queue = queue;
+        this.lastNumber = lastNumber;
+        this.nextNumber = lastNumber;
+    }
+
+    /** An iterator that continues after the current message. */
+    public ReverseQueueIterator copy() {
+        ReverseQueueIterator copy = new ReverseQueueIterator(queue, lastNumber);
+        copy.priority = priority;
+        copy.nextNumber = nextNumber;
+        return copy;
+    }
+
+    /** Advances to the next message. Returns false at the end, or if the budget is spent. The queue must not change between calls. */
+    public boolean next(QueueScanBudget budget) {
+        while (!isAtEnd() && !budget.isSpent()) {
+            budget.chargeEntry();
+            if (!step()) {
+                priority++;
+                nextNumber = lastNumber;
+            } else if (!chunk.isGone(index)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean step() {
+        if (chunk != null && index > 0) {
+            index--;
+        } else {
+            QueuePriorityLane lane = queue.lanes[priority];
+            chunk = lane == null ? null : lane.chunks().get(lane.chunks().indexAtOrBefore(nextNumber));
+            if (chunk == null) {
+                return false;
+            }
+            index = chunk.indexAfter(nextNumber) - 1;
+        }
+        nextNumber = chunk.number(index) - 1;
+        return true;
+    }
+
+    /** Steps back before the current message. */
+    public void stepBack() {
+        nextNumber++;
+        chunk = null;
+    }
+
+    public boolean isAtEnd() {
+        return priority == MessageQueue.PRIORITIES;
+    }
+
+    /** The priority of the current message. */
+    public int priority() {
+        return priority;
+    }
+
+    public QueueEntryChunk chunk() {
+        return chunk;
+    }
+
+    public int index() {
+        return index;
+    }
+}

@@ -1,0 +1,137 @@
+package io.epona.broker.storage.handover;
+
+import io.epona.broker.effects.HandoverReceivedDecoder;
+import io.epona.broker.effects.HandoverReceivedEncoder;
+import io.epona.broker.storage.effect.HandoverRecordEncoder;
+import io.epona.broker.storage.effect.JournalEffectWriter;
+import io.epona.broker.storage.effect.JournaledState;
+import io.epona.broker.storage.effect.RewriteBudget;
+import io.epona.protocol.shard.BacklogPiece;
+import io.epona.protocol.wire.BatchOutcome;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/**
+ * The message numbers that this shard has reserved for the backlog of a move, and the outcome of each source's last batch. A source has
+ * one batch at a time, so that is enough to recognize every repetition. Event loop only.
+ */
+public final class IncomingHandover implements JournaledState {
+    private static final long UNRECORDED = Long.MAX_VALUE;
+
+    private final Map<Integer, LastBatch> bySource = new TreeMap<>();
+    private long expected;
+    private long mapVersion;
+    /** The range is {@code (after, last]}. Its numbers are used from the top down. */
+    private long after;
+
+    private long lastFree;
+    private long last;
+    private long recordedAt = UNRECORDED;
+
+    private record LastBatch(long mapVersion, long number, boolean isStored) {}
+
+    /** How many messages the next move may bring. */
+    public long expected() {
+        return expected;
+    }
+
+    public void expect(long messageCount, JournalEffectWriter effects) {
+        expected = messageCount;
+        recordedAt = write(effects);
+    }
+
+    /** Replaces the range, for the move that has reached this version of the map. */
+    public void reserve(long version, long afterNumber, long lastNumber, JournalEffectWriter effects) {
+        expected = 0;
+        mapVersion = version;
+        after = afterNumber;
+        lastFree = lastNumber;
+        last = lastNumber;
+        recordedAt = write(effects);
+    }
+
+    /** The version of the map with which the range was reserved; 0 if there has never been one. */
+    public long mapVersion() {
+        return mapVersion;
+    }
+
+    /** The number before the range. */
+    public long after() {
+        return after;
+    }
+
+    /** The last number of the range. */
+    public long last() {
+        return last;
+    }
+
+    /** The highest number of the range that no message has. All lower ones are free too. */
+    public long lastFree() {
+        return lastFree;
+    }
+
+    /** The outcome of a piece's batch. One that is older than the source's last has been settled, and counts as refused. */
+    public BatchOutcome outcomeOf(BacklogPiece piece) {
+        LastBatch known = bySource.get(piece.source());
+        if (known == null
+                || known.mapVersion() < piece.mapVersion()
+                || known.mapVersion() == piece.mapVersion() && known.number() < piece.batch()) {
+            return BatchOutcome.PENDING;
+        }
+        return known.number() == piece.batch() && known.isStored() ? BatchOutcome.STORED : BatchOutcome.REFUSED;
+    }
+
+    /**
+     * Journals the outcome of a batch, in the record group of its messages.
+     *
+     * @param usedCount how many numbers of the range they have taken
+     */
+    public void decide(BacklogPiece piece, boolean isStored, int usedCount, JournalEffectWriter effects) {
+        bySource.put(piece.source(), new LastBatch(piece.mapVersion(), piece.batch(), isStored));
+        lastFree -= usedCount;
+        recordedAt = write(effects);
+    }
+
+    private long write(JournalEffectWriter effects) {
+        return HandoverRecordEncoder.received(effects, bySource.size(), effect -> {
+            HandoverReceivedEncoder.SourcesEncoder group = effect.expected(expected)
+                    .mapVersion(mapVersion)
+                    .after(after)
+                    .lastFree(lastFree)
+                    .last(last)
+                    .sourcesCount(bySource.size());
+            bySource.forEach((shard, batch) -> group.next()
+                    .mapVersion(batch.mapVersion())
+                    .batch(batch.number())
+                    .shard(shard.shortValue())
+                    .stored((short) (batch.isStored() ? 1 : 0)));
+        });
+    }
+
+    public void restore(HandoverReceivedDecoder effect, long position) {
+        expected = effect.expected();
+        mapVersion = effect.mapVersion();
+        after = effect.after();
+        lastFree = effect.lastFree();
+        last = effect.last();
+        bySource.clear();
+        for (HandoverReceivedDecoder.SourcesDecoder each : effect.sources()) {
+            bySource.put((int) each.shard(), new LastBatch(each.mapVersion(), each.batch(), each.stored() != 0));
+        }
+        recordedAt = position;
+    }
+
+    @Override
+    public List<Consumer<JournalEffectWriter>> checkpointSteps() {
+        return recordedAt == UNRECORDED ? List.of() : List.of(this::write);
+    }
+
+    @Override
+    public void rewriteBefore(long position, JournalEffectWriter effects, RewriteBudget budget) {
+        if (recordedAt < position && budget.admits(this::write)) {
+            recordedAt = write(effects);
+        }
+    }
+}

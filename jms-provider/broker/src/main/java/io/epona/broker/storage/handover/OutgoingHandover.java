@@ -1,0 +1,89 @@
+package io.epona.broker.storage.handover;
+
+import io.epona.broker.effects.HandoverTakenDecoder;
+import io.epona.broker.effects.HandoverTakenEncoder;
+import io.epona.broker.storage.effect.HandoverRecordEncoder;
+import io.epona.broker.storage.effect.JournalEffectWriter;
+import io.epona.broker.storage.effect.JournaledState;
+import io.epona.broker.storage.effect.RewriteBudget;
+import io.epona.protocol.wire.HandoverScope;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** The batch that this shard has taken for another, until it learns whether that has stored it. Event loop only. */
+public final class OutgoingHandover implements JournaledState {
+    private static final Batch NONE = new Batch(0, 0, 0, 0, HandoverScope.OPEN_BATCH, List.of());
+
+    private Batch open = NONE;
+    private long recordedAt;
+
+    /**
+     * @param number greater than that of any earlier batch
+     * @param destination the number of the messages' queue, or of the destination with the duplicate ids
+     * @param messages oldest first; for a schedule, one with its number
+     */
+    public record Batch(
+            long number,
+            long mapVersion,
+            int destination,
+            int target,
+            HandoverScope scope,
+            List<TakenMessage> messages) {}
+
+    /** @param dueMs its due time, which a locked queue entry does not keep */
+    public record TakenMessage(long number, long dueMs) {}
+
+    /** Null if there is none. */
+    public Batch open() {
+        return open.number() == 0 ? null : open;
+    }
+
+    /** Whether the open batch is the schedule with this number, which therefore must not send. */
+    public boolean hasSchedule(long number) {
+        return open.scope() == HandoverScope.SCHEDULES && open.messages().get(0).number() == number;
+    }
+
+    /** @param batch null once it is settled */
+    public void set(Batch batch, JournalEffectWriter effects) {
+        open = batch == null ? NONE : batch;
+        recordedAt = write(effects);
+    }
+
+    private long write(JournalEffectWriter effects) {
+        return HandoverRecordEncoder.taken(effects, open.messages().size(), effect -> {
+            HandoverTakenEncoder.MessagesEncoder group = effect.batch(open.number())
+                    .mapVersion(open.mapVersion())
+                    .destination(open.destination())
+                    .target((short) open.target())
+                    .scope(open.scope().value())
+                    .messagesCount(open.messages().size());
+            open.messages().forEach(each -> group.next().number(each.number()).dueMs(each.dueMs()));
+        });
+    }
+
+    public void restore(HandoverTakenDecoder effect, long position) {
+        List<TakenMessage> messages = new ArrayList<>();
+        effect.messages().forEach(each -> messages.add(new TakenMessage(each.number(), each.dueMs())));
+        open = new Batch(
+                effect.batch(),
+                effect.mapVersion(),
+                (int) effect.destination(),
+                effect.target(),
+                HandoverScope.get(effect.scope()),
+                messages);
+        recordedAt = position;
+    }
+
+    @Override
+    public List<Consumer<JournalEffectWriter>> checkpointSteps() {
+        return open() == null ? List.of() : List.of(this::write);
+    }
+
+    @Override
+    public void rewriteBefore(long position, JournalEffectWriter effects, RewriteBudget budget) {
+        if (open() != null && recordedAt < position && budget.admits(this::write)) {
+            recordedAt = write(effects);
+        }
+    }
+}

@@ -1,0 +1,66 @@
+package io.epona.jms.admin;
+
+import io.epona.jms.link.AdminRequest;
+import io.epona.jms.link.MinVersion;
+import io.epona.jms.link.ShardRouting;
+import io.epona.protocol.Protocol;
+import io.epona.protocol.shard.BacklogOffer;
+import io.epona.protocol.shard.BacklogPiece;
+import io.epona.protocol.shard.BacklogReceipt;
+import io.epona.protocol.shard.BacklogSelection;
+import io.epona.protocol.wire.PutBacklogEncoder;
+import io.epona.protocol.wire.TakeBacklogEncoder;
+import java.util.List;
+
+/** Defines the requests of a {@link ShardHandover}. */
+final class HandoverRequests {
+    static final MinVersion VERSION = MinVersion.of(Protocol.HANDOVER_VERSION);
+
+    private HandoverRequests() {}
+
+    /** Gives a source the receipt for its last piece, and asks for the next. */
+    static AdminRequest<BacklogOffer> take(BacklogSelection selection, BacklogReceipt receipt) {
+        return new AdminRequest<>(
+                VERSION,
+                ShardRouting.ADDRESSED,
+                BacklogOffer.class,
+                "take backlog",
+                List.of(receipt.reason()),
+                (request, buffer, offset, header) -> new TakeBacklogEncoder()
+                        .wrapAndApplyHeader(buffer, offset, header)
+                        .request(request)
+                        .scope(selection.scope())
+                        .targets(selection.targets())
+                        .mapVersion(selection.mapVersion())
+                        .lastMessage(selection.lastMessage())
+                        .batch(receipt.batch())
+                        .outcome(receipt.outcome())
+                        .received(receipt.received())
+                        .reason(receipt.reason())
+                        .encodedLength());
+    }
+
+    /**
+     * Gives a target a piece, or asks whether it would take one.
+     *
+     * @param expected how many messages the next move may bring; 0 if that is not known
+     */
+    static AdminRequest<BacklogReceipt> put(BacklogPiece piece, long expected) {
+        return new AdminRequest<>(
+                VERSION,
+                ShardRouting.ADDRESSED,
+                BacklogReceipt.class,
+                "put backlog",
+                // The content is no text, and always fits into a frame.
+                List.of(""),
+                (request, buffer, offset, header) -> {
+                    PutBacklogEncoder frame = new PutBacklogEncoder()
+                            .wrapAndApplyHeader(buffer, offset, header)
+                            .request(request)
+                            .expected(expected);
+                    piece.encode(frame.piece());
+                    return frame.putContent(piece.content(), 0, piece.content().length)
+                            .encodedLength();
+                });
+    }
+}

@@ -1,0 +1,143 @@
+package io.epona.jms.admin;
+
+import io.epona.protocol.report.ReportType;
+import io.epona.protocol.report.ScheduleRow;
+import io.epona.protocol.shard.BacklogOffer;
+import io.epona.protocol.shard.BacklogPiece;
+import io.epona.protocol.shard.BacklogReceipt;
+import io.epona.protocol.shard.BacklogSelection;
+import io.epona.protocol.shard.ShardMap;
+import io.epona.protocol.shard.ShardRule;
+import io.epona.protocol.shard.ShardSets;
+import io.epona.protocol.wire.BatchOutcome;
+import io.epona.protocol.wire.HandoverScope;
+import jakarta.jms.JMSException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/**
+ * Carries stored messages, schedules and duplicate ids from one shard to others. It only passes on a source's pieces and the targets' receipts, and the shards journal
+ * all progress. So it may stop at any point, and any number of clients may run it at once. For one thread; methods block.
+ */
+final class ShardHandover {
+    /** How long a step goes on starting new batches. */
+    private static final long STEP_NS = TimeUnit.SECONDS.toNanos(1);
+
+    private final ShardFanOut shards;
+    private final LongSupplier nanoTime;
+
+    ShardHandover(ShardFanOut shards, LongSupplier nanoTime) {
+        this.shards = shards;
+        this.nanoTime = nanoTime;
+    }
+
+    /** Whether a shard knows the requests. */
+    static boolean isSupportedBy(AdminSession shard) throws JMSException {
+        if (shard.session().protocolVersion() == 0) {
+            // A shard that was never reached must not pass for an old one.
+            ShardState.read(shard);
+        }
+        return HandoverRequests.VERSION.isMetBy(shard.session().protocolVersion());
+    }
+
+    /** Tells the targets of a fenced rule for how many messages they must reserve numbers. */
+    void announce(ShardRule rule) throws JMSException {
+        long expected = 0;
+        for (int source : ShardSets.list(rule.sources())) {
+            expected += ShardState.read(shards.on(source)).messages();
+        }
+        for (int target : ShardSets.list(expected == 0 ? 0 : rule.targets())) {
+            if (isSupportedBy(shards.on(target))) {
+                shards.on(target).call(HandoverRequests.put(BacklogPiece.NONE, expected));
+            }
+        }
+    }
+
+    /** Whether the shards of a move are ready for a handover, and the schedule's name is free on its new shard. */
+    boolean canMove(ScheduleRow schedule, ShardRule rule) throws JMSException {
+        for (int shard : ShardSets.list(rule.shards())) {
+            if (!whyNotReady(shards.on(shard)).isEmpty()) {
+                return false;
+            }
+        }
+        return shards.on(rule.home()).rows(ReportType.SCHEDULES, "").stream()
+                .noneMatch(other -> other.name().equals(schedule.name()));
+    }
+
+    private static String whyNotReady(AdminSession shard) throws JMSException {
+        return isSupportedBy(shard)
+                ? shard.call(HandoverRequests.put(BacklogPiece.NONE, 0)).reason()
+                : "broker is too old for a handover";
+    }
+
+    /**
+     * Hands over for about a second, and describes what is left; nothing if the source is too old.
+     *
+     * @param lastMessage for the moving keys, a message number from after the source's last transaction that has sent to them
+     */
+    List<String> step(ShardMap map, AdminSession source, HandoverScope scope, long lastMessage) throws JMSException {
+        if (!isSupportedBy(source)) {
+            return List.of();
+        }
+        int targets =
+                map.moving() == null ? map.shardsWithSlots() : map.moving().finalShards();
+        List<String> lines = new ArrayList<>();
+        int ready = 0;
+        for (int target : ShardSets.list(targets)) {
+            String problem = whyNotReady(shards.on(target));
+            if (problem.isEmpty()) {
+                ready |= ShardSets.of(target);
+            } else {
+                lines.add("shard=" + target + " reason=\"" + problem + '"');
+            }
+        }
+        BacklogOffer last = carry(map, source, new BacklogSelection(scope, ready, map.version(), lastMessage));
+        if (last.isComplete()) {
+            return List.of();
+        }
+        lines.add(
+                0,
+                last.blocker().isEmpty()
+                        ? "handover messages=" + ShardState.read(source).messages()
+                        : last.blocker());
+        return lines;
+    }
+
+    /** Finishes the batch that a client has left open on a shard, as it may when a move is forced to end. */
+    void settle(ShardMap map, AdminSession source) throws JMSException {
+        if (isSupportedBy(source)) {
+            carry(map, source, BacklogSelection.OPEN_BATCH);
+        }
+    }
+
+    /** Leaves no batch open that it could finish. */
+    private BacklogOffer carry(ShardMap map, AdminSession source, BacklogSelection wanted) throws JMSException {
+        long startNs = nanoTime.getAsLong();
+        BacklogSelection selection = wanted;
+        BacklogReceipt receipt = BacklogReceipt.NONE;
+        while (true) {
+            BacklogOffer offer = source.call(HandoverRequests.take(selection, receipt));
+            if (offer.isComplete() || !offer.blocker().isEmpty()) {
+                return selection == wanted ? offer : BacklogOffer.SEARCHING;
+            } else if (selection != wanted && offer.piece().batch() != receipt.batch()) {
+                // Another client has taken that batch.
+                return BacklogOffer.SEARCHING;
+            }
+            receipt = offer.piece().batch() == 0 ? BacklogReceipt.NONE : put(map, offer.piece());
+            if (nanoTime.getAsLong() - startNs >= STEP_NS) {
+                selection = BacklogSelection.OPEN_BATCH;
+            }
+        }
+    }
+
+    private BacklogReceipt put(ShardMap map, BacklogPiece piece) throws JMSException {
+        if (piece.mapVersion() <= map.version() && !ShardSets.contains(map.shards(), piece.target())) {
+            // Only a client that is too old to settle the batch removes its target. A duplicate is then better than a
+            // loss.
+            return new BacklogReceipt(piece.batch(), BatchOutcome.REFUSED, 0, "target was removed");
+        }
+        return shards.on(piece.target()).call(HandoverRequests.put(piece, 0));
+    }
+}

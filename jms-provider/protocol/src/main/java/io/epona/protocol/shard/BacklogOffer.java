@@ -1,0 +1,32 @@
+package io.epona.protocol.shard;
+
+import io.epona.protocol.wire.BacklogTakenDecoder;
+
+/**
+ * A source's response in a handover. With neither a piece nor a blocker, it is still searching unless it is complete.
+ *
+ * @param isComplete whether it has nothing left to hand over
+ * @param blocker what it waits for; empty for nothing
+ */
+public record BacklogOffer(boolean isComplete, BacklogPiece piece, String blocker) {
+    public static final BacklogOffer COMPLETE = new BacklogOffer(true, BacklogPiece.NONE, "");
+    public static final BacklogOffer SEARCHING = blockedBy("");
+
+    public static BacklogOffer of(BacklogPiece piece) {
+        return new BacklogOffer(false, piece, "");
+    }
+
+    public static BacklogOffer blockedBy(String blocker) {
+        return new BacklogOffer(false, BacklogPiece.NONE, blocker);
+    }
+
+    public static BacklogOffer decode(BacklogTakenDecoder frame) {
+        BacklogPiece piece = BacklogPiece.decode(
+                frame.piece(),
+                frame.buffer(),
+                frame.limit() + BacklogTakenDecoder.contentHeaderLength(),
+                frame.contentLength());
+        frame.skipContent();
+        return new BacklogOffer(frame.complete() != 0, piece, frame.blocker());
+    }
+}

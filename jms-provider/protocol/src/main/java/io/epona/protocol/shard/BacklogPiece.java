@@ -1,0 +1,54 @@
+package io.epona.protocol.shard;
+
+import io.epona.protocol.wire.PieceHeaderDecoder;
+import io.epona.protocol.wire.PieceHeaderEncoder;
+import org.agrona.DirectBuffer;
+
+/**
+ * Consecutive bytes of a <em>batch</em> of stored messages on its way from one shard to another. The client only passes them on.
+ *
+ * @param batch its number on the source; 0 for none
+ * @param mapVersion that of the source when it took the batch
+ * @param headLength the length of the batch without an external body, which follows
+ * @param start the offset of the content in the batch
+ */
+public record BacklogPiece(
+        long batch,
+        long mapVersion,
+        int source,
+        int target,
+        int headLength,
+        int headChecksum,
+        int start,
+        byte[] content) {
+    /** The piece of no batch. */
+    public static final BacklogPiece NONE = new BacklogPiece(0, 0, 0, 0, 0, 0, 0, new byte[0]);
+
+    /** Decodes a piece whose content is at an offset of the buffer. */
+    public static BacklogPiece decode(PieceHeaderDecoder header, DirectBuffer buffer, int offset, int length) {
+        // Before allocating: a malformed frame may claim gigabytes.
+        buffer.boundsCheck(offset, length);
+        byte[] content = new byte[length];
+        buffer.getBytes(offset, content);
+        return new BacklogPiece(
+                header.batch(),
+                header.mapVersion(),
+                header.source(),
+                header.target(),
+                header.headLength(),
+                header.headChecksum(),
+                header.start(),
+                content);
+    }
+
+    /** Encodes all but the content. */
+    public void encode(PieceHeaderEncoder header) {
+        header.batch(batch)
+                .mapVersion(mapVersion)
+                .source((short) source)
+                .target((short) target)
+                .headLength(headLength)
+                .headChecksum(headChecksum)
+                .start(start);
+    }
+}
