@@ -32,8 +32,14 @@ final class ShardReconciler {
      *
      * @param members in ascending order
      * @param problems describes the other shards
+     * @param emptyCount how many of those have responded, but without a map
      */
-    private record Survey(ShardMap newest, List<Member> members, List<String> problems) {
+    private record Survey(ShardMap newest, List<Member> members, List<String> problems, int emptyCount) {
+        /** Whether the current map may be only on a shard that has not responded. A shard that serves cannot skip versions later. */
+        boolean mayLackCurrentMap() {
+            return where(false).isEmpty() && problems.size() > emptyCount;
+        }
+
         List<Member> where(boolean isRestored) {
             return members.stream()
                     .filter(member -> member.state.isRestored() == isRestored)
@@ -80,6 +86,12 @@ final class ShardReconciler {
                     return survey.members.stream()
                             .map(member -> member.state.shard())
                             .toList();
+                } else if (survey.mayLackCurrentMap()) {
+                    throw JmsExceptionFactory.of(
+                            ErrorCode.SHARD_UNAVAILABLE,
+                            "a restored shard needs the current map of another, even if forced; start the others, or an"
+                                    + " empty broker at the address of each that is lost: "
+                                    + String.join("; ", survey.problems));
                 } else if (!survey.problems.isEmpty() && !isForced) {
                     throw JmsExceptionFactory.of(
                             ErrorCode.SHARD_UNAVAILABLE,
@@ -109,6 +121,7 @@ final class ShardReconciler {
     private Survey survey(DirectLinks links, ShardMap known) throws JMSException {
         List<Member> members = new ArrayList<>();
         List<String> problems = new ArrayList<>();
+        int emptyCount = 0;
         for (Map.Entry<Integer, String> each : known.addresses().entrySet()) {
             String name = known.describe(ShardSets.of(each.getKey()));
             Member member;
@@ -122,7 +135,10 @@ final class ShardReconciler {
                 problems.add(name + " (" + e.getMessage() + ")");
                 continue;
             }
-            if (!member.state.isOf(known) || member.state.shard() != each.getKey()) {
+            if (member.state.map() == null) {
+                problems.add(name + " (broker has no shard map)");
+                emptyCount++;
+            } else if (!member.state.isOf(known) || member.state.shard() != each.getKey()) {
                 problems.add(name + " (broker is not that shard)");
             } else if (member.state.map().version() > known.version()) {
                 return survey(links, member.state.map());
@@ -130,7 +146,7 @@ final class ShardReconciler {
                 members.add(member);
             }
         }
-        return new Survey(known, members, problems);
+        return new Survey(known, members, problems, emptyCount);
     }
 
     private void reconcile(Member restored, Survey survey) throws JMSException {

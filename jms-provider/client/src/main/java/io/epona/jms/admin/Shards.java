@@ -253,7 +253,7 @@ public final class Shards {
 
     /**
      * Finishes a change that was interrupted, if there is one. Before that, it gives each shard that was restored alone the map and the
-     * definitions of the others; if forced, without waiting for those that are down.
+     * definitions of the others; if forced, without those that are down, provided that one with the current map responds.
      */
     public void resume(MoveOptions options) throws JMSException {
         ShardMapEditor editor = new ShardMapEditor(connection, shards, session.link(), options);

@@ -113,10 +113,27 @@ class RestoredShardTest {
 
     @Test
     @Extended
-    void shouldNeedForceWhileAnotherShardIsDown() throws Exception {
+    void shouldNotServeWithAnOldMapWhileTheCurrentOneIsUnreachable() throws Exception {
+        backUp();
+        run(0, 0, "shards move topic://prices --to 0,1");
+        restore(1);
+        brokers[0].close();
+
+        assertPrints("even if forced", run(1, 1, "shards resume --force --timeout 1"));
+
+        start(0, "data0");
+        assertPrints("shard 1 is reconciled", run(0, 1, "shards resume"));
+        assertEquals(metric(0, "map_version"), metric(1, "map_version"));
+    }
+
+    @Test
+    @Extended
+    void shouldNeedForceIfTheOtherShardHasLostItsData() throws Exception {
+        run(0, 0, "shards move queue://orders --to 1");
         backUp();
         restore(0);
         brokers[1].close();
+        start(1, "empty");
 
         assertPrints("--force", run(1, 0, "shards resume"));
         assertTrue(metric(0, "restored_from_time_seconds") > 0);
@@ -124,6 +141,7 @@ class RestoredShardTest {
         // The rest of the command still needs all shards.
         assertPrints("shard 0 is reconciled", run(1, 0, "shards resume --force --timeout 1"));
         use(uri(0) + ALONE, context -> publish(context, 0));
+        run(0, 0, "shards replace 1");
     }
 
     @Test
