@@ -7,6 +7,7 @@ import io.epona.broker.destination.delivery.SentMessageRouter;
 import io.epona.broker.destination.flow.FlowControl;
 import io.epona.broker.destination.flow.ProducerThrottle;
 import io.epona.broker.destination.policy.DestinationAuthorizer;
+import io.epona.broker.destination.policy.ShardMembership;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.ObjectSizeEstimates;
 import io.epona.broker.runtime.RequestRejectedException;
@@ -207,6 +208,10 @@ public final class CronScheduler {
         try {
             if (throttle.isDiskFull()) {
                 throw new RequestRejectedException(ErrorCode.RESOURCES_EXHAUSTED, throttle.describeFullDisk());
+            }
+            if (destinations.shards().isRestored()) {
+                // The subscriptions that are newer than its backup would miss the message.
+                throw new RequestRejectedException(ErrorCode.WRONG_SHARD, ShardMembership.RESTORED);
             }
             SendDestination destination =
                     destinations.target(schedule.destination(), schedule.isForQueue(), DestinationAuthorizer.BROKER);
