@@ -5,7 +5,11 @@ import io.epona.protocol.ErrorCode;
 import io.epona.protocol.shard.MovePhase;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.ShardRule;
+import io.epona.protocol.shard.ShardSets;
 import jakarta.jms.JMSException;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Returns the slots of a move to their sources, with maps that any release can follow.
@@ -16,13 +20,15 @@ import jakarta.jms.JMSException;
  */
 final class MoveCanceller {
     private final ShardMapEditor editor;
+    private final Consumer<String> progress;
 
-    MoveCanceller(ShardMapEditor editor) {
+    MoveCanceller(ShardMapEditor editor, Consumer<String> progress) {
         this.editor = editor;
+        this.progress = progress;
     }
 
-    /** Returns the destinations of the move. */
-    String cancel() throws JMSException {
+    /** Returns the rule as it is afterwards. */
+    ShardStatus.Rule cancel() throws JMSException {
         ShardMap map = editor.current();
         ShardRule move = map.moving();
         if (move == null) {
@@ -36,9 +42,32 @@ final class MoveCanceller {
         }
         map = editor.finish(map);
         if (map.ruleOf(move.destinations()).finalShards() == move.finalShards()) {
-            editor.move(map, map.ruleOf(move.destinations()).moveTo(move.initialShards(), move.isUnordered()));
+            map = reverse(map, move);
         }
-        return move.destinations();
+        ShardRule result = map.ruleOf(move.destinations());
+        return new ShardStatus.Rule(
+                result.destinations(), ShardSets.list(result.finalShards()), move.isUnordered(), "");
+    }
+
+    /** The map does not tell a reversal from any other move, so a second cancel would undo it. */
+    private ShardMap reverse(ShardMap map, ShardRule move) throws JMSException {
+        String targets = ShardSets.list(move.initialShards()).stream()
+                .map(String::valueOf)
+                .collect(Collectors.joining(","));
+        String advice = "do not repeat cancel, which would undo the move back; continue with epona shards resume, or"
+                + " if that move has not begun, with epona shards move '" + move.destinations() + "' --to " + targets
+                + (move.isUnordered() ? " --unordered" : "");
+        progress.accept("moving back; if this is interrupted, " + advice);
+        try {
+            return editor.move(map, map.ruleOf(move.destinations()).moveTo(move.initialShards(), move.isUnordered()));
+        } catch (JMSException e) {
+            ErrorCode code = Stream.of(ErrorCode.values())
+                    .filter(each -> each.label().equals(e.getErrorCode()))
+                    .findFirst()
+                    .orElse(ErrorCode.ILLEGAL_STATE);
+            String reason = e.getMessage().replace(code.label() + " ", "").replace(ShardMapEditor.REPEAT, "");
+            throw JmsExceptionFactory.of(code, reason + "; " + advice, e);
+        }
     }
 
     private static boolean isUnassigned(ShardRule current, ShardRule move) {

@@ -30,6 +30,9 @@ final class ShardMapEditor {
     /** How long senders wait at the fence for a connection that does not confirm it. That one's sends are then rejected. */
     private static final long FENCE_NS = TimeUnit.SECONDS.toNanos(5);
 
+    /** The advice in the error of a timeout. */
+    static final String REPEAT = ", repeat the command to continue";
+
     /** Starts the progress lines that repeat while something blocks. */
     static final String WAITING = "waiting, ";
 
@@ -344,8 +347,7 @@ final class ShardMapEditor {
                         ErrorCode.WRONG_SHARD, "a shard has a newer map than shard 0, and " + text);
             } else if (!options.timeout().isZero()
                     && lock.nowNs() - startNs >= options.timeout().toNanos()) {
-                throw JmsExceptionFactory.of(
-                        ErrorCode.ILLEGAL_STATE, "blocked, repeat the command to continue: " + text);
+                throw JmsExceptionFactory.of(ErrorCode.ILLEGAL_STATE, "blocked" + REPEAT + ": " + text);
             } else if (lock.nowNs() - reportedNs >= REPORT_NS) {
                 reportedNs = lock.nowNs();
                 options.progress().accept(WAITING + text);

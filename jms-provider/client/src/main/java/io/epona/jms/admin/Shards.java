@@ -27,7 +27,7 @@ import java.util.function.Consumer;
 /**
  * Adds and drains the shards of a deployment, and places destinations on them. A change needs all shards and the permission to administer
  * the broker. It blocks until it is complete, and first finishes a move that was interrupted. If it fails, nothing is lost, and repeating
- * it continues where it stopped. Thread-safe, like {@link EponaAdmin}.
+ * it continues where it stopped, except for {@link #cancel}. Thread-safe, like {@link EponaAdmin}.
  */
 public final class Shards {
     private final ShardedConnection connection;
@@ -243,12 +243,14 @@ public final class Shards {
     /**
      * Cancels the move in progress, so that its destinations are on the shards that had them. A move that is already assigned is first
      * finished and then reversed, which keeps each group in order. If this call fails before the reversal has begun, the move stands.
+     * If it fails later, continue with {@link #resume}: a second call would cancel the reversal.
      *
-     * @return the destinations of the move
+     * @return the rule of the move's destinations, with the shards that have them now
      * @throws jakarta.jms.IllegalStateException if no move is in progress
      */
-    public String cancel(MoveOptions options) throws JMSException {
-        return new MoveCanceller(new ShardMapEditor(connection, shards, session.link(), options)).cancel();
+    public ShardStatus.Rule cancel(MoveOptions options) throws JMSException {
+        ShardMapEditor editor = new ShardMapEditor(connection, shards, session.link(), options);
+        return new MoveCanceller(editor, options.progress()).cancel();
     }
 
     /**

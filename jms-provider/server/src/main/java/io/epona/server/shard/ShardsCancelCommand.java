@@ -2,12 +2,14 @@ package io.epona.server.shard;
 
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.MoveOptions;
+import io.epona.jms.admin.ShardStatus;
+import io.epona.protocol.row.Row;
 import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandFailedException;
 import jakarta.jms.JMSException;
 import java.io.IOException;
-import java.util.Map;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -17,7 +19,8 @@ import picocli.CommandLine.Mixin;
         name = "cancel",
         description = {
             "Cancel the move in progress, and return its destinations to the shards that had them.",
-            "A move that is already assigned is first finished, which keeps each group in order."
+            "A move that is already assigned is first finished, which keeps each group in order.",
+            "If the move back is interrupted, continue with resume: a second cancel would undo it."
         })
 final class ShardsCancelCommand implements Callable<Integer> {
     @Mixin
@@ -30,8 +33,12 @@ final class ShardsCancelCommand implements Callable<Integer> {
     public Integer call() throws CommandFailedException, JMSException, IOException {
         MoveOptions waiting = change.moveOptions(options.err());
         try (EponaAdmin admin = options.connect()) {
-            options.print(Map.of("cancelled", admin.shards().cancel(waiting)));
+            ShardStatus.Rule rule = admin.shards().cancel(waiting);
+            options.print(new CancelledRow(rule.destinations(), rule.shards()));
         }
         return CliExitCode.OK;
     }
+
+    /** @param shards those that have the destinations now */
+    private record CancelledRow(String cancelled, List<Integer> shards) implements Row {}
 }

@@ -3,6 +3,7 @@ package io.epona.system.jms.shard;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.MoveOptions;
@@ -15,6 +16,7 @@ import jakarta.jms.MessageConsumer;
 import jakarta.jms.Queue;
 import jakarta.jms.Session;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -65,8 +67,8 @@ class ShardMoveCancelTest extends ShardedJmsTest {
         BackgroundCall during = new BackgroundCall(() -> send(sender, ORDERS, "key", "during"));
         during.awaitBlockedOrDone();
 
-        BackgroundCall cancel =
-                new BackgroundCall(() -> assertEquals(RULE, admin.shards().cancel(BOUNDED)));
+        BackgroundCall cancel = new BackgroundCall(
+                () -> assertEquals(List.of(1), admin.shards().cancel(BOUNDED).shards()));
         MessageConsumer consumer = connect(uri(0)).createSession().createConsumer(ORDERS);
         assertEquals(List.of("before", "during"), receive(consumer, 2));
         during.join();
@@ -97,6 +99,36 @@ class ShardMoveCancelTest extends ShardedJmsTest {
                 ErrorCode.ILLEGAL_STATE,
                 "no move is in progress",
                 () -> admin.shards().cancel(BOUNDED));
+    }
+
+    @Test
+    void shouldSayHowToContinueAnInterruptedReversal() throws Exception {
+        place(RULE, 1);
+        abandonMove("assigned", 0);
+        List<String> lines = new ArrayList<>();
+        MoveOptions interrupted = new MoveOptions(Duration.ofMillis(TIMEOUT_MS), false, line -> {
+            lines.add(line);
+            if (line.endsWith("[1]: closed")) {
+                Thread.currentThread().interrupt();
+            }
+        });
+
+        JMSException failure;
+        try (EponaAdmin second = secondAdmin()) {
+            try {
+                failure = assertThrows(JMSException.class, () -> second.shards().cancel(interrupted));
+            } finally {
+                Thread.interrupted();
+            }
+        }
+
+        String advice = "do not repeat cancel, which would undo the move back; continue with epona shards resume";
+        assertTrue(failure.getMessage().contains(advice), failure::toString);
+        assertTrue(lines.stream().anyMatch(line -> line.contains(advice)), lines::toString);
+        admin.shards().resume(BOUNDED);
+        assertEquals(
+                List.of(new ShardStatus.Rule(RULE, List.of(1), false, "")),
+                admin.shards().status().rules());
     }
 
     @Test
