@@ -64,8 +64,8 @@ public final class ShardMapHandler {
 
     private void adopt(AdminRequest request, int shard, ShardMap map) {
         ShardMap previous = shards.map();
-        if (previous != null && previous.moving() != null && map.moving() == null && !cancels(map)) {
-            recordHistoryGaps(previous.moving(), shard);
+        if (previous != null && mayEndMoves(previous, map)) {
+            recordHistoryGaps(previous, map, shard);
         }
         if (startsToHold(map, shard) && versions.allows(EffectType.HANDOVER_RECEIVED)) {
             reserveNumbers(map);
@@ -150,22 +150,31 @@ public final class ShardMapHandler {
      * History stays on a shard that leaves a rule, where no reader looks for it. A transaction may commit there until the move ends, so the
      * gap reaches up to now. Its records precede that of the map, and so are durable with it.
      */
-    private void recordHistoryGaps(ShardRule ended, int shard) {
-        if (ended.shards() == ended.finalShards() || !ShardSets.contains(ended.finalShards(), shard)) {
-            return;
-        }
+    private void recordHistoryGaps(ShardMap previous, ShardMap next, int shard) {
         HistoryGaps gaps = state.history().gaps();
         long now = state.numbers().take();
         for (MessageQueue queue : destinations.queues()) {
-            if (ended.concerns(queue.name(), true)) {
+            if (isLeftBehind(previous, next, shard, queue.name(), true)) {
                 gaps.onLeftBehind(true, queue.name(), now);
             }
         }
         for (Topic topic : destinations.topics()) {
-            if (!topic.isPattern() && ended.concerns(topic.name(), false)) {
+            if (!topic.isPattern() && isLeftBehind(previous, next, shard, topic.name(), false)) {
                 gaps.onLeftBehind(false, topic.name(), now);
             }
         }
+    }
+
+    /** A restored shard may skip any number of moves. */
+    private boolean mayEndMoves(ShardMap previous, ShardMap next) {
+        return next.version() > previous.version() + 1
+                || previous.moving() != null && next.moving() == null && !cancels(next);
+    }
+
+    /** Whether this shard has a destination in the next map, and another has left it. */
+    private static boolean isLeftBehind(ShardMap previous, ShardMap next, int shard, String name, boolean isQueue) {
+        int remaining = next.shardsOf(name, isQueue);
+        return ShardSets.contains(remaining, shard) && (previous.shardsOf(name, isQueue) & ~remaining) != 0;
     }
 
     /** Why this broker cannot be a shard; empty if it can. */

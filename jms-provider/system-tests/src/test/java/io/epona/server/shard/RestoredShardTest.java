@@ -11,6 +11,7 @@ import io.epona.broker.EponaBroker;
 import io.epona.harness.Ports;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.admin.EponaAdmin;
+import io.epona.jms.admin.MoveOptions;
 import io.epona.protocol.ErrorCode;
 import io.epona.server.cli.CliRun;
 import io.epona.server.monitor.PrometheusCollector;
@@ -21,6 +22,7 @@ import jakarta.jms.JMSContext;
 import jakarta.jms.JMSException;
 import jakarta.jms.JMSRuntimeException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -93,6 +95,23 @@ class RestoredShardTest {
                 assertNotNull(billing.receive(30_000));
             }
         });
+    }
+
+    @Test
+    void shouldRecordTheHistoryGapsOfTheMovesThatItHasSkipped() throws Exception {
+        try (EponaAdmin admin = EponaAdmin.connect(uri(0))) {
+            admin.setQueueProperties("moved", true, Map.of("retention", "1h"));
+            admin.shards().move("queue://stayed", List.of(1), false, MoveOptions.DEFAULT);
+            admin.setQueueProperties("stayed", true, Map.of("retention", "1h"));
+        }
+        backUp();
+        run(0, 0, "shards move queue://moved --to 1");
+        restore(1);
+
+        run(0, 0, "shards resume");
+
+        assertTrue(historyCompleteFromMs(1, "queue://moved") > 0);
+        assertEquals(0, historyCompleteFromMs(1, "queue://stayed"));
     }
 
     @Test
@@ -207,6 +226,14 @@ class RestoredShardTest {
                     .orElseThrow()
                     .getValue();
         }
+    }
+
+    private long historyCompleteFromMs(int shard, String destination) throws JMSException {
+        List<Object> values = new ArrayList<>();
+        try (EponaAdmin admin = EponaAdmin.connect(uri(shard) + ALONE)) {
+            admin.forEachRow("historyStart", destination, row -> values.add(row.get("completeFromMs")));
+        }
+        return (Long) values.get(0);
     }
 
     private void start(int shard, String data) throws Exception {
