@@ -33,7 +33,13 @@ final class ShardRepair {
         /** Shard 0 is first, and rejects the map if another client has changed it meanwhile. */
         void publish(ShardMap map) throws JMSException {
             for (Map.Entry<Integer, AdminSession> member : members.entrySet()) {
-                member.getValue().call(BrokerRequests.setShardMap(member.getKey(), map));
+                int shard = member.getKey();
+                AdminSession broker = member.getValue();
+                // A restored shard may have to skip versions.
+                broker.call(
+                        ShardState.read(broker).isRestored()
+                                ? BrokerRequests.reconcileShard(shard, map, false)
+                                : BrokerRequests.setShardMap(shard, map));
             }
         }
     }
@@ -204,7 +210,7 @@ final class ShardRepair {
             throw wrongBroker("broker is shard " + found.shard(), shard, address);
         } else if (!found.map().addresses().containsKey(shard)) {
             throw wrongBroker("broker was drained and removed", shard, address);
-        } else if (found.map().version() + 1 < map.version()) {
+        } else if (!found.isRestored() && found.map().version() + 1 < map.version()) {
             throw wrongBroker(
                     "broker has an old copy of the shard's data, and has missed changes of the map", shard, address);
         }

@@ -114,6 +114,21 @@ class RestoredShardTest {
         assertEquals(0, historyCompleteFromMs(1, "queue://stayed"));
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    @Extended
+    void shouldBeReconciledAtANewAddress(int lost) throws Exception {
+        backUp();
+        run(0, 0, "shards move topic://prices --to 0,1");
+        ports[lost] = Ports.next();
+        restore(lost);
+
+        run(0, 1 - lost, "shards readdress " + lost + " " + uri(lost));
+
+        assertPrints("shard " + lost + " is reconciled", run(0, 1 - lost, "shards resume"));
+        run(0, lost, "shards status");
+    }
+
     @Test
     void shouldKeepTheMessagesOfAQueueThatWasDeletedWithoutForce() throws Exception {
         run(0, 0, "destinations create queue://orders");
