@@ -2,16 +2,19 @@ package io.epona.jms.admin;
 
 import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.link.AdminRequest;
+import io.epona.jms.link.AdminRequestSender.BulkStepResult;
 import io.epona.jms.link.MinVersion;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.report.ReportType;
 import io.epona.protocol.report.SubscriptionRow;
+import io.epona.protocol.shard.ShardSets;
 import io.epona.protocol.text.StartPosition;
 import io.epona.protocol.wire.DestinationKind;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Enumeration;
 import java.util.List;
 import java.util.function.Consumer;
@@ -124,7 +127,17 @@ public final class DurableSubscriptions {
                     "subscription has consumers or messages: subscription=" + name + " consumers=" + info.consumers()
                             + " messages=" + info.backlog().messages());
         }
-        return shards.sum(SubscriptionRequests.delete(clientId, name, isForced));
+        AdminRequest<BulkStepResult> request = SubscriptionRequests.delete(clientId, name, isForced);
+        List<AdminSession> order = new ArrayList<>(shards.select(request.routing()));
+        if (info != null && !isForced) {
+            // Only a shard with slots may have got messages since. If it rejects the deletion, no other should
+            // have a tombstone, which a reconciliation would carry out.
+            int owners = shards.shardsOf(info.topic(), false);
+            order.sort(Comparator.comparing(shard -> !ShardSets.contains(owners, shard.shard())));
+        }
+        return ShardFanOut.wherePresent(order, request.routing(), shard -> shard.call(request)).stream()
+                .mapToLong(BulkStepResult::count)
+                .sum();
     }
 
     /** Moves a subscription to a position, on the shards where the topic has slots. */
