@@ -1,5 +1,6 @@
 package io.epona.jms.admin;
 
+import io.epona.jms.admin.Shards.DefinitionDifference;
 import io.epona.protocol.report.ShardDefinitionRow;
 import io.epona.protocol.shard.DefinitionKey;
 import io.epona.protocol.shard.ShardMap;
@@ -29,16 +30,16 @@ final class DefinitionComparison {
     }
 
     /** Describes each difference. It reads twice if there is one, since a client may be in the middle of a change. */
-    static List<String> differences(ShardMap map, List<AdminSession> shards) throws JMSException {
-        List<String> found = new DefinitionComparison(map, shards).differences();
+    static List<DefinitionDifference> differences(ShardMap map, List<AdminSession> shards) throws JMSException {
+        List<DefinitionDifference> found = new DefinitionComparison(map, shards).differences();
         if (!found.isEmpty()) {
             found.retainAll(new DefinitionComparison(map, shards).differences());
         }
         return found;
     }
 
-    private List<String> differences() {
-        List<String> lines = new ArrayList<>();
+    private List<DefinitionDifference> differences() {
+        List<DefinitionDifference> lines = new ArrayList<>();
         for (DefinitionKey key : ShardDefinitions.keysOf(shards.values())) {
             if (key.subject() == DefinitionKey.Subject.SUBSCRIPTION) {
                 shards.values().stream()
@@ -59,7 +60,10 @@ final class DefinitionComparison {
 
     /** @param definitionOn returns null for a shard that has none */
     private void compare(
-            DefinitionKey key, String destination, Function<ShardDefinitions, ?> definitionOn, List<String> lines) {
+            DefinitionKey key,
+            String destination,
+            Function<ShardDefinitions, ?> definitionOn,
+            List<DefinitionDifference> lines) {
         int needing = map.isOnSeveralShards(destination, key.isQueue())
                 ? map.shards()
                 : map.shardsOf(destination, key.isQueue());
@@ -77,9 +81,12 @@ final class DefinitionComparison {
                 ? key.describe() + " topic=" + destination
                 : "properties of " + key.describe();
         if (!definitions.isEmpty() && !lacking.isEmpty()) {
-            lines.add(subject + " missingOn=" + lacking);
+            boolean missesMessages = key.subject() == DefinitionKey.Subject.SUBSCRIPTION
+                    && (ShardSets.of(lacking) & map.shardsOf(destination, false)) != 0;
+            lines.add(new DefinitionDifference(subject + " missingOn=" + lacking, missesMessages));
         } else if (definitions.stream().distinct().count() > 1) {
-            lines.add(subject + " variants=" + definitions.stream().distinct().count());
+            lines.add(new DefinitionDifference(
+                    subject + " variants=" + definitions.stream().distinct().count(), false));
         }
     }
 }

@@ -34,6 +34,13 @@ public final class Shards {
     private final ShardedSession session;
     private final ShardFanOut shards;
 
+    /**
+     * A definition on which the shards differ.
+     *
+     * @param missesMessages whether it is a durable subscription that a shard with slots of its topic lacks
+     */
+    public record DefinitionDifference(String description, boolean missesMessages) {}
+
     Shards(ShardedConnection connection, ShardedSession session, ShardFanOut shards) {
         this.connection = connection;
         this.session = session;
@@ -266,9 +273,9 @@ public final class Shards {
     /**
      * Compares the durable subscriptions and the destinations' properties of the reachable shards.
      *
-     * @return a line for each one that a shard needs and lacks, or has in another form
+     * @return each one that a shard needs and lacks, or has in another form
      */
-    public List<String> definitionDifferences() throws JMSException {
+    public List<DefinitionDifference> definitionDifferences() throws JMSException {
         List<AdminSession> reachable = new ArrayList<>();
         for (int shard : addresses().keySet()) {
             if (isReachable(shard)) {

@@ -1,6 +1,7 @@
 package io.epona.server.monitor;
 
 import io.epona.jms.admin.ShardStatus;
+import io.epona.jms.admin.Shards.DefinitionDifference;
 import io.epona.protocol.report.ShardRow;
 import io.epona.protocol.shard.SupervisorState;
 import java.time.Duration;
@@ -15,7 +16,8 @@ import java.util.TreeMap;
  *
  * @param reports those of the reachable shards, by number
  */
-record ShardHealthFindings(ShardStatus status, SortedMap<Integer, ShardRow> reports) {
+record ShardHealthFindings(
+        ShardStatus status, SortedMap<Integer, ShardRow> reports, List<DefinitionDifference> differences) {
     static final long STUCK_MOVE_MS = Duration.ofMinutes(10).toMillis();
 
     /** The shards settle a commit after 10 s if its client is gone. */
@@ -23,21 +25,26 @@ record ShardHealthFindings(ShardStatus status, SortedMap<Integer, ShardRow> repo
 
     private static final int MAX_DIFFERENCES = 10;
 
-    /** @param differences those between the shards' definitions */
-    List<HealthFinding> findings(List<String> differences) {
+    /** The problems that make a command fail. */
+    List<HealthFinding> findings() {
         List<HealthFinding> findings = new ArrayList<>();
         status.shards().forEach(shard -> addShard(shard, findings));
         addAccess(findings);
-        addMove(findings);
-        for (String difference : differences.subList(0, Math.min(differences.size(), MAX_DIFFERENCES))) {
-            String remedy = "repeat the interrupted change with a client that routes, or delete the definition";
-            findings.add(new HealthFinding(
-                    "shards",
-                    "differ in a definition: " + difference + " differences=" + differences.size(),
-                    remedy,
-                    "The shards differ in a definition: " + difference + ". " + FindingPhrases.sentence(remedy)));
-        }
+        addDifferences(true, findings);
         return findings;
+    }
+
+    private void addDifferences(boolean missesMessages, List<HealthFinding> findings) {
+        String remedy = "repeat the interrupted change with a client that routes, or delete the definition";
+        differences.stream()
+                .filter(difference -> difference.missesMessages() == missesMessages)
+                .limit(MAX_DIFFERENCES)
+                .map(DefinitionDifference::description)
+                .forEach(text -> findings.add(new HealthFinding(
+                        "shards",
+                        "differ in a definition: " + text + " differences=" + differences.size(),
+                        remedy,
+                        "The shards differ in a definition: " + text + ". " + FindingPhrases.sentence(remedy))));
     }
 
     private void addShard(ShardStatus.Shard shard, List<HealthFinding> findings) {
@@ -65,9 +72,12 @@ record ShardHealthFindings(ShardStatus status, SortedMap<Integer, ShardRow> repo
                     "version=" + shard.version() + " newest=" + newest,
                     "run epona shards resume"));
         }
-        if (report != null && report.health().oldestUnsettledMs() >= UNSETTLED_MS) {
+    }
+
+    private static void addUnsettled(int shard, ShardRow report, List<HealthFinding> findings) {
+        if (report.health().oldestUnsettledMs() >= UNSETTLED_MS) {
             findings.add(finding(
-                    shard.number(),
+                    shard,
                     "has an unsettled commit, whose messages are locked",
                     "inDoubt=" + report.inDoubt() + " oldestMs="
                             + report.health().oldestUnsettledMs(),
@@ -111,7 +121,7 @@ record ShardHealthFindings(ShardStatus status, SortedMap<Integer, ShardRow> repo
         }
     }
 
-    /** A deployment of an older release, or of embedded brokers, has these and is healthy. */
+    /** The problems that lose no messages, and that a healthy deployment may have. */
     List<HealthFinding> warnings() {
         List<HealthFinding> warnings = new ArrayList<>();
         reports.forEach((shard, report) -> {
@@ -125,7 +135,10 @@ record ShardHealthFindings(ShardStatus status, SortedMap<Integer, ShardRow> repo
                                 ? "start it with epona run of this release"
                                 : "check its supervisor's settings, and the network"));
             }
+            addUnsettled(shard, report, warnings);
         });
+        addMove(warnings);
+        addDifferences(false, warnings);
         return warnings;
     }
 

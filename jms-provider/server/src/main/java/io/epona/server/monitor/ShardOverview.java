@@ -15,8 +15,8 @@ import java.util.TreeMap;
 /**
  * The state of a deployment's shards, for the command line and the console.
  *
- * @param findings the shards that are unreachable or disagree with the others, and the work that is stuck
- * @param warnings the shards without a working connection to the others, which serve their clients nevertheless
+ * @param findings the shards that are unreachable or have another map or other users, and the subscriptions that miss messages
+ * @param warnings the other problems, which do not affect exit codes
  */
 public record ShardOverview(ShardStatus status, List<HealthFinding> findings, List<HealthFinding> warnings) {
     /** Reads it from the reachable shards. Blocks. */
@@ -29,8 +29,9 @@ public record ShardOverview(ShardStatus status, List<HealthFinding> findings, Li
                         .forEach(row -> reports.put(shard.number(), row));
             }
         }
-        ShardHealthFindings health = new ShardHealthFindings(status, reports);
-        return new ShardOverview(status, health.findings(admin.shards().definitionDifferences()), health.warnings());
+        ShardHealthFindings health =
+                new ShardHealthFindings(status, reports, admin.shards().definitionDifferences());
+        return new ShardOverview(status, health.findings(), health.warnings());
     }
 
     /** Returns its JSON form. */

@@ -26,7 +26,7 @@ import picocli.CommandLine.Mixin;
             "0:all shards respond and agree",
             "1:no shard responds",
             "2:usage error",
-            "4:a shard is unreachable or differs from the others, or a move or a commit is stuck"
+            "4:a shard is unreachable, has another shard map or other users, or lacks a subscription that it needs"
         })
 final class ShardsStatusCommand implements Callable<Integer> {
     @Mixin
@@ -57,7 +57,7 @@ final class ShardsStatusCommand implements Callable<Integer> {
                 printRules(overview.status(), out);
                 if (overview.status().rules().stream()
                         .anyMatch(rule -> !rule.move().isEmpty())) {
-                    out.println("a move is unfinished; run epona shards resume to see it through, or cancel it");
+                    out.println("a move is unfinished; unless its command is still running, run epona shards resume");
                 }
                 overview.status().blockers().forEach(blocker -> out.println("move waits for: " + blocker));
                 overview.findings().forEach(finding -> out.println(finding.line()));

@@ -20,34 +20,34 @@ class ShardHealthFindingsTest {
 
     @Test
     void shouldCallAMoveStuckAfterItsLimit() {
-        assertEquals(List.of(), problems("movePhaseMs", STUCK_MOVE_MS - 1));
+        assertEquals(List.of(), warnings("movePhaseMs", STUCK_MOVE_MS - 1));
         assertEquals(
                 List.of("have a stuck move: destinations=queue://q phase=assigned phaseMs=600000"),
-                problems("movePhaseMs", STUCK_MOVE_MS));
+                warnings("movePhaseMs", STUCK_MOVE_MS));
     }
 
     @Test
     void shouldCallACommitUnsettledAfterItsLimit() {
-        assertEquals(List.of(), problems("oldestUnsettledMs", UNSETTLED_MS - 1));
+        assertEquals(List.of(), warnings("oldestUnsettledMs", UNSETTLED_MS - 1));
         assertEquals(
                 List.of("has an unsettled commit, whose messages are locked: inDoubt=0 oldestMs=60000"),
-                problems("oldestUnsettledMs", UNSETTLED_MS));
+                warnings("oldestUnsettledMs", UNSETTLED_MS));
     }
 
     @Test
     void shouldOnlyWarnOfAnOlderShardThatHasNoSupervisor() {
         ShardHealthFindings health = withSecondShard(Map.of());
 
-        assertEquals(List.of(), health.findings(List.of()));
+        assertEquals(List.of(), health.findings());
         assertEquals(
                 List.of("shard 1"),
                 health.warnings().stream().map(HealthFinding::subject).toList());
     }
 
-    private static List<String> problems(String column, long value) {
-        return withSecondShard(Map.of(column, value)).findings(List.of()).stream()
-                .map(HealthFinding::problem)
-                .toList();
+    private static List<String> warnings(String column, long value) {
+        ShardHealthFindings health = withSecondShard(Map.of(column, value, "supervisor", "connected"));
+        assertEquals(List.of(), health.findings());
+        return health.warnings().stream().map(HealthFinding::problem).toList();
     }
 
     private static ShardHealthFindings withSecondShard(Map<String, Object> report) {
@@ -55,6 +55,7 @@ class ShardHealthFindingsTest {
                 MOVING,
                 new TreeMap<>(Map.of(
                         0, ReportType.SHARD.read(Map.of("supervisor", "connected")),
-                        1, ReportType.SHARD.read(report))));
+                        1, ReportType.SHARD.read(report))),
+                List.of());
     }
 }
