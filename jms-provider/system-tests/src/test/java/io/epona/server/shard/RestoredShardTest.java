@@ -10,8 +10,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.epona.broker.EponaBroker;
 import io.epona.harness.Ports;
 import io.epona.jms.EponaConnectionFactory;
+import io.epona.jms.EponaXAConnectionFactory;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.MoveOptions;
+import io.epona.protocol.BranchXid;
 import io.epona.protocol.ErrorCode;
 import io.epona.server.cli.CliRun;
 import io.epona.server.monitor.PrometheusCollector;
@@ -21,12 +23,15 @@ import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
 import jakarta.jms.JMSException;
 import jakarta.jms.JMSRuntimeException;
+import jakarta.jms.XAJMSContext;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import javax.transaction.xa.XAResource;
+import javax.transaction.xa.Xid;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -100,9 +105,9 @@ class RestoredShardTest {
     @Test
     void shouldRecordTheHistoryGapsOfTheMovesThatItHasSkipped() throws Exception {
         try (EponaAdmin admin = EponaAdmin.connect(uri(0))) {
-            admin.setQueueProperties("moved", true, Map.of("retention", "1h"));
+            admin.setQueueProperties("moved", true, Map.of("retentionMs", "3600000"));
             admin.shards().move("queue://stayed", List.of(1), false, MoveOptions.DEFAULT);
-            admin.setQueueProperties("stayed", true, Map.of("retention", "1h"));
+            admin.setQueueProperties("stayed", true, Map.of("retentionMs", "3600000"));
         }
         backUp();
         run(0, 0, "shards move queue://moved --to 1");
@@ -127,6 +132,30 @@ class RestoredShardTest {
 
         assertPrints("shard " + lost + " is reconciled", run(0, 1 - lost, "shards resume"));
         run(0, lost, "shards status");
+    }
+
+    @Test
+    void shouldKeepASubscriptionWhoseDeletionItHasRejected() throws Exception {
+        run(0, 0, "shards move topic://prices --to 1");
+        use(uri(0), context -> subscribe(context, "billing"));
+        backUp();
+        try (XAJMSContext context = new EponaXAConnectionFactory(uri(0)).createXAContext();
+                EponaAdmin admin = EponaAdmin.connect(uri(0))) {
+            // Only the topic's shard knows that a prepared branch has a message for the subscription.
+            Xid xid = BranchXid.of(1, new byte[] {1}, new byte[] {1});
+            context.getXAResource().start(xid, XAResource.TMNOFLAGS);
+            publish(context, 0);
+            context.getXAResource().end(xid, XAResource.TMSUCCESS);
+            context.getXAResource().prepare(xid);
+            assertThrows(JMSException.class, () -> admin.durableSubscriptions().delete("", "billing", false));
+        }
+        restore(1);
+
+        run(0, 0, "shards resume");
+
+        try (EponaAdmin admin = EponaAdmin.connect(uri(0))) {
+            assertNotNull(admin.durableSubscriptions().find("", "billing"));
+        }
     }
 
     @Test

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import ch.qos.logback.classic.Level;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.MoveOptions;
+import io.epona.jms.admin.Schedule;
 import io.epona.jms.admin.ShardStatus;
 import io.epona.jms.admin.SimulatedAdmins;
 import io.epona.protocol.Durability;
@@ -24,6 +25,7 @@ import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -67,6 +69,7 @@ class RestoredShardSimulationTest {
         private static final String TOPIC = DefinitionModel.TOPICS.get(0);
         private static final String WITNESS = "subscriptionAfterTheBackup";
         private static final String LOCAL = "local";
+        private static final String SCHEDULED = "scheduled";
 
         private final Random random;
         private final VirtualScheduler scheduler;
@@ -122,9 +125,13 @@ class RestoredShardSimulationTest {
                     change(random.nextInt(12));
                     move(random.nextInt(3));
                     repeat(model.subscribe(WITNESS, TOPIC));
+                    repeat((session, admin) -> session.createSharedDurableConsumer(session.createTopic(LOCAL), SCHEDULED)
+                            .close());
                     turnOverJournals();
                 }));
                 lost.forEach(shard -> brokers.get(shard).stop(SimulatedBroker.Stop.POWER_LOSS));
+                // The schedule is due when its shard starts again.
+                scheduler.run(TimeUnit.MINUTES.toNanos(1));
                 restores.forEach(Runnable::run);
                 lost.forEach(shard -> brokers.get(shard).start());
                 workDuringReconciliation();
@@ -144,6 +151,8 @@ class RestoredShardSimulationTest {
             hasShards = true;
             move(1 + random.nextInt(2));
             change(random.nextInt(12));
+            repeat((session, admin) ->
+                    admin.createSchedule(new Schedule(SCHEDULED, "* * * * *", ZoneOffset.UTC, "topic://" + LOCAL, "")));
             // No other shard knows this one, which must not pass for a deleted one.
             Connection local = connect(restored, "&shardRouting=0");
             Session session = local.createSession();
@@ -244,6 +253,7 @@ class RestoredShardSimulationTest {
                 }
                 received.retainAll(confirmed);
                 assertEquals(confirmed, received);
+                assertTrue(admin.durableSubscriptions().find("", SCHEDULED).backlog().messages() > 0, "scheduled message");
             });
         }
 
