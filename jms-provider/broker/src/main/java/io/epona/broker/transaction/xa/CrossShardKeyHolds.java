@@ -22,8 +22,10 @@ import java.util.function.BooleanSupplier;
  * <p>Otherwise: 1. The coordinator commits, and releases the group that the transaction has consumed from. 2. The client
  * dies. 3. Another worker forwards the group's next message to this shard. 4. The shards finish the first transaction.
  *
- * <p>The waits have no cycle. A coordinator's branch is undecided, and holds nothing. Any other holds only once all shards are
+ * <p>The waits usually have no cycle. A coordinator's branch is undecided, and holds nothing. Any other holds once all shards are
  * prepared, so it waits for no destination: only for its coordinator, which is a lower shard, and for earlier branches here.
+ * After a disconnect, a resent prepare or a restart, it may hold while another shard still waits for a full destination, whose
+ * consumer may need the key. A timeout ends such a cycle.
  */
 public final class CrossShardKeyHolds {
     private final ShardMembership membership;
@@ -87,7 +89,7 @@ public final class CrossShardKeyHolds {
 
     /**
      * Called after a request to prepare a branch. Of two shards, this one is prepared last. With more, another may still wait for
-     * a full destination, and the client repeats the request once all are prepared.
+     * a full destination, and the client repeats the request once all are prepared. Older clients do not.
      */
     void onPrepare(XaBranch branch, BooleanSupplier isClientConnected) {
         Hold known = find(branch);
@@ -143,8 +145,15 @@ public final class CrossShardKeyHolds {
         return hasAnyBefore(arrival) ? gateFor(reader.keysOf(transaction, producerId), arrival) : null;
     }
 
-    /** The gate that a branch must wait for, or null. A prepared branch has arrived with its prepare, any other with the first call. */
+    /**
+     * The gate that a branch must wait for, or null. A prepared branch has arrived with its prepare, any other with the first call.
+     * For a prepared branch the caller has its commit, which proves that all shards are prepared, so it holds its keys while it waits.
+     */
     DestinationSendGate gateFor(XaBranch branch) {
+        Hold own = find(branch);
+        if (own != null) {
+            own.isStillPreparing = () -> false;
+        }
         long arrival = branch.is(XaBranch.XaBranchState.PREPARED) ? branch.number() - 1 : branch.arrive(arrival());
         return hasAnyBefore(arrival) ? gateFor(reader.keysOf(branch.work(), branch.producers()), arrival) : null;
     }
