@@ -67,12 +67,14 @@ final class ShardedBranchCompleter {
                     "only a process that takes part in a branch can prepare it on shards: xid=" + xid);
         }
         int all = ShardSets.of(shards.all().stream().map(ClientSession::shard).toList());
-        // Turn a one-phase commit into a two-phase one. The first would commit each shard's work separately; the second
-        // can only confirm a branch that is prepared or has committed.
         MultiShardBranch branch = new MultiShardBranch(xid, sessionsOn(all, xid, true));
-        branch.decide(
-                verb == BranchVerb.COMMIT_ONE_PHASE ? BranchVerb.COMMIT : verb,
-                verb == BranchVerb.COMMIT ? branch.querySources() : 0);
+        if (verb == BranchVerb.COMMIT) {
+            branch.commitRecovered();
+        } else {
+            // Turn a one-phase commit into a two-phase one. The first would commit each shard's work separately; the
+            // second can only confirm a branch that is prepared or has committed.
+            branch.decide(verb == BranchVerb.COMMIT_ONE_PHASE ? BranchVerb.COMMIT : verb);
+        }
         return XAResource.XA_OK;
     }
 
@@ -117,8 +119,10 @@ final class ShardedBranchCompleter {
             branch.prepare();
             placement.onPreparedAcrossShards();
             branch.commit(true);
+        } else if (verb == BranchVerb.COMMIT && !placement.isOpen()) {
+            branch.commitForManager(placement.sources());
         } else {
-            branch.decide(verb, placement.sources());
+            branch.decide(verb);
         }
         return XAResource.XA_OK;
     }

@@ -121,7 +121,7 @@ final class ClientXaBranchCompleter {
     }
 
     /** Whether the response leaves the sessions nothing more to do for the branch. */
-    private static boolean isOver(int code) {
+    static boolean isOver(int code) {
         return code >= 0 && code != XAException.XA_RETRY || code == XAException.XAER_NOTA;
     }
 

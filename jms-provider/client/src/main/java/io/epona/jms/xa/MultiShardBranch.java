@@ -177,21 +177,58 @@ public final class MultiShardBranch {
         return prepared;
     }
 
-    /**
-     * Passes a decision on to all shards, even if some fail, and reports their results as one.
-     *
-     * @param sources the set of shards where the branch has consumed. A commit there releases groups to the next consumer, whose
-     *     sends must not overtake those of this branch. So it follows the other shards, and is left to a retry if one is unreachable
-     */
-    public void decide(BranchVerb verb, int sources) throws XAException {
-        int last = verb == BranchVerb.COMMIT ? shards & sources : 0;
-        List<XaResponse> responses = new ArrayList<>();
-        ShardSets.list(shards & ~last).forEach(shard -> responses.add(decideOn(shard, verb)));
-        if (responses.stream().noneMatch(response -> response.code() == XAException.XAER_RMFAIL)) {
-            ShardSets.list(last).forEach(shard -> responses.add(decideOn(shard, verb)));
-        }
-        merge(verb == BranchVerb.COMMIT || verb == BranchVerb.OPERATOR_COMMIT, responses)
+    /** Passes a decision on to all shards, even if some fail, and reports their results as one. */
+    public void decide(BranchVerb verb) throws XAException {
+        merge(verb == BranchVerb.COMMIT || verb == BranchVerb.OPERATOR_COMMIT, decideOnEach(shards, verb))
                 .check();
+    }
+
+    /**
+     * Passes a transaction manager's commit on.
+     *
+     * @param sources the set of shards where the branch has consumed. It has only sent on the others, its <em>sinks</em>
+     */
+    public void commitForManager(int sources) throws XAException {
+        commitInOrder(shards & ~sources, shards & sources);
+    }
+
+    /** Like {@link #commitForManager}, for a branch that may be on any of the shards. Asks them for its sinks and sources. */
+    public void commitRecovered() throws XAException {
+        int sinks = 0;
+        int sources = 0;
+        for (int shard : sessions.keySet()) {
+            Optional<XaBranchInfo> listed = findOn(shard);
+            if (listed.isPresent() && listed.get().consumed() > 0) {
+                sources |= ShardSets.of(shard);
+            } else if (listed.isPresent()) {
+                sinks |= ShardSets.of(shard);
+            }
+        }
+        commitInOrder(sinks, sources);
+    }
+
+    /**
+     * A commit on a source releases groups to the next consumer, whose sends must not overtake those of this branch. So it follows
+     * the sinks, and is left to a retry if one stays prepared. A shard in neither set may be a source, so it follows the sinks too.
+     * It may also be unrelated to the branch, so its failure defers nothing.
+     */
+    private void commitInOrder(int sinks, int sources) throws XAException {
+        List<XaResponse> responses = decideOnEach(sinks, BranchVerb.COMMIT);
+        for (XaResponse response : responses) {
+            if (sinks != shards && !ClientXaBranchCompleter.isOver(response.code())) {
+                // After any other code, the manager may forget a branch that is prepared on the remaining shards.
+                throw XaResponse.failure(XAException.XAER_RMFAIL, response.text());
+            }
+        }
+        responses.addAll(decideOnEach(shards & ~sinks & ~sources, BranchVerb.COMMIT));
+        responses.addAll(decideOnEach(sources, BranchVerb.COMMIT));
+        merge(true, responses).check();
+    }
+
+    private List<XaResponse> decideOnEach(int set, BranchVerb verb) {
+        List<XaResponse> responses = new ArrayList<>();
+        ShardSets.list(set).forEach(shard -> responses.add(decideOn(shard, verb)));
+        return responses;
     }
 
     private XaResponse decideOn(int shard, BranchVerb verb) {
@@ -204,19 +241,14 @@ public final class MultiShardBranch {
         }
     }
 
-    /** Asks the shards where a prepared branch has consumed, and returns that set. A shard that does not respond is left out. */
-    public int querySources() {
-        return ShardSets.of(
-                sessions.keySet().stream().filter(this::hasConsumedOn).toList());
-    }
-
-    private boolean hasConsumedOn(int shard) {
+    private Optional<XaBranchInfo> findOn(int shard) {
         try {
             return sessions.get(shard).requests().list(false).stream()
-                    .anyMatch(branch -> branch.xid().equals(xid) && branch.consumed() > 0);
+                    .filter(branch -> branch.xid().equals(xid))
+                    .findFirst();
         } catch (JMSException e) {
             // The decision for that shard reports the failure.
-            return false;
+            return Optional.empty();
         }
     }
 
@@ -228,8 +260,13 @@ public final class MultiShardBranch {
         Predicate<XaResponse> isCommitted =
                 response -> response.code() == XAException.XA_HEURCOM || isCommit && response.isSuccess();
         Predicate<XaResponse> isRolledBack = response -> response.isRolledBack() || !isCommit && response.isSuccess();
-        Optional<XaResponse> failure =
-                known.stream().filter(isCommitted.or(isRolledBack).negate()).findFirst();
+        // No other failure may hide the one that makes the manager retry.
+        Optional<XaResponse> failure = known.stream()
+                .filter(response -> response.code() == XAException.XAER_RMFAIL)
+                .findFirst()
+                .or(() -> known.stream()
+                        .filter(isCommitted.or(isRolledBack).negate())
+                        .findFirst());
         if (failure.isEmpty()
                 && known.stream().anyMatch(isCommitted)
                 && known.stream().anyMatch(isRolledBack)) {

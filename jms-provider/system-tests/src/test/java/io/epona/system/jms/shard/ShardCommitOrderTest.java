@@ -5,13 +5,17 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.epona.broker.settings.Limits;
+import io.epona.jms.EponaRuntime;
+import io.epona.jms.EponaXAConnectionFactory;
 import io.epona.jms.admin.Paused;
 import io.epona.jms.destination.EponaQueue;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.BranchVerb;
 import io.epona.protocol.wire.CompleteBranchDecoder;
+import io.epona.protocol.wire.ListBranchesDecoder;
 import io.epona.system.proxy.FrameProxy;
+import io.epona.testing.production.Login;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
@@ -19,11 +23,14 @@ import jakarta.jms.Queue;
 import jakarta.jms.Session;
 import jakarta.jms.XAConnection;
 import jakarta.jms.XASession;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import javax.transaction.xa.XAException;
@@ -40,8 +47,8 @@ class ShardCommitOrderTest extends ShardedJmsTest {
     private static final Queue INPUT = new EponaQueue("input");
     private static final Queue OUTPUT = new EponaQueue("output");
     private static final Queue LOCAL = new EponaQueue("local");
-    private static final int VERB_OFFSET =
-            Protocol.LENGTH_PREFIX + Protocol.HEADER_LENGTH + CompleteBranchDecoder.verbEncodingOffset();
+    private static final int BODY_OFFSET = Protocol.LENGTH_PREFIX + Protocol.HEADER_LENGTH;
+    private static final int VERB_OFFSET = BODY_OFFSET + CompleteBranchDecoder.verbEncodingOffset();
 
     private FrameProxy proxy;
 
@@ -60,7 +67,7 @@ class ShardCommitOrderTest extends ShardedJmsTest {
         proxy = new FrameProxy(port(1));
         AtomicBoolean isCut = new AtomicBoolean();
         proxy.rule((isToBroker, template, frame) -> {
-            if (template == CompleteBranchDecoder.TEMPLATE_ID && frame.get(VERB_OFFSET) == BranchVerb.COMMIT.value()) {
+            if (isRequest(BranchVerb.COMMIT, template, frame)) {
                 isCut.set(true);
             }
             return isCut.get() ? 0 : frame.limit();
@@ -169,6 +176,140 @@ class ShardCommitOrderTest extends ShardedJmsTest {
         next.getXAResource().commit(xid("first"), false);
         assertEquals(List.of("second"), receive(input, 1));
         assertEquals(List.of("first"), receive(next.createConsumer(OUTPUT), 1));
+    }
+
+    @Test
+    void shouldHoldTheKeysOfAWaitingCommitWhoseClientDoesNotRepeatThePrepare() throws Exception {
+        placeInput(2);
+        Session first = connect(proxy.uri() + "?earlyShardCommits=1").createSession(Session.SESSION_TRANSACTED);
+        send(first, LOCAL, null, "makes shard 0 the coordinator");
+        send(first, OUTPUT, "a", "first");
+        first.commit();
+        try (FrameProxy oldClient = new FrameProxy(port(1))) {
+            AtomicBoolean isPrepared = new AtomicBoolean();
+            oldClient.rule((isToBroker, template, frame) -> {
+                if (isRequest(BranchVerb.PREPARE, template, frame) && isPrepared.getAndSet(true)) {
+                    // Without its shards, the repetition has no effect.
+                    frame.putInt(BODY_OFFSET + CompleteBranchDecoder.shardsEncodingOffset(), 0);
+                }
+                return frame.limit();
+            });
+            try (XAConnection connection = connect(oldClient.uri())) {
+                Session second = connection.createSession(Session.SESSION_TRANSACTED);
+                for (Queue queue : List.of(LOCAL, INPUT, OUTPUT)) {
+                    send(second, queue, "b", "second");
+                }
+                send(second, OUTPUT, "a", "second");
+                BackgroundCall commit = new BackgroundCall(second::commit);
+                await(() -> commit.isDone() || waitingOnOutputShard() == 1, "commit has reached the shard");
+
+                Session third = connect(uri(0)).createSession();
+                BackgroundCall send = new BackgroundCall(() -> send(third, OUTPUT, "b", "third"));
+                await(() -> send.isDone() || waitingOnOutputShard() == 2, "send has reached the shard");
+                proxy.rule(FrameProxy.ALL);
+                commit.join();
+                send.join();
+
+                assertEquals(List.of("first", "second", "second", "third"), receive(third.createConsumer(OUTPUT), 4));
+            }
+        }
+    }
+
+    @Test
+    void shouldAskForARetryWhateverFailureKeepsACommitFromTheSource() throws Exception {
+        placeInput(0);
+        XAResource resource = prepareForward(proxy.uri());
+        proxy.rule((isToBroker, template, frame) -> {
+            if (isRequest(BranchVerb.COMMIT, template, frame)) {
+                // The shard responds with XAER_PROTO, and the branch stays prepared.
+                frame.put(VERB_OFFSET, (byte) BranchVerb.COMMIT_ONE_PHASE.value());
+            }
+            return frame.limit();
+        });
+
+        XAException failure = assertThrows(XAException.class, () -> resource.commit(xid("first"), false));
+
+        assertEquals(XAException.XAER_RMFAIL, failure.errorCode);
+        MessageConsumer input = connect(uri(0)).createSession().createConsumer(INPUT);
+        assertNull(input.receiveNoWait());
+        proxy.rule(FrameProxy.ALL);
+        resource.commit(xid("first"), false);
+        assertEquals(List.of("second"), receive(input, 1));
+    }
+
+    @Test
+    void shouldRecoverAShardThatDoesNotListItsBranchesAfterTheSinks() throws Exception {
+        admin.shards().add(uri(2), BOUNDED);
+        place("queue://input", 1);
+        place("queue://output", 2);
+        placeInput(1);
+        prepareForward(uri(0));
+        CompletableFuture<Void> arrival = new CompletableFuture<>();
+        CompletableFuture<Void> release = new CompletableFuture<>();
+        proxy.rule((isToBroker, template, frame) -> {
+            if (template == ListBranchesDecoder.TEMPLATE_ID) {
+                // The user has no permission to list all branches.
+                frame.put(BODY_OFFSET + ListBranchesDecoder.allEncodingOffset(), (byte) 1);
+            } else if (isRequest(BranchVerb.COMMIT, template, frame)) {
+                arrival.complete(null);
+                release.join();
+            }
+            return frame.limit();
+        });
+        try (EponaRuntime process = new EponaRuntime()) {
+            XAResource recovery = recoveryIn(process, proxy.uri());
+            BackgroundCall commit = new BackgroundCall(() -> recovery.commit(xid("first"), false));
+            try {
+                arrival.get(TIMEOUT_MS, TimeUnit.MILLISECONDS);
+                assertEquals(
+                        List.of("first"),
+                        receive(connect(uri(0)).createSession().createConsumer(OUTPUT), 1));
+            } finally {
+                release.complete(null);
+            }
+            commit.join();
+        }
+    }
+
+    @Test
+    void shouldRecoverOnTheSourceWhileAnUnrelatedShardIsDown() throws Exception {
+        admin.shards().add(uri(2), BOUNDED);
+        placeInput(0);
+        prepareForward(uri(0));
+        MessageConsumer input = connect(uri(0)).createSession().createConsumer(INPUT);
+        try (EponaRuntime process = new EponaRuntime()) {
+            XAResource recovery = recoveryIn(process, uri(0) + "?resumeTimeoutMs=200");
+            stop(2);
+
+            XAException failure = assertThrows(XAException.class, () -> recovery.commit(xid("first"), false));
+
+            assertEquals(XAException.XAER_RMFAIL, failure.errorCode);
+            assertEquals(List.of("second"), receive(input, 1));
+            restart(2);
+        }
+    }
+
+    private static boolean isRequest(BranchVerb verb, int template, ByteBuffer frame) {
+        return template == CompleteBranchDecoder.TEMPLATE_ID && frame.get(VERB_OFFSET) == verb.value();
+    }
+
+    /** Prepares a transaction manager's branch that forwards the first input. */
+    private XAResource prepareForward(String uri) throws JMSException, XAException {
+        XASession session = begin(connect(uri + "?prefetchMessages=0"), "first");
+        takeInput(session, "first");
+        send(session, OUTPUT, "g", "first");
+        session.getXAResource().end(xid("first"), XAResource.TMSUCCESS);
+        session.getXAResource().prepare(xid("first"));
+        return session.getXAResource();
+    }
+
+    /** A resource that does not know on which shards a branch has work. */
+    private static XAResource recoveryIn(EponaRuntime process, String uri) throws JMSException {
+        return new EponaXAConnectionFactory(uri)
+                .with(process)
+                .createXAConnection(USER, Login.PASSWORD)
+                .createXASession()
+                .getXAResource();
     }
 
     private void placeInput(int shard) throws JMSException {
