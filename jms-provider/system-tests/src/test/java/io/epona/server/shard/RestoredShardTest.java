@@ -226,8 +226,10 @@ class RestoredShardTest {
         assertFalse(status.toString().contains("subscription=local"), status::toString);
 
         use(uri(0), context -> subscribe(context, "billing"));
-        use(uri(0) + ALONE, context -> context.createSharedDurableConsumer(context.createTopic("prices"), "billing", "n > 0")
-                .close());
+        use(
+                uri(0) + ALONE,
+                context -> context.createSharedDurableConsumer(context.createTopic("prices"), "billing", "n > 0")
+                        .close());
         CliRun warned = run(0, 1, "shards status");
         assertPrints("subscription=billing clientId= topic=prices variants=2", warned);
         assertPrints("properties of destination=queue://orders variants=2", warned);

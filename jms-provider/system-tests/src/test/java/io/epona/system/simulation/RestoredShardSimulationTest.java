@@ -125,7 +125,8 @@ class RestoredShardSimulationTest {
                     change(random.nextInt(12));
                     move(random.nextInt(3));
                     repeat(model.subscribe(WITNESS, TOPIC));
-                    repeat((session, admin) -> session.createSharedDurableConsumer(session.createTopic(LOCAL), SCHEDULED)
+                    repeat((session, admin) -> session.createSharedDurableConsumer(
+                                    session.createTopic(LOCAL), SCHEDULED)
                             .close());
                     turnOverJournals();
                 }));
@@ -253,7 +254,13 @@ class RestoredShardSimulationTest {
                 }
                 received.retainAll(confirmed);
                 assertEquals(confirmed, received);
-                assertTrue(admin.durableSubscriptions().find("", SCHEDULED).backlog().messages() > 0, "scheduled message");
+                assertTrue(
+                        admin.durableSubscriptions()
+                                        .find("", SCHEDULED)
+                                        .backlog()
+                                        .messages()
+                                > 0,
+                        "scheduled message");
             });
         }
 
