@@ -92,7 +92,8 @@ final class ShardOperator {
                     case SOLO -> true;
                     case COMPETED -> scenario.has(Feature.COMPETING_CONSUMERS);
                     // The bystander of a healthy run sends there, and may not be fenced.
-                    case SINK -> hasRoom && !scenario.isHealthy() && !mustBeWhole(target) && workload.random.nextInt(4) > 0;
+                    case SINK ->
+                        hasRoom && !scenario.isHealthy() && !mustBeWhole(target) && workload.random.nextInt(4) > 0;
                     case NEWS -> hasRoom && workload.uses(Feature.TOPIC, 2);
                     default -> false;
                 };

@@ -92,7 +92,8 @@ class ShardHandoverTest extends ShardedJmsTest {
             byKey.computeIfAbsent(words[0], key -> new ArrayList<>()).add(Integer.valueOf(words[1]));
         }
         assertEquals(
-                Collections.nCopies(2 * GROUPS, IntStream.range(0, count).boxed().toList()),
+                Collections.nCopies(
+                        2 * GROUPS, IntStream.range(0, count).boxed().toList()),
                 List.copyOf(byKey.values()));
         assertNull(consumer.receiveNoWait());
     }
