@@ -92,6 +92,8 @@ class ShardCommandsTest {
             assertLine(out(0, "shards status"), "move waits for: shard=1 .*orders");
             assertLine(out(0, "shards status"), "run epona shards resume");
             assertLine(out(4, "status"), "unfinished move: destinations=queue://orders phase=assigned");
+            assertEquals(List.of("cancelled=queue://orders shards=0,1"), out(0, "shards cancel --force"));
+            assertLine(err(1, "shards drain 1 --timeout 1"), "blocked, repeat the command");
             out(0, "shards resume --force");
             assertLine(err(1, "shards drain 1 --force --timeout 1"), "shard 1 is not empty");
         }
