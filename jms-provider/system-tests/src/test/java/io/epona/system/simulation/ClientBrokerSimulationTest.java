@@ -36,9 +36,6 @@ class ClientBrokerSimulationTest {
     private static final Logger LOGGER = LoggerFactory.getLogger("simulation");
     private static final int SEED_COUNT = 100;
     private static final int MAX_SEED_COUNT = 400;
-    /** Only about one seed in 300 leaves a cross-shard transaction for the shards to resolve. */
-    private static final long IN_DOUBT_SEED = 365;
-
     private static final int SOAK_MINUTES = 60;
 
     /** The outcomes that applications must observe in some run of the fixed seeds. */
@@ -138,8 +135,7 @@ class ClientBrokerSimulationTest {
         if (minutes > 0) {
             return SeedTests.of(Seeds.freshFor(minutes), this::check);
         }
-        LongStream seeds = LongStream.concat(
-                LongStream.of(IN_DOUBT_SEED), LongStream.iterate(1, this::isFixedSeed, seed -> seed + 1));
+        LongStream seeds = LongStream.iterate(1, this::isFixedSeed, seed -> seed + 1);
         return SeedTests.withCoverage(
                 SeedTests.of(Seeds.each(seeds), this::check),
                 () -> assertEquals(List.of(), neverOccurred(), "the fixed seeds do not reach these"));

@@ -18,6 +18,7 @@ final class FaultInjector {
     private static final List<Fault> LONG_OUTAGES =
             List.of(Fault.PARTITION, Fault.PARTITION, Fault.PAUSE_CLIENT, Fault.PAUSE_CLIENT, Fault.PAUSE_BROKER);
     private static final int MAX_LONG_OUTAGES = 2;
+    private static final int MAX_COMMIT_KILLS = 8;
 
     private final Workload workload;
     private final Scenario scenario;
@@ -32,6 +33,7 @@ final class FaultInjector {
     private long endNs;
     private int lateHelloCount;
     private int longOutageCount;
+    private int commitKillCount;
     private boolean isStopped;
 
     FaultInjector(
@@ -51,6 +53,19 @@ final class FaultInjector {
     void start() {
         workload.setBeforeCall(() -> injectSoon(oneInCalls));
         network.onConnected(this::onConnected);
+        if (scenario.has(Feature.SHARDS) && kinds.contains(Fault.KILL_CLIENT)) {
+            workload.setBeforeCommit(this::killDuringCommit);
+        }
+    }
+
+    /** A kill at a random time would seldom fall between the prepare and the commit of a cross-shard transaction. */
+    private void killDuringCommit() {
+        if (commitKillCount < MAX_COMMIT_KILLS && random.nextBoolean()) {
+            commitKillCount++;
+            ClientMachine machine = drawMachine();
+            long delayNs = random.nextLong(6 * machine.path().latencyNs() + VirtualScheduler.ms(2));
+            scheduler.after(delayNs, () -> inject(machine, Fault.KILL_CLIENT, 0));
+        }
     }
 
     /** Injects no further fault, and runs until the last one has ended. */

@@ -166,7 +166,7 @@ final class RecordingSession {
         List<Received> received = new ArrayList<>(unsettled);
         work = null;
         unsettled.clear();
-        workload.beforeCall();
+        workload.beforeCommit();
         if (mode == Mode.INDIVIDUAL) {
             return acknowledgeEach(received);
         } else if (mode == Mode.XA) {

@@ -30,6 +30,7 @@ final class Workload {
     final Map<Integer, Coroutine> uncompleted = new LinkedHashMap<>();
 
     private Runnable beforeCall = () -> {};
+    private Runnable beforeCommit = () -> {};
     private int largeCount;
     private long drainingSinceNs = NOT_DRAINING;
 
@@ -47,6 +48,16 @@ final class Workload {
     /** Announces a call that needs the broker, so that faults hit while there is traffic. */
     void beforeCall() {
         beforeCall.run();
+    }
+
+    void setBeforeCommit(Runnable task) {
+        beforeCommit = task;
+    }
+
+    /** Announces a commit or an acknowledgement, which may span shards. */
+    void beforeCommit() {
+        beforeCall();
+        beforeCommit.run();
     }
 
     /** Whether an enabled feature is used this time. */
