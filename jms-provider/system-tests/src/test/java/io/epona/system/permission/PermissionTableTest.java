@@ -40,16 +40,7 @@ class PermissionTableTest {
      * the process, and a client reaches shards at the addresses of the shard map.
      */
     private static final Set<String> UNSEEN = Set.of(
-            "Load",
-            "CheckDestination",
-            "DestinationChecked",
-            "CreateSubscription",
-            "ReconcileShard",
-            "EndBackupHold",
-            "TakeBacklog",
-            "BacklogTaken",
-            "PutBacklog",
-            "BacklogPut");
+            "Load", "CheckDestination", "DestinationChecked", "CreateSubscription", "ReconcileShard", "EndBackupHold");
 
     /**
      * These need a cluster, a lost shard or 30 seconds. Their requests have probes: {@code admin stepDown}, the other shard commands, and
