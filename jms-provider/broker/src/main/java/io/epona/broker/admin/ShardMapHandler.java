@@ -24,8 +24,8 @@ import org.agrona.concurrent.EpochClock;
 
 /** Changes the shard map at an administrator's request. Event loop only. */
 public final class ShardMapHandler {
-    /** For messages that reach the sources after they were counted. So many numbers stand for a millisecond. */
-    private static final long SPARE_NUMBERS = 100_000;
+    /** For messages that reach the sources after they were counted. They put the numbers, and so the arrival times, 10 ms ahead of the clock. */
+    private static final long SPARE_NUMBERS = 1_000_000;
 
     private final BrokerState state;
     private final DestinationRegistry destinations;

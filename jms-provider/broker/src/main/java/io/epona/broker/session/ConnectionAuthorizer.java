@@ -258,7 +258,7 @@ public final class ConnectionAuthorizer implements DestinationAuthorizer, Report
         audit("created", "destination", isQueue ? PermissionScope.queue(name) : PermissionScope.topic(name));
     }
 
-    boolean mayCreate(PermissionScope destination) {
+    public boolean mayCreate(PermissionScope destination) {
         return !access.users().hasRights() || has(Permission.CREATE, destination);
     }
 

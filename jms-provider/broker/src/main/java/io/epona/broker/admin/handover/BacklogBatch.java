@@ -62,11 +62,6 @@ record BacklogBatch(
         return entries.isEmpty() ? null : entries.get(0).message().externalBody();
     }
 
-    /** The total size of the messages. */
-    long size() {
-        return entries.stream().mapToLong(entry -> entry.message().size()).sum();
-    }
-
     byte[] encode() {
         NioBuffer buffer = NioBuffer.growable(INITIAL_LENGTH);
         BacklogBatchEncoder batch = new BacklogBatchEncoder()

@@ -3,6 +3,7 @@ package io.epona.broker.admin.handover;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.DurableSubscription;
 import io.epona.broker.destination.SubscriptionKey;
+import io.epona.broker.destination.backlog.BacklogIndex;
 import io.epona.broker.destination.flow.ProducerThrottle;
 import io.epona.broker.history.catchup.SubscriptionCatchUpCoordinator;
 import io.epona.broker.message.queue.MessageQueue;
@@ -14,19 +15,25 @@ import io.epona.broker.message.selector.MessageGroupReader;
 import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.runtime.ObjectSizeEstimates;
 import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.session.ConnectionAuthorizer;
 import io.epona.broker.settings.DestinationLimits;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.broker.storage.effect.RecordGroup;
 import io.epona.broker.storage.handover.IncomingHandover;
 import io.epona.broker.storage.memory.HeapBudget;
+import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.message.EncodedMessage;
 import io.epona.protocol.shard.BacklogPiece;
 import io.epona.protocol.shard.ShardRule;
+import io.epona.protocol.shard.ShardSets;
 import io.epona.shaded.org.agrona.collections.IntArrayList;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Map;
 
 /**
  * Adds a batch to its queue on the target. The messages are journaled as relocations, like those of compaction, so they keep their delivery
@@ -49,11 +56,16 @@ final class BatchStore {
     }
 
     /** Returns the queue of a batch, unless that cannot take it now. */
-    MessageQueue admit(BacklogBatch batch, long mapVersion) throws RequestRejectedException {
+    MessageQueue admit(ConnectionAuthorizer authorizer, BacklogBatch batch, long mapVersion)
+            throws RequestRejectedException {
         QueueName name = batch.queue();
         ShardRule rule = state.shards().arriving();
         require(!batch.entries().isEmpty(), "source has no readable message left in the batch");
-        if (!batch.isDraining()) {
+        if (batch.isDraining()) {
+            // A shard that has been removed has no destination, and nobody would read what it stores.
+            int placed = state.shards().map().shardsOf(name.destination(), !name.isTopic());
+            require(ShardSets.contains(placed, state.shards().shard()), "target no longer has the destination");
+        } else {
             require(
                     rule != null
                             && rule.concerns(name.destination(), !name.isTopic())
@@ -64,23 +76,39 @@ final class BatchStore {
                     incoming.lastFree() - incoming.after() >= batch.entries().size(),
                     "target has not reserved enough message numbers");
         }
-        MessageQueue queue = queueOf(batch);
+        MessageQueue queue = queueOf(authorizer, batch);
         require(!catchUp.isReadingHistory(queue), "subscription is catching up or seeking on the target");
+        Map<String, LongSummaryStatistics> sizes = new HashMap<>();
         for (BacklogBatch.Entry entry : batch.entries()) {
-            checkEntry(batch, queue, entry.message());
+            StoredMessage message = entry.message();
+            // Compaction finds a message's queues by its destination.
+            require(state.router().lookup().queuesOf(message).contains(queue), "message is not for its queue");
+            String destination = message.decode().text(EncodedMessage.MessagePart.DESTINATION);
+            sizes.computeIfAbsent(destination, key -> new LongSummaryStatistics())
+                    .accept(message.size());
+            if (batch.isDraining()) {
+                checkLastValue(queue, destination, message);
+            }
+        }
+        for (Map.Entry<String, LongSummaryStatistics> each : sizes.entrySet()) {
+            checkLimits(queue, each.getKey(), each.getValue());
         }
         return queue;
     }
 
     /** A queue of dead letters may exist only where they arose. */
-    private MessageQueue queueOf(BacklogBatch batch) throws RequestRejectedException {
+    private MessageQueue queueOf(ConnectionAuthorizer authorizer, BacklogBatch batch) throws RequestRejectedException {
         QueueName name = batch.queue();
         if (!name.isTopic()) {
-            MessageQueue queue = batch.isDraining()
-                    ? destinations.createQueue(name.destination())
-                    : destinations.findQueue(name.destination());
-            require(queue != null, "target has no such queue");
-            return queue;
+            MessageQueue queue = destinations.findQueue(name.destination());
+            if (queue != null) {
+                return queue;
+            }
+            require(batch.isDraining(), "target has no such queue");
+            require(
+                    authorizer.mayCreate(PermissionScope.queue(name.destination())),
+                    "user may not create the queue on the target");
+            return destinations.createQueue(name.destination());
         }
         DurableSubscription subscription =
                 destinations.subscription(new SubscriptionKey(name.clientId(), name.subscription()));
@@ -90,18 +118,34 @@ final class BatchStore {
         return subscription.queue();
     }
 
-    /** Compaction finds a message's queues by its destination. A limit that only holds back senders may be exceeded. */
-    private void checkEntry(BacklogBatch batch, MessageQueue queue, StoredMessage message)
+    /** An appended message would replace the target's value of its key, which is usually the newer one. The shards cannot tell for sure. */
+    private void checkLastValue(MessageQueue queue, String destination, StoredMessage message)
             throws RequestRejectedException {
-        require(state.router().lookup().queuesOf(message).contains(queue), "message is not for its queue");
-        String destination = message.decode().text(EncodedMessage.MessagePart.DESTINATION);
+        String key = destinations
+                .policies()
+                .properties(destination, queue.fullName().isTopic())
+                .lastValueKey();
+        BacklogIndex index = BacklogIndex.of(queue);
+        if (!key.isEmpty() && index != null) {
+            require(!index.isPending(), "target is indexing its last values");
+            require(
+                    !index.hasValueFor(message.decode()),
+                    "both shards have a last value of one key, and one must be consumed");
+        }
+    }
+
+    /** A limit that only holds back senders may be exceeded. A wildcard subscription has the limits of each topic. */
+    private void checkLimits(MessageQueue queue, String destination, LongSummaryStatistics sizes)
+            throws RequestRejectedException {
         DestinationLimits limits =
-                destinations.policies().limits(destination, batch.queue().isTopic());
+                destinations.policies().limits(destination, queue.fullName().isTopic());
         if (limits.isForOldest()) {
-            long count = queue.messageCount() + batch.entries().size();
+            BacklogIndex index = BacklogIndex.of(queue);
+            long count = sizes.getCount() + (index == null ? queue.messageCount() : index.messageCount(destination));
+            long bytes = sizes.getSum() + (index == null ? queue.byteCount() : index.byteCount(destination));
             require(
                     (limits.maxMessages() == 0 || count <= limits.maxMessages())
-                            && (limits.maxBytes() == 0 || queue.byteCount() + batch.size() <= limits.maxBytes()),
+                            && (limits.maxBytes() == 0 || bytes <= limits.maxBytes()),
                     "target would evict messages at its limit");
         }
     }

@@ -142,7 +142,7 @@ public final class HandoverTarget {
         } else if (batch.scope() == HandoverScope.DUPLICATE_IDS) {
             duplicateIds.store(piece, batch);
         } else {
-            MessageQueue queue = store.admit(batch, piece.mapVersion());
+            MessageQueue queue = store.admit(authorizer, batch, piece.mapVersion());
             if (assembler.isComplete()) {
                 store.store(piece, assembler.finish(), queue);
             }

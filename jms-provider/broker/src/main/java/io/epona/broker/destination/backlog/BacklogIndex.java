@@ -209,6 +209,15 @@ public final class BacklogIndex implements QueueEntryObserver {
         return whole != null ? queue.byteCount() : unscannedBytes + (backlog == null ? 0 : backlog.byteCount());
     }
 
+    /** Whether the queue has a last value that this message would replace. Requires that the index is not {@linkplain #isPending pending}. */
+    public boolean hasValueFor(EncodedMessage message) {
+        DestinationBacklog backlog = backlog(message.text(MessagePart.DESTINATION));
+        long number = backlog == null || backlog.lastValues() == null
+                ? LastValueTable.NONE
+                : backlog.lastValues().newestOf(message);
+        return number != LastValueTable.NONE && view.find(number);
+    }
+
     long arrival(long number) {
         return Math.max(number, arrivals.get(number));
     }

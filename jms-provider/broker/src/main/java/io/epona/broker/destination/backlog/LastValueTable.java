@@ -44,6 +44,13 @@ final class LastValueTable {
         return former == null || former.number() == number ? NONE : former.number();
     }
 
+    /** The number of the last message with the same key, which may have been removed since, or {@link #NONE}. */
+    long newestOf(EncodedMessage message) {
+        String key = property.valueOf(message);
+        Newest newest = key == null ? null : byKey.get(bounded(key));
+        return newest == null ? NONE : newest.number();
+    }
+
     /** Whether most keys belong to messages that have been removed. */
     boolean isStale(long messageCount) {
         return byKey.size() > 2 * messageCount + SPARE_KEYS;
