@@ -103,6 +103,7 @@ final class JournalExport {
             throws CommandFailedException, IOException {
         JournalExportSource source = scan.source();
         source.finish(nowMs);
+        checkHandover(source);
         if (isFirst) {
             isIntact = scan.report(journal, groups.end(), err);
             resolveSelection(source);
@@ -128,6 +129,22 @@ final class JournalExport {
             state.progressEntries().forEach(this::printLine);
         }
         return true;
+    }
+
+    /** An export lacks the state of a handover. A partial one is still allowed, to salvage a shard that cannot run. */
+    private void checkHandover(JournalExportSource source) throws CommandFailedException {
+        if (!source.isInHandover()) {
+            return;
+        }
+        String problem = "shard is in a handover, so the exports of the shards may duplicate or miss messages";
+        if (filter.isEverything() && !filter.isMessagesOnly()) {
+            throw new CommandFailedException(
+                    CliExitCode.FAILED,
+                    problem + "; finish it with epona shards resume, or export with --queue, --topic or"
+                            + " --messages-only: directory=" + directory,
+                    null);
+        }
+        err.println(problem + ": directory=" + directory);
     }
 
     private void resolveSelection(JournalExportSource source) throws CommandFailedException {

@@ -150,6 +150,11 @@ public final class JournalExportSource implements AutoCloseable {
         return membership.map() == null ? OptionalInt.empty() : OptionalInt.of(membership.shard());
     }
 
+    /** Whether the shard has an open batch, which its target may have stored too, or expects the backlog of a move. */
+    public boolean isInHandover() {
+        return state.shards().outgoing().open() != null || state.shards().arriving() != null;
+    }
+
     /** The prepared branches, oldest first. */
     public List<PreparedBranchExport> branches() {
         return state.branches().all().stream()
