@@ -215,7 +215,10 @@ final class EffectFieldDescriber implements EffectHandler {
     @Override
     public void onHandoverTaken(HandoverTakenDecoder effect, long position) {
         rows.accept(new EffectRows.HandoverTaken(
-                effect.batch(), effect.destination(), effect.target(), effect.messages().count()));
+                effect.batch(),
+                effect.destination(),
+                effect.target(),
+                effect.messages().count()));
     }
 
     @Override

@@ -45,7 +45,8 @@ class ShardHandoverAdmissionTest extends ShardedJmsTest {
     @Override
     BrokerBuilder configure(BrokerBuilder builder) {
         try {
-            String rights = "deny operator create queue://failed\n" + Files.readString(ProductionConditions.permissionsFile());
+            String rights =
+                    "deny operator create queue://failed\n" + Files.readString(ProductionConditions.permissionsFile());
             return builder.rights(Files.writeString(Files.createTempFile(directory, "rights", ".txt"), rights));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
