@@ -1,5 +1,6 @@
 package io.epona.jms.admin;
 
+import io.epona.jms.destination.EponaDestination;
 import io.epona.protocol.report.ReportType;
 import io.epona.protocol.report.ScheduleRow;
 import io.epona.protocol.shard.BacklogOffer;
@@ -15,6 +16,7 @@ import jakarta.jms.JMSException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
@@ -27,8 +29,10 @@ final class ShardHandover {
 
     private final ShardFanOut shards;
     private final LongSupplier nanoTime;
+    private final Consumer<String> progress;
 
-    ShardHandover(ShardFanOut shards, LongSupplier nanoTime) {
+    ShardHandover(ShardFanOut shards, LongSupplier nanoTime, Consumer<String> progress) {
+        this.progress = progress;
         this.shards = shards;
         this.nanoTime = nanoTime;
     }
@@ -55,9 +59,9 @@ final class ShardHandover {
         }
     }
 
-    /** Whether the shards of a move are ready for a handover, and the schedule's name is free on its new shard. */
+    /** Whether the shards of a move, and shard 0 whose supervisor may finish it, are ready, and the schedule's name is free on its new shard. */
     boolean canMove(ScheduleRow schedule, ShardRule rule) throws JMSException {
-        for (int shard : ShardSets.list(rule.shards())) {
+        for (int shard : ShardSets.list(rule.shards() | ShardSets.of(0))) {
             if (!whyNotReady(shards.on(shard)).isEmpty()) {
                 return false;
             }
@@ -81,9 +85,18 @@ final class ShardHandover {
         if (!isSupportedBy(source)) {
             return List.of();
         }
-        int targets =
-                map.moving() == null ? map.shardsWithSlots() : map.moving().finalShards();
         List<String> lines = new ArrayList<>();
+        if (scope == HandoverScope.SCHEDULES) {
+            for (ScheduleRow schedule : leavingSchedules(map, source)) {
+                lines.addAll(conflicts(schedule, ruleOf(map, schedule), source));
+            }
+            if (!lines.isEmpty()) {
+                return lines;
+            }
+        }
+        int targets = map.moving() == null || scope == HandoverScope.SCHEDULES
+                ? map.shardsWithSlots()
+                : map.moving().finalShards();
         int ready = 0;
         for (int target : ShardSets.list(targets)) {
             String problem = whyNotReady(shards.on(target));
@@ -95,6 +108,9 @@ final class ShardHandover {
         }
         BacklogOffer last = carry(map, source, new BacklogSelection(scope, ready, map.version(), lastMessage));
         if (last.isComplete()) {
+            if (!last.blocker().isEmpty()) {
+                progress.accept("warning: shard " + source.shard() + " has not handed over " + last.blocker());
+            }
             return List.of();
         }
         lines.add(
@@ -105,11 +121,51 @@ final class ShardHandover {
         return lines;
     }
 
-    /** Finishes the batch that a client has left open on a shard, as it may when a move is forced to end. */
-    void settle(ShardMap map, AdminSession source) throws JMSException {
-        if (isSupportedBy(source)) {
-            carry(map, source, BacklogSelection.OPEN_BATCH);
+    /**
+     * After a move, finishes the batch that a client has left open on a shard, and hands over the schedules that do not belong there.
+     * A forced move or a restore may leave either behind.
+     *
+     * @return what keeps schedules on the shard; empty if none is left
+     */
+    List<String> settle(ShardMap map, AdminSession source) throws JMSException {
+        if (!isSupportedBy(source)) {
+            return List.of();
         }
+        carry(map, source, BacklogSelection.OPEN_BATCH);
+        int left = leavingSchedules(map, source).size();
+        while (left > 0) {
+            List<String> lines = step(map, source, HandoverScope.SCHEDULES, 0);
+            int before = left;
+            left = leavingSchedules(map, source).size();
+            if (left >= before) {
+                return lines;
+            }
+        }
+        return List.of();
+    }
+
+    private static ShardRule ruleOf(ShardMap map, ScheduleRow schedule) {
+        EponaDestination destination = EponaDestination.parse(schedule.destination());
+        return map.ruleFor(destination.name(), destination.isQueue());
+    }
+
+    private static List<ScheduleRow> leavingSchedules(ShardMap map, AdminSession source) throws JMSException {
+        return source.rows(ReportType.SCHEDULES, "").stream()
+                .filter(schedule -> !ShardSets.contains(ruleOf(map, schedule).finalShards(), source.shard()))
+                .toList();
+    }
+
+    /** The rule's home recognizes a schedule that it has already, but not one that another shard of the rule has. */
+    private List<String> conflicts(ScheduleRow schedule, ShardRule rule, AdminSession source) throws JMSException {
+        for (int shard : ShardSets.list(rule.finalShards() & ~ShardSets.of(rule.home()))) {
+            for (ScheduleRow other : shards.on(shard).rows(ReportType.SCHEDULES, "")) {
+                if (other.name().equals(schedule.name()) && other.destination().equals(schedule.destination())) {
+                    return List.of("schedule name=" + schedule.name() + " reason=\"shard " + shard
+                            + " has it too, delete it on shard " + source.shard() + " with shardRouting=0\"");
+                }
+            }
+        }
+        return List.of();
     }
 
     /** Leaves no batch open that it could finish. */

@@ -64,7 +64,7 @@ final class ShardMapEditor {
         this.link = link;
         this.lock = link.lock();
         this.options = options;
-        this.handover = new ShardHandover(shards, lock::nowNs);
+        this.handover = new ShardHandover(shards, lock::nowNs, options.progress());
     }
 
     /** Reports an invalid address, pattern or map like a broker's rejection. */
@@ -242,7 +242,9 @@ final class ShardMapEditor {
             publish(map);
         }
         for (AdminSession shard : shards.all()) {
-            handover.settle(map, shard);
+            for (String line : handover.settle(map, shard)) {
+                options.progress().accept("warning: shard " + shard.shard() + " has postponed schedules: " + line);
+            }
         }
         return map;
     }
@@ -281,11 +283,16 @@ final class ShardMapEditor {
                         .toList());
         copyDuplicateIds(map, source);
         long committedAt = ShardState.read(source).lastMessage();
-        await(
-                what,
-                () -> ShardHandover.isSupportedBy(source)
-                        ? handover.step(map, source, HandoverScope.MOVING_KEYS, committedAt)
-                        : ShardState.backlog(source, Long.toString(committedAt)));
+        MissingQueueCopier queues = new MissingQueueCopier(shards, map.moving(), source);
+        await(what, () -> {
+            List<String> lines = ShardHandover.isSupportedBy(source)
+                    ? handover.step(map, source, HandoverScope.MOVING_KEYS, committedAt)
+                    : ShardState.backlog(source, Long.toString(committedAt));
+            queues.onBlocked(lines.isEmpty() ? "" : lines.get(0), lock.nowNs());
+            return lines;
+        });
+        // A target that has taken the backlog may now take the ids that it has refused.
+        copyDuplicateIds(map, source);
     }
 
     /** Hands over all that a shard without slots still has, and waits for the rest to end. */

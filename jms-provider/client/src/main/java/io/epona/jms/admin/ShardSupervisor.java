@@ -186,7 +186,7 @@ public final class ShardSupervisor implements AutoCloseable {
         return map.version() != publishedVersion && nowNs - seenNs >= (isFenced ? FENCE_TAKEOVER_NS : TAKEOVER_NS);
     }
 
-    /** A command that dies as it forces a move or drains a shard may leave a batch of messages locked. */
+    /** A command that dies as it forces a move or drains a shard may leave a batch of messages locked, or a schedule behind. */
     private void settleHandover(ShardMap map) throws JMSException {
         boolean mayHaveBatch =
                 map.version() != settledVersion || !ShardSets.contains(map.shardsWithSlots(), local.shard());
@@ -194,9 +194,11 @@ public final class ShardSupervisor implements AutoCloseable {
                 && map.moving() == null
                 && ShardSets.contains(map.shards(), local.shard())
                 && unreachable(admin).isEmpty()) {
-            new ShardHandover(admin.fanOut(), admin.link().lock()::nowNs)
+            List<String> left = new ShardHandover(admin.fanOut(), admin.link().lock()::nowNs, this::onProgress)
                     .settle(map, admin.fanOut().on(local.shard()));
-            settledVersion = map.version();
+            if (left.isEmpty()) {
+                settledVersion = map.version();
+            }
         }
     }
 

@@ -6,7 +6,7 @@ import io.epona.protocol.wire.BacklogTakenDecoder;
  * A source's response in a handover. With neither a piece nor a blocker, it is still searching unless it is complete.
  *
  * @param isComplete whether it has nothing left to hand over
- * @param blocker what it waits for; empty for nothing
+ * @param blocker what it waits for or, if it is complete, has left out; empty for nothing
  */
 public record BacklogOffer(boolean isComplete, BacklogPiece piece, String blocker) {
     public static final BacklogOffer COMPLETE = new BacklogOffer(true, BacklogPiece.NONE, "");
@@ -18,6 +18,10 @@ public record BacklogOffer(boolean isComplete, BacklogPiece piece, String blocke
 
     public static BacklogOffer blockedBy(String blocker) {
         return new BacklogOffer(false, BacklogPiece.NONE, blocker);
+    }
+
+    public static BacklogOffer completeWithout(String omitted) {
+        return new BacklogOffer(true, BacklogPiece.NONE, omitted);
     }
 
     public static BacklogOffer decode(BacklogTakenDecoder frame) {

@@ -10,6 +10,9 @@ import io.epona.protocol.wire.BatchOutcome;
  * @param reason why the target has refused the batch or, if there is none, would refuse any; otherwise empty
  */
 public record BacklogReceipt(long batch, BatchOutcome outcome, int received, String reason) {
+    /** The reason for refusing the backlog of a queue that the target lacks. */
+    public static final String NO_SUCH_QUEUE = "target has no such queue";
+
     /** The receipt for no batch. */
     public static final BacklogReceipt NONE = new BacklogReceipt(0, BatchOutcome.PENDING, 0, "");
 

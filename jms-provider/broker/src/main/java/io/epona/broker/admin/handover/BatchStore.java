@@ -25,6 +25,7 @@ import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.message.EncodedMessage;
 import io.epona.protocol.shard.BacklogPiece;
+import io.epona.protocol.shard.BacklogReceipt;
 import io.epona.protocol.shard.ShardRule;
 import io.epona.protocol.shard.ShardSets;
 import io.epona.shaded.org.agrona.collections.IntArrayList;
@@ -104,7 +105,7 @@ final class BatchStore {
             if (queue != null) {
                 return queue;
             }
-            require(batch.isDraining(), "target has no such queue");
+            require(batch.isDraining(), BacklogReceipt.NO_SUCH_QUEUE);
             require(
                     authorizer.mayCreate(PermissionScope.queue(name.destination())),
                     "user may not create the queue on the target");

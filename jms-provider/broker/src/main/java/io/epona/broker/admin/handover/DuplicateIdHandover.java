@@ -8,6 +8,7 @@ import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.settings.DuplicateDetection;
 import io.epona.broker.storage.effect.RecordGroup;
+import io.epona.broker.storage.handover.OutgoingHandover.Batch;
 import io.epona.broker.storage.producer.DuplicateIdStore;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.shard.BacklogPiece;
@@ -16,10 +17,14 @@ import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.ShardRule;
 import io.epona.protocol.shard.ShardSets;
 import io.epona.protocol.wire.HandoverScope;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 /**
@@ -33,7 +38,10 @@ final class DuplicateIdHandover {
     private final BrokerState state;
     private final DestinationRegistry destinations;
     private final DuplicateIdStore ids;
-    private final Deque<Copy> pending = new ArrayDeque<>();
+    /** The copies that no target has stored yet. */
+    private final Set<Copy> pending = new LinkedHashSet<>();
+    /** The reasons of the targets that have refused a copy in this pass over the pending ones. */
+    private final Map<Copy, String> refusals = new HashMap<>();
     /** The version of the map for which {@link #pending} was listed. */
     private long mapVersion;
 
@@ -46,12 +54,53 @@ final class DuplicateIdHandover {
         this.ids = destinations.duplicateIds();
     }
 
-    /** Takes the next copy that this phase of the move needs; null if there is none. */
-    Copy next() {
+    /**
+     * The next copy of a pass, or else its end.
+     *
+     * @param copy null at the end
+     * @param omitted at the end, describes the copies that stay pending; empty if there is none
+     */
+    record Step(Copy copy, String omitted) {}
+
+    /** @param vetoes says why a destination's ids may not be taken for a target now; null if they may */
+    Step next(BiFunction<QueueName, Integer, String> vetoes) {
+        listCopies();
+        String first = "";
+        for (Iterator<Copy> each = pending.iterator(); each.hasNext(); ) {
+            Copy copy = each.next();
+            QueueName name = nameOf(copy.destination());
+            if (name == null || ids.idCount(copy.destination()) == 0) {
+                each.remove();
+                continue;
+            }
+            String reason = refusals.containsKey(copy) ? refusals.get(copy) : vetoes.apply(name, copy.target());
+            if (reason == null) {
+                return new Step(copy, "");
+            } else if (first.isEmpty()) {
+                first = "destination=" + name.uri() + " shard=" + copy.target() + " reason=\"" + reason + '"';
+            }
+        }
+        refusals.clear();
+        return new Step(null, first.isEmpty() ? "" : "duplicate ids: windows=" + pending.size() + " first: " + first);
+    }
+
+    /** @param refusal null if the target has stored the batch */
+    void onSettled(Batch batch, Refusal refusal) {
+        Copy copy = new Copy(batch.destination(), batch.target());
+        if (batch.mapVersion() == mapVersion && refusal == null) {
+            pending.remove(copy);
+        } else if (batch.mapVersion() == mapVersion) {
+            refusals.put(copy, refusal.reason());
+        }
+    }
+
+    /** Each phase of a move needs all copies. */
+    private void listCopies() {
         ShardMap map = state.shards().map();
         if (mapVersion != map.version()) {
             mapVersion = map.version();
             pending.clear();
+            refusals.clear();
             Stream.concat(
                             destinations.queues().stream().map(MessageQueue::number),
                             destinations.topics().stream().map(Topic::number))
@@ -60,7 +109,6 @@ final class DuplicateIdHandover {
                     .forEach(number -> ShardSets.list(map.moving().targets())
                             .forEach(target -> pending.add(new Copy(number, target))));
         }
-        return pending.poll();
     }
 
     private static boolean isConcerned(ShardRule rule, QueueName name) {
@@ -68,7 +116,7 @@ final class DuplicateIdHandover {
     }
 
     /** Returns null if the destination has been deleted. */
-    QueueName nameOf(int destination) {
+    private QueueName nameOf(int destination) {
         MessageQueue queue = destinations.queueByNumber(destination);
         Topic topic = destinations.topicByNumber(destination);
         if (queue != null) {
@@ -123,13 +171,13 @@ final class DuplicateIdHandover {
         }
     }
 
-    /** How many of the source's latest ids are added. Each may displace one of the target's own. */
+    /** How many of the source's latest ids are added. Each may displace one of the target's own or of another source, so all get a share. */
     private int quota(ShardRule rule, int destination, int window, List<UUID> all) {
         int room = Math.max(0, window - ids.idCount(destination));
         if (rule.phase() == MovePhase.CLOSED) {
-            return ShardSets.contains(rule.initialShards(), state.shards().shard())
-                    ? Math.max(room, window / 2)
-                    : window;
+            int sources = Integer.bitCount(rule.sources());
+            int own = ShardSets.contains(rule.initialShards(), state.shards().shard()) ? 1 : 0;
+            return Math.max(1, Math.max(room / sources, window / (sources + own)));
         }
         for (int newer = 0; newer < Math.min(all.size(), window); newer++) {
             if (ids.contains(destination, all.get(all.size() - 1 - newer))) {

@@ -148,6 +148,8 @@ public final class HandoverSource {
     private void onSettled(ConnectionAuthorizer authorizer, Batch batch, Refusal refusal) {
         if (batch.scope() == HandoverScope.SCHEDULES) {
             scheduleRefusal = refusal;
+        } else if (batch.scope() == HandoverScope.DUPLICATE_IDS) {
+            duplicateIds.onSettled(batch, refusal);
         } else if (search != null) {
             search.onSettled(refusal);
         }
@@ -210,16 +212,14 @@ public final class HandoverSource {
         return BacklogOffer.SEARCHING;
     }
 
-    /** Senders wait meanwhile, so a window that cannot be copied at once is left out. */
+    /** Senders wait meanwhile, so a window that cannot be copied at once is reported, and left for the next request. */
     private BacklogOffer openDuplicateIds(ConnectionAuthorizer authorizer, BacklogSelection selection) {
-        for (DuplicateIdHandover.Copy copy = duplicateIds.next(); copy != null; copy = duplicateIds.next()) {
-            QueueName name = duplicateIds.nameOf(copy.destination());
-            if (name != null && veto(authorizer, name, copy.target(), selection) == null) {
-                open(selection, copy.destination(), copy.target(), List.of());
-                break;
-            }
+        DuplicateIdHandover.Step step = duplicateIds.next((name, target) -> veto(authorizer, name, target, selection));
+        if (step.copy() == null) {
+            return BacklogOffer.completeWithout(step.omitted());
         }
-        return BacklogOffer.COMPLETE;
+        open(selection, step.copy().destination(), step.copy().target(), List.of());
+        return BacklogOffer.SEARCHING;
     }
 
     private void checkIsSource(BacklogSelection selection) throws RequestRejectedException {

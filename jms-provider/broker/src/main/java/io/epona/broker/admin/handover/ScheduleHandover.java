@@ -96,12 +96,27 @@ public final class ScheduleHandover {
         }
     }
 
-    /** Adds the schedule in one record group with the batch's outcome, or changes nothing and throws. */
+    private static boolean isSame(CronSchedule known, BacklogBatch batch) {
+        BacklogBatch.Schedule copy = batch.schedule();
+        return destinationOf(known).equals(batch.queue())
+                && known.cron().toString().equals(copy.cron())
+                && known.cron().zone().getId().equals(copy.zone())
+                && known.properties().equals(copy.properties())
+                && known.body().equals(copy.body());
+    }
+
+    /** Adds the schedule, unless it is here already, in one record group with the batch's outcome; or changes nothing and throws. */
     void store(BacklogPiece piece, BacklogBatch batch) throws RequestRejectedException {
         BacklogBatch.Schedule copy = batch.schedule();
         if (copy == null || copy.lastDueMs() <= 0) {
             throw new RequestRejectedException(ErrorCode.ILLEGAL_STATE, "batch has no valid schedule");
-        } else if (scheduler.schedules().find(copy.name()) != null) {
+        }
+        CronSchedule known = scheduler.schedules().find(copy.name());
+        if (known != null && isSame(known, batch)) {
+            // The source was restored from a backup that precedes an earlier handover, so its due times are stale.
+            state.shards().incoming().decide(piece, true, 0, state.effects());
+            return;
+        } else if (known != null) {
             throw new RequestRejectedException(
                     ErrorCode.ILLEGAL_STATE, "target has another schedule of this name, delete one of them");
         }

@@ -11,6 +11,7 @@ import io.epona.broker.destination.policy.ShardMembership;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.ObjectSizeEstimates;
 import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.storage.effect.EffectType;
 import io.epona.broker.storage.effect.GeneratedMessageEncoder;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournalEffectWriter.ProducerSequence;
@@ -19,6 +20,7 @@ import io.epona.broker.storage.memory.HeapBudget;
 import io.epona.broker.storage.producer.DuplicateSendDetector;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.shard.ShardSets;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -213,6 +215,7 @@ public final class CronScheduler {
                 // The subscriptions that are newer than its backup would miss the message.
                 throw new RequestRejectedException(ErrorCode.WRONG_SHARD, ShardMembership.RESTORED);
             }
+            checkIsPlacedHere(schedule);
             SendDestination destination =
                     destinations.target(schedule.destination(), schedule.isForQueue(), DestinationAuthorizer.BROKER);
             // Earlier versions stored schedules without this check.
@@ -233,6 +236,19 @@ public final class CronScheduler {
         } catch (RequestRejectedException e) {
             postpone(schedule, null, e.getMessage());
             return false;
+        }
+    }
+
+    /** A restored shard may have a schedule that another has taken over. One that cannot be handed over yet has no such copy. */
+    private void checkIsPlacedHere(CronSchedule schedule) throws RequestRejectedException {
+        ShardMembership shards = destinations.shards();
+        if (shards.map() != null
+                && effects.versions().allows(EffectType.HANDOVER_TAKEN)
+                && !ShardSets.contains(
+                        shards.map().shardsOf(schedule.destination(), schedule.isForQueue()), shards.shard())) {
+            throw new RequestRejectedException(
+                    ErrorCode.WRONG_SHARD,
+                    "its destination is on another shard; if it does not follow by itself, run epona shards resume");
         }
     }
 

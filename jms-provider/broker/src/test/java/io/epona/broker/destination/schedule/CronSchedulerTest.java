@@ -16,6 +16,7 @@ import io.epona.broker.runtime.CoreSettings;
 import io.epona.broker.settings.DestinationProperties;
 import io.epona.broker.settings.DestinationSettings;
 import io.epona.broker.settings.Limits;
+import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.broker.users.Users;
 import io.epona.journal.DurabilityLevel;
@@ -26,6 +27,9 @@ import io.epona.journal.SegmentJournal;
 import io.epona.protocol.Durability;
 import io.epona.protocol.message.EncodedMessage;
 import io.epona.protocol.message.EncodedMessage.MessagePart;
+import io.epona.protocol.shard.ShardMap;
+import io.epona.protocol.shard.ShardRule;
+import io.epona.protocol.shard.ShardSets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -161,6 +165,23 @@ class CronSchedulerTest {
                     .toString());
         });
         return times;
+    }
+
+    @Test
+    void shouldPostponeAScheduleWhileItsDestinationIsOnAnotherShard() throws Exception {
+        state.effects().versions().activate(EffectsSchemaVersions.SUPPORTED, state.effects());
+        set(Map.of());
+        add("often", "*/10 * * * *");
+        ShardMap home = ShardMap.first(1, "epona://first:1").withShard("epona://second:1");
+        ShardRule away = ShardRule.onFirstShard("queue://jobs").moveTo(ShardSets.of(1), false);
+        state.shards().set(0, home.with(away.advance().advance().advance()), state.effects());
+
+        pass(Duration.ofMinutes(10));
+        assertEquals(List.of(), sent());
+
+        state.shards().set(0, home, state.effects());
+        pass(Duration.ofSeconds(1));
+        assertEquals(List.of("2026-03-28T12:10:00Z"), sent());
     }
 
     @Test

@@ -1,0 +1,178 @@
+package io.epona.system.jms.shard;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.epona.jms.admin.EponaAdmin;
+import io.epona.jms.admin.MoveOptions;
+import io.epona.jms.admin.Schedule;
+import io.epona.jms.destination.EponaQueue;
+import io.epona.protocol.ErrorCode;
+import io.epona.protocol.GroupHash;
+import io.epona.protocol.shard.ShardRule;
+import io.epona.protocol.shard.ShardSets;
+import io.epona.testing.Extended;
+import io.epona.testing.production.Login;
+import jakarta.jms.JMSException;
+import jakarta.jms.Message;
+import jakarta.jms.Queue;
+import jakarta.jms.Session;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Schedules, duplicate ids and queues that do not reach their new shard at the first attempt. */
+class ShardHandoverRepairTest extends ShardedJmsTest {
+    private static final Queue ORDERS = new EponaQueue("orders");
+    private static final Schedule YEARLY = new Schedule("year", "0 9 1 1 *", ZoneOffset.UTC, "queue://orders", "");
+
+    private final List<String> progress = new ArrayList<>();
+    private final MoveOptions reporting = new MoveOptions(BOUNDED.timeout(), false, progress::add);
+    private final MoveOptions forced = new MoveOptions(BOUNDED.timeout(), true, progress::add);
+
+    @Override
+    void beforeSharding() throws JMSException {
+        admin.createQueue("orders");
+    }
+
+    /** Moves as a user who may administer the broker, but no destination. */
+    private void moveWithoutPermission(MoveOptions options, Integer... shards) throws JMSException {
+        try (EponaAdmin narrow = EponaAdmin.connect(uri(0), Login.BACKUP.user(), Login.PASSWORD)) {
+            narrow.shards().move("queue://orders", List.of(shards), false, options);
+        }
+    }
+
+    /** Gives two shards the schedule, as the restore of its former shard does. */
+    private void createScheduleOn(int shard) throws JMSException {
+        try (EponaAdmin local =
+                EponaAdmin.connect(uri(shard) + "?shardRouting=0", Login.OPERATOR.user(), Login.PASSWORD)) {
+            local.createSchedule(YEARLY);
+        }
+    }
+
+    private List<Integer> scheduleCounts() throws JMSException {
+        List<Integer> counts = new ArrayList<>();
+        for (int shard : admin.shards().addresses().keySet()) {
+            List<Map<String, Object>> rows = new ArrayList<>();
+            admin.shards().forEachRow(shard, "schedules", "", rows::add);
+            counts.add(rows.size());
+        }
+        return counts;
+    }
+
+    @Test
+    void shouldHandOverAScheduleThatAForcedMoveHasLeftBehind() throws Exception {
+        admin.createSchedule(YEARLY);
+        moveWithoutPermission(forced, 1);
+        assertEquals(List.of(1, 0), scheduleCounts());
+        assertTrue(progress.toString().contains("shard 0 has postponed schedules"), progress.toString());
+
+        admin.shards().resume(BOUNDED);
+
+        assertEquals(List.of(0, 1), scheduleCounts());
+    }
+
+    @Test
+    @Extended
+    void shouldDropAScheduleThatTheTargetHasAlready() throws Exception {
+        admin.createSchedule(YEARLY);
+        moveWithoutPermission(forced, 1);
+        createScheduleOn(1);
+        assertEquals(List.of(1, 1), scheduleCounts());
+
+        admin.shards().resume(BOUNDED);
+
+        assertEquals(List.of(0, 1), scheduleCounts());
+    }
+
+    @Test
+    @Extended
+    void shouldNotHandOverAScheduleThatAnotherShardOfItsRuleHas() throws Exception {
+        admin.shards().add(uri(2), BOUNDED);
+        admin.createSchedule(YEARLY);
+        moveWithoutPermission(forced, 2);
+        createScheduleOn(2);
+        moveWithoutPermission(forced, 1, 2);
+
+        admin.shards().resume(reporting);
+
+        assertEquals(List.of(1, 0, 1), scheduleCounts());
+        assertTrue(progress.toString().contains("shard 2 has it too"), progress.toString());
+    }
+
+    private static String groupOn(int shard) {
+        ShardRule rule = ShardRule.onFirstShard("queue://orders").moveTo(ShardSets.of(List.of(0, 1)), false);
+        return IntStream.range(0, ShardRule.SLOTS)
+                .mapToObj(i -> "g" + i)
+                .filter(group -> rule.targetOf(ShardRule.slotOfGroup(GroupHash.of(group))) == shard)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static void sendItems(Session session, String group, int from, int to) throws JMSException {
+        for (int number = from; number < to; number++) {
+            Message message = session.createMessage();
+            message.setStringProperty("JMSXGroupID", group);
+            message.setStringProperty("item", group + " " + number);
+            session.createProducer(ORDERS).send(message);
+        }
+    }
+
+    @Test
+    @Extended
+    void shouldKeepTheLatestIdsOfEachSource() throws Exception {
+        admin.shards().add(uri(2), BOUNDED);
+        admin.setQueueProperties("orders", true, Map.of("duplicateIdKey", "item", "duplicateWindow", "8"));
+        place("queue://orders", 0, 1);
+        Session session = connect(uri(0)).createSession();
+        sendItems(session, groupOn(0), 0, 8);
+        sendItems(session, groupOn(1), 0, 8);
+
+        place("queue://orders", 2);
+        sendItems(session, groupOn(0), 4, 8);
+        sendItems(session, groupOn(1), 4, 8);
+
+        assertEquals(List.of(0L, 0L, 16L), backlogs());
+    }
+
+    @Test
+    @Extended
+    void shouldKeepIdsPendingThatOneClientMayNotHandOver() throws Exception {
+        admin.setQueueProperties("orders", true, Map.of("duplicateIdKey", "item"));
+        Session session = connect(uri(0)).createSession();
+        sendItems(session, "g", 0, 1);
+        MoveOptions brief = new MoveOptions(IMPATIENT.timeout(), false, progress::add);
+        await(
+                () -> assertThrows(JMSException.class, () -> moveWithoutPermission(brief, 1))
+                        .getMessage()
+                        .contains("may not administer"),
+                "move waits for another user");
+        assertTrue(progress.toString().contains("has not handed over duplicate ids"), progress.toString());
+
+        admin.shards().resume(BOUNDED);
+        sendItems(session, "g", 0, 1);
+
+        assertEquals(List.of(0L, 1L), backlogs());
+    }
+
+    @Test
+    @Extended
+    void shouldHandOverAQueueThatIsCreatedOnTheSourceDuringTheMove() throws Exception {
+        admin.setQueueProperties("orders", true, Map.of("maxDeliveries", "1", "deadLetterQueue", "orders.failed"));
+        send(connect(uri(0)).createSession(), ORDERS, null, "poison");
+        Session failing = connect(uri(0)).createSession(Session.SESSION_TRANSACTED);
+        receive(failing.createConsumer(ORDERS), 1);
+        send(failing, ORDERS, null, "rolled back");
+        assertFails(ErrorCode.ILLEGAL_STATE, "transaction", () -> moveUntilAssigned("queue://orders.#"));
+        failing.close();
+        await(() -> admin.queue("orders").messages() == 0, "message is dead-lettered");
+
+        admin.shards().resume(BOUNDED);
+
+        assertEquals(List.of(0L, 1L), backlogs());
+    }
+}
