@@ -29,6 +29,12 @@ class CoreSimulationMoreSeedsTest {
     }
 
     @Test
+    void shouldNotRepeatAPassOverAFullDiskForItsOwnRecords() {
+        check.run(Seeds.fixed(111_855_648_110L));
+        check.run(Seeds.fixed(111_855_648_412L));
+    }
+
+    @Test
     void shouldLeaveALeaderIdleWhileItKeepsAnUnusedDestination() {
         check.run(Seeds.fixed(101_574_497_038L));
     }

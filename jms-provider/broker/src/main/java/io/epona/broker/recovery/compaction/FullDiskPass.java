@@ -42,6 +42,9 @@ final class FullDiskPass {
     private long errorEnd;
     private long lostLength;
 
+    /** Whether only compaction has changed the log since the last pass began. */
+    private boolean isUndisturbed;
+
     FullDiskPass(Journal journal, DiskReserve reserve) {
         this.journal = journal;
         this.reserve = reserve;
@@ -61,6 +64,9 @@ final class FullDiskPass {
         long estimate = journal.logLength() - journal.liveLength() - keptLength;
         if (journal.oldestPosition() >= errorEnd) {
             error = -Math.min(journal.liveLength(), OVERESTIMATE_PER_ENTRY * journal.totalReferenceCount());
+        } else if (end == NONE && isUndisturbed) {
+            // The only garbage is the last pass's own records, and another pass would leave as many.
+            error = estimate;
         }
         error = Math.min(error, estimate);
         long garbage = estimate - error;
@@ -74,6 +80,7 @@ final class FullDiskPass {
             end = journal.appendPosition();
             pacedLength = reserve.pacedLength();
             unfoundLength = estimate;
+            isUndisturbed = true;
         }
         boolean isSureToFit = journal.oldestLiveLength() <= journal.oldestEndPosition() - journal.oldestPosition();
         // Tolerate copies that outgrow their originals up to a limit, or once clients have used up their share of the
@@ -88,6 +95,11 @@ final class FullDiskPass {
      */
     long withheldLength(long position) {
         return end <= position ? 0 : (long) (pacedLength * (1 + (double) (end - position) / (end - start)) / 2);
+    }
+
+    /** Notes that something other than compaction has written a record or released a message. */
+    void onOtherChange() {
+        isUndisturbed = false;
     }
 
     /**

@@ -110,6 +110,8 @@ public final class JournalCompactor {
     private long reservedForState;
     private long seenAppended;
     private long seenLive;
+    private long writtenAfterStep;
+    private long liveAfterStep;
     private boolean isSuspended;
     /** Whether only damaged messages remain in the segment. */
     private boolean isAwaitingQuarantine;
@@ -157,7 +159,12 @@ public final class JournalCompactor {
      * @return whether another step should follow
      */
     public boolean step() {
+        if (effects.writtenLength() != writtenAfterStep || journal.liveLength() != liveAfterStep) {
+            pass.onOtherChange();
+        }
         boolean isMoreDue = compact();
+        writtenAfterStep = effects.writtenLength();
+        liveAfterStep = journal.liveLength();
         reserveRoomForState();
         long copied = cursor == null ? 0 : Math.min(copiedLength, segmentEnd - journal.oldestPosition());
         boolean isPaced = pass.isPossible() && !isSuspended && (cursor != null || isNeeded());
