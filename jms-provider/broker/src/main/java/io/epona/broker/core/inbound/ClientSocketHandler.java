@@ -82,8 +82,7 @@ public final class ClientSocketHandler {
     private int heartbeatMs;
     private int silentHeartbeats;
     private long lastReadNs;
-    private boolean hasSent;
-    private long scheduledNs;
+    private long lastSentNs;
 
     ClientSocketHandler(
             ConnectionAcceptor acceptor,
@@ -290,6 +289,7 @@ public final class ClientSocketHandler {
             connection.setProtocolVersion(version);
             connection.authorizer().shards().setRouting(routing != null);
             heartbeatMs = Math.max(MIN_HEARTBEAT_MS, wantedMs);
+            lastSentNs = loop.nanoTime();
             scheduleHeartbeat();
             socket.onHandshakeComplete(Protocol.maxFrameLength(settings.limits().messageSize()));
             if (version >= Protocol.FRAGMENT_VERSION) {
@@ -337,7 +337,6 @@ public final class ClientSocketHandler {
     }
 
     private void scheduleHeartbeat() {
-        scheduledNs = loop.nanoTime();
         timer = loop.schedule(heartbeatMs, this::heartbeat);
     }
 
@@ -352,12 +351,10 @@ public final class ClientSocketHandler {
         if (++silentHeartbeats > SILENT_HEARTBEATS) {
             fail(ErrorCode.PEER_SILENT, "nothing received: silentMs=" + SILENT_HEARTBEATS * heartbeatMs);
         } else {
-            // After a pause of the event loop, the last frame may be too old to stand in for a heartbeat.
-            boolean isLate = TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - scheduledNs) > heartbeatMs * 5L / 4;
-            if (!hasSent || isLate) {
+            // Of the three intervals that the client waits, this leaves half for a pause of the event loop.
+            if (TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - lastSentNs) >= heartbeatMs / 2) {
                 frames.heartbeat(socket);
             }
-            hasSent = false;
             scheduleHeartbeat();
             if (FlightRecorderDetector.isOn()) {
                 SlowConsumerEvent.emitFor(connection, clock.time());
@@ -365,9 +362,9 @@ public final class ClientSocketHandler {
         }
     }
 
-    /** Notes that a frame was sent, which makes the next heartbeat unnecessary. */
+    /** Notes that a frame was sent, which may make the next heartbeat unnecessary. */
     public void onSent() {
-        hasSent = true;
+        lastSentNs = loop.nanoTime();
     }
 
     private void auditRejectedLogin(String reason) {
