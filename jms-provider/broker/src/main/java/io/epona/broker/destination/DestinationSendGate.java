@@ -40,7 +40,7 @@ public final class DestinationSendGate {
     /** Null for the gate of a destination. */
     private Condition condition;
 
-    private record Condition(BooleanSupplier isClosed, Supplier<String> reason) {}
+    private record Condition(BooleanSupplier isClosed, Supplier<String> reason, boolean isBrief) {}
 
     /** How many more messages and bytes take a destination to its limits. */
     public record Room(long messages, long bytes) {
@@ -68,10 +68,24 @@ public final class DestinationSendGate {
 
     /** A gate that belongs to no destination, and is closed while a condition holds. */
     public static DestinationSendGate closedWhile(BooleanSupplier isClosed, Supplier<String> reason) {
+        return of(new Condition(isClosed, reason, false));
+    }
+
+    /** Like {@link #closedWhile}, for a gate that {@linkplain #isBrief is brief}. */
+    public static DestinationSendGate brieflyClosedWhile(BooleanSupplier isClosed, Supplier<String> reason) {
+        return of(new Condition(isClosed, reason, true));
+    }
+
+    private static DestinationSendGate of(Condition condition) {
         DestinationSendGate gate = new DestinationSendGate(
                 null, SendDestination.NOWHERE, DestinationLimits.NONE, DestinationProperties.NONE);
-        gate.condition = new Condition(isClosed, reason);
+        gate.condition = condition;
         return gate;
+    }
+
+    /** Whether the gate closes only for moments, unless the disk has stalled. */
+    public boolean isBrief() {
+        return condition != null && condition.isBrief();
     }
 
     /**

@@ -35,6 +35,11 @@ class CoreSimulationMoreSeedsTest {
     }
 
     @Test
+    void shouldLetADivertedSendWaitForTheJournalAfterOthersHaveTimedOut() {
+        check.run(Seeds.fixed(81_637_181_923L));
+    }
+
+    @Test
     void shouldLeaveALeaderIdleWhileItKeepsAnUnusedDestination() {
         check.run(Seeds.fixed(101_574_497_038L));
     }

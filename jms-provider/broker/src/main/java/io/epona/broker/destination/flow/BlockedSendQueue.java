@@ -100,10 +100,15 @@ public final class BlockedSendQueue {
 
     /** @param isProgress false after a timeout, which must not extend the wait of the operations behind it */
     private void proceed(boolean isProgress) {
+        boolean hasDiskStalled = closed != null && closed.isBrief();
         stopWaiting();
         while (!operations.isEmpty()) {
             DestinationSendGate gate = operations.element().operation().attempt();
             if (gate != null) {
+                if (gate.isBrief() && !hasDiskStalled) {
+                    // An operation that has spent its timeout behind others must not fail for the next fsync.
+                    progressNs = loop.nanoTime();
+                }
                 await(gate);
                 return;
             }

@@ -73,7 +73,8 @@ public final class ProducerThrottle {
         this.loop = loop;
         this.excessUs = TimeUnit.NANOSECONDS.toMicros(loop.nanoTime());
         this.journal = journal;
-        this.journalGate = DestinationSendGate.closedWhile(() -> journal.isSaturated(), () -> "journal is saturated");
+        this.journalGate =
+                DestinationSendGate.brieflyClosedWhile(() -> journal.isSaturated(), () -> "journal is saturated");
         this.memory = memory;
         this.canSpill = settings.isDurable();
         this.heap = new HeapBudget(settings.heapBudget(), memory, clock);
