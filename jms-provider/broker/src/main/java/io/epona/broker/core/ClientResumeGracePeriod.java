@@ -40,7 +40,7 @@ final class ClientResumeGracePeriod {
 
     /** Starts the grace period. */
     void start() {
-        connections.redeliveryMarks().recover(destinations.durableQueues(), numbers.last());
+        connections.redeliveryMarks().recover(destinations.durableQueues(), numbers);
         for (MessageQueue queue : destinations.durableQueues()) {
             if (!queue.awaitedHolders().isEmpty()) {
                 queues.add(queue);

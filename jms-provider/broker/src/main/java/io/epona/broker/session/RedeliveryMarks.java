@@ -1,5 +1,6 @@
 package io.epona.broker.session;
 
+import io.epona.broker.destination.delivery.MessageNumberSequence;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueConsumer;
 import io.epona.broker.storage.effect.ConnectionId;
@@ -30,13 +31,15 @@ public final class RedeliveryMarks {
     }
 
     /** Takes the earlier marks and the gateways' consumers out of those that the recovered queues wait for. */
-    public void recover(Iterable<MessageQueue> queues, long lastNumber) {
-        lastRecoveredNumber = lastNumber;
+    public void recover(Iterable<MessageQueue> queues, MessageNumberSequence numbers) {
+        lastRecoveredNumber = numbers.last();
         for (MessageQueue queue : queues) {
             for (Object each : queue.awaitedHolders().all()) {
                 ConnectionId holder = (ConnectionId) each;
                 if (holder.isRedeliveryMark()) {
                     queue.awaitedHolders().remove(holder);
+                    // The mark may be the only record of a skip after a clock step. New messages must be above it.
+                    numbers.resumeAfter(holder.low());
                     restore(queue, holder);
                 }
             }
