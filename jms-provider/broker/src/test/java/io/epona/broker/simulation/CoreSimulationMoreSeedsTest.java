@@ -40,6 +40,16 @@ class CoreSimulationMoreSeedsTest {
     }
 
     @Test
+    void shouldNotKeepCopyingTheBodiesThatAPreparedBranchHasLostInARestart() {
+        check.run(Seeds.fixed(81_637_182_469L));
+    }
+
+    @Test
+    void shouldMarkNoNewMessageAsRedeliveredAfterAClockStep() {
+        check.run(Seeds.fixed(81_637_182_717L));
+    }
+
+    @Test
     void shouldLeaveALeaderIdleWhileItKeepsAnUnusedDestination() {
         check.run(Seeds.fixed(101_574_497_038L));
     }

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 
 /**
  * The {@linkplain ExternalBody external bodies} in the journal. Copies of a message, such as dead letters, share its body.
@@ -165,6 +166,11 @@ public final class ExternalBodyStore implements JournaledState, EffectHandler.Bo
                 }
             }
         }
+    }
+
+    /** Forgets the references of messages that are gone for good. Compaction then deletes the bodies that nothing else needs. */
+    public void forgetReferences(Predicate<BodyReference> isGone) {
+        bodies.values().forEach(body -> body.referencePositions().keySet().removeIf(isGone));
     }
 
     /** Keeps a body until as many calls of {@link #unpin}. */

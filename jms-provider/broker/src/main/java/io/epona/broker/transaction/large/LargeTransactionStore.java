@@ -13,6 +13,7 @@ import io.epona.broker.message.selector.MessageGroupReader;
 import io.epona.broker.runtime.ObjectSizeEstimates;
 import io.epona.broker.storage.archive.MessageHistoryMetadata;
 import io.epona.broker.storage.body.ExternalBodyStore;
+import io.epona.broker.storage.effect.BodyReference;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.broker.storage.effect.JournalMessageRecord;
@@ -203,10 +204,25 @@ public final class LargeTransactionStore implements JournaledState {
         positions.replaceAll((number, position) -> position == 0 ? (Long) checkpointPosition : position);
     }
 
-    /** Called once the journal is open. Retains the segments with messages of open transactions. */
+    /**
+     * Called once the journal is open. Retains the segments with messages of open transactions, and releases the bodies of their
+     * non-persistent messages, which the restart has discarded.
+     */
     public void retainAll() {
         byNumber.values()
                 .forEach(transaction -> transaction.parts().forEach(sends -> references.retainAll(sends.messages())));
+        bodies.forgetReferences(reference -> reference.transaction() != 0
+                && !reference.isHistory()
+                && byNumber.containsKey(reference.transaction())
+                && !hasMessage(find(reference.transaction()), reference));
+    }
+
+    private static boolean hasMessage(LargeTransaction transaction, BodyReference reference) {
+        boolean[] isFound = {false};
+        for (DestinationSends sends : transaction.parts()) {
+            sends.messages().visit(reference.number(), reference.priority(), (chunk, index) -> isFound[0] = true);
+        }
+        return isFound[0];
     }
 
     @Override
