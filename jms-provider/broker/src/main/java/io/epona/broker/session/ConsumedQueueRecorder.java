@@ -32,6 +32,9 @@ public final class ConsumedQueueRecorder {
     /** Attached queues that have lost their last holder, until the detachment is journaled. */
     private final List<MessageQueue> leftQueues = new ArrayList<>(1);
 
+    /** The queues whose attachment from before a restart has been detached while its reservation lasts. */
+    private final List<MessageQueue> detachedWhileAwaited = new ArrayList<>(0);
+
     /** Whether the broker has closed the connection without the client's knowledge. */
     private boolean isAbandoned;
 
@@ -55,7 +58,7 @@ public final class ConsumedQueueRecorder {
         addHolder(queue);
         boolean isAwaited = queue.awaitedHolders().contains(id);
         if (!attachedQueues.containsKey(queue.number()) && (isAwaited || !isResumed)) {
-            recordAttachment(queue.number(), !isAwaited);
+            recordAttachment(queue.number(), detachedWhileAwaited.remove(queue) || !isAwaited);
         }
     }
 
@@ -68,6 +71,7 @@ public final class ConsumedQueueRecorder {
 
     /** Ends the reservations from before a restart, and detaches from the queues that the client has not reopened. */
     void releaseReservations() {
+        detachedWhileAwaited.clear();
         for (MessageQueue queue : destinations.durableQueues()) {
             if (queue.awaitedHolders().remove(id) && !attachedQueues.containsKey(queue.number())) {
                 marks.onHolderLost(id, queue);
@@ -148,6 +152,9 @@ public final class ConsumedQueueRecorder {
             return;
         }
         effects.consumersDetached(id, queue.number());
+        if (queue.awaitedHolders().contains(id)) {
+            detachedWhileAwaited.add(queue);
+        }
         if (isAbandoned) {
             queue.withhold(0, effects.lastPosition());
         }

@@ -50,6 +50,11 @@ class CoreSimulationMoreSeedsTest {
     }
 
     @Test
+    void shouldAttachAgainAfterAResumingClientHasClosedItsFirstConsumer() {
+        check.run(Seeds.fixed(81_637_182_564L));
+    }
+
+    @Test
     void shouldLeaveALeaderIdleWhileItKeepsAnUnusedDestination() {
         check.run(Seeds.fixed(101_574_497_038L));
     }
