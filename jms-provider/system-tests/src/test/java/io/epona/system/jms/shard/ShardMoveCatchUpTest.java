@@ -8,14 +8,15 @@ import io.epona.jms.admin.MoveOptions;
 import io.epona.protocol.ErrorCode;
 import io.epona.testing.Extended;
 import jakarta.jms.JMSException;
+import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /** Moves a topic whose history does not fit the heap budget, so that a catch-up stalls until its backlog shrinks. */
@@ -24,6 +25,7 @@ class ShardMoveCatchUpTest extends ShardedJmsTest {
     private static final long SMALL_HEAP = 1024 * 1024;
     private static final int HISTORY = 50_000;
     private static final int BATCH = 1_000;
+    private static final int PAUSE_MS = 200;
 
     @Override
     BrokerBuilder configure(BrokerBuilder builder) {
@@ -40,6 +42,21 @@ class ShardMoveCatchUpTest extends ShardedJmsTest {
                 }
             }
         }
+    }
+
+    /** Commits what arrives of the history's next batch without a pause, and returns the total. */
+    private static int receiveBatch(Session session, MessageConsumer consumer, AtomicInteger count)
+            throws JMSException {
+        int end = Math.min(HISTORY, count.get() + BATCH);
+        while (count.get() < end) {
+            Message message = consumer.receive(PAUSE_MS);
+            if (message == null) {
+                break;
+            }
+            assertEquals("before", message.getBody(String.class), "message " + count.incrementAndGet());
+        }
+        session.commit();
+        return count.get();
     }
 
     /** With an age limit, the copies get new numbers. */
@@ -62,13 +79,12 @@ class ShardMoveCatchUpTest extends ShardedJmsTest {
         BackgroundCall move = new BackgroundCall(() -> admin.shards().resume(options));
         await(isWaiting::get, "the move waits");
 
-        for (int left = HISTORY; left > 0; left -= BATCH) {
-            if (left == BATCH) {
-                isWaiting.set(false);
-                await(isWaiting::get, "the move waits for the last copies");
-            }
-            assertEquals(Collections.nCopies(BATCH, "before"), receive(late, BATCH));
-            session.commit();
+        // The handover may split a batch, and holds its rest until the first part is acknowledged. So a pause commits,
+        // too.
+        AtomicInteger count = new AtomicInteger();
+        while (count.get() < HISTORY) {
+            int before = count.get();
+            await(() -> receiveBatch(session, late, count) > before, "more of the history arrives");
         }
         move.join();
         assertEquals(List.of("after"), receive(late, 1));
