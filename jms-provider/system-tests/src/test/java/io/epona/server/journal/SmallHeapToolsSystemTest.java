@@ -20,10 +20,12 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -110,6 +112,7 @@ class SmallHeapToolsSystemTest {
 
     @Test
     @Extended
+    @Timeout(value = 8, unit = TimeUnit.MINUTES)
     void shouldExportAndImportTwice() throws Exception {
         Path file = directory.resolve("export.jsonl");
         Path target = directory.resolve("imported");
