@@ -650,6 +650,7 @@
             <id>extended</id>
             <properties>
                 <epona.without.extended />
+                <epona.test.timeout>8m</epona.test.timeout>
                 <skipServers>${skipTests}</skipServers>
                 <spotless.check.skip>true</spotless.check.skip>
                 <checkstyle.skip>true</checkstyle.skip>

@@ -20,12 +20,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -112,7 +110,6 @@ class SmallHeapToolsSystemTest {
 
     @Test
     @Extended
-    @Timeout(value = 8, unit = TimeUnit.MINUTES)
     void shouldExportAndImportTwice() throws Exception {
         Path file = directory.resolve("export.jsonl");
         Path target = directory.resolve("imported");
