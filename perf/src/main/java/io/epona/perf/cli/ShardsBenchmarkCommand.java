@@ -44,7 +44,8 @@ final class ShardsBenchmarkCommand implements Callable<Integer> {
             # Scaling by shards: an emulation
 
             All brokers and clients share one machine and one disk. A CPU limit is enforced with SIGSTOP and SIGCONT,
-            and exempts the JIT compiler, whose time the columns include.
+            and exempts the JIT compiler, whose time the columns include. The shards share the sum of their limits and are
+            suspended together, as the peer's one process is, except with separate limits or half on one key.
             `x` is the ratio to the provider's first row. CPU time is per message; a transaction has 10.
             """;
 
@@ -129,11 +130,20 @@ final class ShardsBenchmarkCommand implements Callable<Integer> {
             Runs runs = new Runs(target, EPONA);
             String name = count + (count == 1 ? " shard" : " shards");
             runs.measure(Section.UNLIMITED, name, KEYS + PIPELINED + firstWarmUp(count));
-            runs.measureLimited(name + " at " + quota, KEYS, quota);
+            runs.measureLimited(name + " at " + quota, KEYS, CpuLimiter.together(target.processes(), count * quota));
             if (count == 1 && counts.last() > 1) {
-                runs.measureLimited(name + " with the quota of " + counts.last(), KEYS, counts.last() * quota);
+                runs.measureLimited(
+                        name + " with the quota of " + counts.last(),
+                        KEYS,
+                        CpuLimiter.together(target.processes(), counts.last() * quota));
             } else if (count > 1 && count == counts.last()) {
-                runs.measureLimited(name + " at " + quota + ", half on one key", KEYS + " --hot-group 50", quota);
+                // A common limit would hide that the busy key's shard bounds the rate.
+                runs.measureLimited(
+                        name + " at " + quota + ", separate limits", KEYS, CpuLimiter.each(target.processes(), quota));
+                runs.measureLimited(
+                        name + " at " + quota + ", half on one key",
+                        KEYS + " --hot-group 50",
+                        CpuLimiter.each(target.processes(), quota));
             }
             runs.measure(Section.CPU, name, KEYS + PIPELINED + fixedRate(count));
             // Transactions run code that is not compiled yet, so their first run warms up longer.
@@ -142,6 +152,8 @@ final class ShardsBenchmarkCommand implements Callable<Integer> {
             } else if (count == counts.higher(1)) {
                 runs.measure(Section.COMMITS, name + ", 10 keys", KEYS + TRANSACTED + warmUp(3));
                 runs.measure(Section.COMMITS, name + ", one key", " --groups 1" + TRANSACTED + warmUp(1));
+                target.addClientOption("earlyShardCommits=1");
+                runs.measure(Section.COMMITS, name + ", 10 keys, early commits", KEYS + TRANSACTED + warmUp(1));
             }
         }
     }
@@ -157,7 +169,10 @@ final class ShardsBenchmarkCommand implements Callable<Integer> {
                     runs.measure(Section.UNLIMITED, name, consumers + PIPELINED + firstWarmUp(2));
                 }
                 runs.measure(Section.CPU, name, consumers + PIPELINED + fixedRate(count));
-                runs.measureLimited(name + " at " + quota + " each", consumers, count * quota);
+                runs.measureLimited(
+                        name + " at " + quota + " each",
+                        consumers,
+                        CpuLimiter.together(target.processes(), count * quota));
             }
         } catch (ProviderException e) {
             // Epona's figures stand without the peer's.
@@ -199,11 +214,11 @@ final class ShardsBenchmarkCommand implements Callable<Integer> {
          * The limit begins late in the warm-up: new connections make the JIT of each broker compile again, and a
          * suspended broker compiles nothing.
          *
-         * @param cores the CPU limit of each of the target's processes
+         * @param limiter is closed afterwards
          */
-        void measureLimited(String name, String options, double cores) throws Exception {
+        void measureLimited(String name, String options, CpuLimiter limiter) throws Exception {
             long unlimitedS = (long) (warmupS * (2 + target.processes().size())) + 1;
-            try (CpuLimiter limiter = new CpuLimiter(target.processes(), cores)) {
+            try (limiter) {
                 measure(Section.LIMITED, name, options + PIPELINED + " --warmup " + (unlimitedS + SETTLE_S), tick -> {
                     if (Math.round(tick.elapsedMs() / 1e3) >= unlimitedS) {
                         limiter.start();

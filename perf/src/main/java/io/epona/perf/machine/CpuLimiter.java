@@ -14,9 +14,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Limits each of some processes to a share of a core, without the privileges that a cgroup needs. Each has a token
- * bucket of CPU time, and is suspended with SIGSTOP while that is empty. The threads of a JVM's JIT compiler are
- * exempt: at a small share, they would spread the warm-up over minutes. Requires Linux. Not thread-safe.
+ * Limits each of some groups of processes to a share of a core, without the privileges that a cgroup needs. Each group
+ * has a token bucket of CPU time, and is suspended with SIGSTOP while that is empty. The threads of a JVM's JIT compiler
+ * are exempt: at a small share, they would spread the warm-up over minutes. Requires Linux. Not thread-safe.
  */
 public final class CpuLimiter implements AutoCloseable {
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(5);
@@ -36,12 +36,21 @@ public final class CpuLimiter implements AutoCloseable {
     private volatile boolean isClosed;
     private IOException failure;
 
-    /** @param cores the limit of each process */
-    public CpuLimiter(List<ProcessHandle> processes, double cores) throws IOException {
+    /** Limits each process to {@code cores}. */
+    public static CpuLimiter each(List<ProcessHandle> processes, double cores) throws IOException {
+        return new CpuLimiter(processes.stream().map(List::of).toList(), cores);
+    }
+
+    /** Limits the sum of the processes to {@code cores}, and suspends them together. */
+    public static CpuLimiter together(List<ProcessHandle> processes, double cores) throws IOException {
+        return new CpuLimiter(List.of(processes), cores);
+    }
+
+    private CpuLimiter(List<List<ProcessHandle>> groups, double cores) throws IOException {
         this.cores = cores;
         thread.setDaemon(true);
-        buckets = processes.stream().map(process -> new Bucket(process.pid())).toList();
-        String pids = buckets.stream().map(bucket -> Long.toString(bucket.pid)).collect(Collectors.joining(" "));
+        buckets = groups.stream().map(Bucket::new).toList();
+        String pids = buckets.stream().flatMap(bucket -> bucket.pids.stream()).collect(Collectors.joining(" "));
         signaller = new ProcessBuilder("sh", "-c", SIGNALLER, pids)
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
@@ -96,9 +105,9 @@ public final class CpuLimiter implements AutoCloseable {
         }
     }
 
-    /** The account of one process. Confined to the limiter's thread. */
+    /** The account of one group. Confined to the limiter's thread. */
     private final class Bucket {
-        private final long pid;
+        private final List<String> pids;
         /** The CPU time of each compiler thread, by its directory. */
         private final Map<Path, Long> compilersNs = new HashMap<>();
 
@@ -106,14 +115,16 @@ public final class CpuLimiter implements AutoCloseable {
         private double balanceNs;
         private boolean isSuspended;
 
-        Bucket(long pid) {
-            this.pid = pid;
+        Bucket(List<ProcessHandle> group) {
+            pids = group.stream().map(process -> Long.toString(process.pid())).toList();
         }
 
         void findCompilers() throws IOException {
-            try (Stream<Path> threads = Files.list(Path.of("/proc", Long.toString(pid), "task"))) {
-                threads.filter(thread -> readThread(thread).contains(" CompilerThre)"))
-                        .forEach(thread -> compilersNs.put(thread, 0L));
+            for (String pid : pids) {
+                try (Stream<Path> threads = Files.list(Path.of("/proc", pid, "task"))) {
+                    threads.filter(thread -> readThread(thread).contains(" CompilerThre)"))
+                            .forEach(thread -> compilersNs.put(thread, 0L));
+                }
             }
         }
 
@@ -131,7 +142,11 @@ public final class CpuLimiter implements AutoCloseable {
                 String stat = readThread(thread);
                 return stat.isEmpty() ? lastNs : ProcessResourceUsage.cpuNs(stat);
             });
-            return ProcessResourceUsage.cpuNs(Files.readString(Path.of("/proc", Long.toString(pid), "stat")))
+            long totalNs = 0;
+            for (String pid : pids) {
+                totalNs += ProcessResourceUsage.cpuNs(Files.readString(Path.of("/proc", pid, "stat")));
+            }
+            return totalNs
                     - compilersNs.values().stream().mapToLong(Long::longValue).sum();
         }
 
@@ -141,7 +156,7 @@ public final class CpuLimiter implements AutoCloseable {
             usedNs = nowUsedNs;
             if (isSuspended != balanceNs < 0) {
                 isSuspended = !isSuspended;
-                signals.write((isSuspended ? "STOP " : "CONT ") + pid + "\n");
+                signals.write((isSuspended ? "STOP " : "CONT ") + String.join(" ", pids) + "\n");
             }
         }
     }

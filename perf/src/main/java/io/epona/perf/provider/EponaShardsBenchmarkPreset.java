@@ -3,9 +3,7 @@ package io.epona.perf.provider;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.IntStream;
 
 /**
@@ -15,8 +13,6 @@ import java.util.stream.IntStream;
  * @param count the number of shards; at least 2
  */
 record EponaShardsBenchmarkPreset(EponaBenchmarkPreset single, int count) implements ProviderPreset {
-    private static final String ADMIN_PACKAGE = "io.epona.jms.admin.";
-
     @Override
     public String name() {
         return single.name() + "-" + count + "-shards";
@@ -66,30 +62,13 @@ record EponaShardsBenchmarkPreset(EponaBenchmarkPreset single, int count) implem
         return new BrokerLaunchSpec(commands.get(0), single.settings(), commands.subList(1, count), "");
     }
 
-    /** Uses reflection, because the harness is not compiled against any provider. */
     @Override
     public void configure(int port) throws ProviderException {
-        ClassLoader loader = ProviderClassLoader.of(jars());
-        try (AutoCloseable admin = (AutoCloseable) loader.loadClass(ADMIN_PACKAGE + "EponaAdmin")
-                .getMethod("connect", String.class)
-                .invoke(null, url(port))) {
-            Class<?> optionsClass = loader.loadClass(ADMIN_PACKAGE + "MoveOptions");
-            Object options = optionsClass.getField("DEFAULT").get(null);
-            Object shards = admin.getClass().getMethod("shards").invoke(admin);
+        try (EponaShardAdmin admin = new EponaShardAdmin(jars(), url(port))) {
             for (String url : otherUrls(port)) {
-                shards.getClass().getMethod("add", String.class, optionsClass).invoke(shards, url, options);
+                admin.add(url);
             }
-            shards.getClass()
-                    .getMethod("move", String.class, Collection.class, boolean.class, optionsClass)
-                    .invoke(
-                            shards,
-                            "queue://#",
-                            IntStream.range(0, count).boxed().toList(),
-                            false,
-                            options);
-        } catch (Exception e) {
-            throw new ProviderException(
-                    "cannot join the shards: problem=" + Objects.requireNonNullElse(e.getCause(), e), e);
+            admin.moveQueues(IntStream.range(0, count).boxed().toList());
         }
     }
 }

@@ -181,7 +181,25 @@ class PerfCliTest {
     }
 
     @Test
+    void shouldMeasureABystanderBesideAFrozenAndADrainingShard() throws Exception {
+        Path json = directory.resolve("shards.json");
+
+        int code = perf(
+                "shard-isolation",
+                "--backlog=500",
+                "--duration=1",
+                "--warmup=1",
+                "--data=" + directory,
+                "--json=" + json);
+
+        assertEquals(0, code, err + " " + out);
+        String result = Files.readString(json);
+        assertTrue(result.contains("frozen: rate against idle") && result.contains("move: p99 against idle"), result);
+    }
+
+    @Test
     void shouldRejectBadIsolationOptions() {
+        assertEquals(2, perf("shard-isolation", "--backlog", "0"));
         assertEquals(2, perf("isolation", "--rows", "nothing"));
         assertEquals(2, perf("isolation", "--duration", "0"));
         assertEquals(1, perf("isolation", "--epona", directory.toString()));

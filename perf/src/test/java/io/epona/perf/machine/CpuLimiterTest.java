@@ -19,13 +19,29 @@ class CpuLimiterTest {
         Process busy = new ProcessBuilder("sh", "-c", "while kill -0 $PPID; do :; done").start();
         try {
             // So small a quota that only the close resumes it.
-            try (CpuLimiter limiter = new CpuLimiter(List.of(busy.toHandle()), 1e-6)) {
+            try (CpuLimiter limiter = CpuLimiter.each(List.of(busy.toHandle()), 1e-6)) {
                 limiter.start();
                 awaitSuspended(busy, true);
             }
             awaitSuspended(busy, false);
         } finally {
             busy.destroyForcibly();
+        }
+    }
+
+    @Test
+    void shouldSuspendAnIdleProcessThatSharesItsLimitWithABusyOne() throws Exception {
+        Process busy = new ProcessBuilder("sh", "-c", "while kill -0 $PPID; do :; done").start();
+        Process idle = new ProcessBuilder("cat").start();
+        try {
+            try (CpuLimiter limiter = CpuLimiter.together(List.of(busy.toHandle(), idle.toHandle()), 1e-6)) {
+                limiter.start();
+                awaitSuspended(idle, true);
+            }
+            awaitSuspended(idle, false);
+        } finally {
+            busy.destroyForcibly();
+            idle.destroyForcibly();
         }
     }
 
