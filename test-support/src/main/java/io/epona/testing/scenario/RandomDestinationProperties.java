@@ -65,7 +65,7 @@ final class RandomDestinationProperties {
         List<Supplier<Map<String, String>>> choices =
                 new ArrayList<>(byFeature().values());
         choices.add(() ->
-                Map.of("indexedProperties", ModelMessageProperties.COLOR, "trace", oneOf("on", "sampled", "off")));
+                Map.of("indexedProperties", ModelMessageProperties.COLOR, "trace", oneOf("on", "sampled", "off"), "deliveryRate", "0", "ackTimeoutMs", "0"));
         Map<String, String> changes =
                 new TreeMap<>(choices.get(random.nextInt(choices.size())).get());
         if (random.nextInt(changes.containsKey("paused") ? 2 : 5) == 0) {

@@ -152,7 +152,9 @@ public final class DestinationAdminHandler {
             // An older node stops at a key that it does not know.
             duplicates.requireSupport();
         }
-        checkAddressingAndDeletion(kind == DestinationKind.TOPIC, name, properties);
+        requireVersion(properties, EffectsSchemaVersions.AUTO_DELETION, DestinationKey.KIND, DestinationKey.FOREIGN_SYNTAX, DestinationKey.AUTO_DELETE_AFTER_MS);
+        requireVersion(properties, EffectsSchemaVersions.CONSUMER_LIMITS, DestinationKey.DELIVERY_RATE, DestinationKey.ACK_TIMEOUT_MS);
+        checkKind(kind == DestinationKind.TOPIC, name, properties);
         if (changes.keySet().stream().anyMatch(key -> Route.isKey(key) && changes.get(key) != null)) {
             request.check(() -> routes.check(request.authorizer(), name, kind == DestinationKind.TOPIC, properties));
         }
@@ -171,18 +173,21 @@ public final class DestinationAdminHandler {
         request.doneWhenDurable();
     }
 
-    private void checkAddressingAndDeletion(boolean isTopic, String name, DestinationProperties wanted)
+    /** An older node stops at a key that it does not know. */
+    private void requireVersion(DestinationProperties wanted, int version, DestinationKey... keys)
             throws RequestRejectedException {
-        for (DestinationKey key :
-                List.of(DestinationKey.KIND, DestinationKey.FOREIGN_SYNTAX, DestinationKey.AUTO_DELETE_AFTER_MS)) {
-            // An older node stops at a key that it does not know.
-            if (wanted.values().containsKey(key.key()) && !versions.allows(EffectsSchemaVersions.AUTO_DELETION)) {
+        for (DestinationKey key : keys) {
+            if (wanted.values().containsKey(key.key()) && !versions.allows(version)) {
                 throw new RequestRejectedException(
                         ErrorCode.NOT_SUPPORTED,
                         "property needs all nodes of the cluster upgraded: key=" + key.key() + " effectsVersion="
-                                + versions.active() + " needed=" + EffectsSchemaVersions.AUTO_DELETION);
+                                + versions.active() + " needed=" + version);
             }
         }
+    }
+
+    private static void checkKind(boolean isTopic, String name, DestinationProperties wanted)
+            throws RequestRejectedException {
         if (wanted.over(Addressing.DEFAULT).kind() == (isTopic ? Addressing.Kind.QUEUE : Addressing.Kind.TOPIC)) {
             throw new RequestRejectedException(
                     ErrorCode.INVALID_PROPERTY,

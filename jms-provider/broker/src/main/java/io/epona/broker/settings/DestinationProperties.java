@@ -178,6 +178,11 @@ public record DestinationProperties(SortedMap<String, String> values) {
                 : new AutoDeletion(Long.parseLong(get(DestinationKey.AUTO_DELETE_AFTER_MS, deletion.afterMs())));
     }
 
+    /** Applies these properties over the consumer limits of the matching rule. */
+    public ConsumerLimits over(ConsumerLimits limits) {
+        return isEmpty() ? limits : limits.overriddenBy(this);
+    }
+
     /** The paused side: {@code senders}, {@code receivers}, {@code both}, or an empty string. */
     public String paused() {
         return get(DestinationKey.PAUSED);

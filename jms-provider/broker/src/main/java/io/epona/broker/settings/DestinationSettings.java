@@ -26,7 +26,21 @@ public record DestinationSettings(boolean isAutoCreated, List<Rule> rules) {
             Tracking tracking,
             DuplicateDetection duplicateDetection,
             Addressing addressing,
-            AutoDeletion autoDeletion) {
+            AutoDeletion autoDeletion,
+            ConsumerLimits consumerLimits) {
+        /** Without consumer limits. */
+        public Rule(
+                NamePattern pattern,
+                DeliveryPolicy policy,
+                DestinationLimits limits,
+                Retention retention,
+                Tracking tracking,
+                DuplicateDetection duplicateDetection,
+                Addressing addressing,
+                AutoDeletion autoDeletion) {
+            this(pattern, policy, limits, retention, tracking, duplicateDetection, addressing, autoDeletion, ConsumerLimits.NONE);
+        }
+
         /** With default addressing and auto-deletion. */
         public Rule(
                 NamePattern pattern,
@@ -49,12 +63,17 @@ public record DestinationSettings(boolean isAutoCreated, List<Rule> rules) {
         /** Returns a copy with this addressing. */
         public Rule with(Addressing newAddressing) {
             return new Rule(
-                    pattern, policy, limits, retention, tracking, duplicateDetection, newAddressing, autoDeletion);
+                    pattern, policy, limits, retention, tracking, duplicateDetection, newAddressing, autoDeletion, consumerLimits);
         }
 
         /** Returns a copy with this auto-deletion. */
         public Rule with(AutoDeletion newDeletion) {
-            return new Rule(pattern, policy, limits, retention, tracking, duplicateDetection, addressing, newDeletion);
+            return new Rule(pattern, policy, limits, retention, tracking, duplicateDetection, addressing, newDeletion, consumerLimits);
+        }
+
+        /** Returns a copy with these consumer limits. */
+        public Rule with(ConsumerLimits newLimits) {
+            return new Rule(pattern, policy, limits, retention, tracking, duplicateDetection, addressing, autoDeletion, newLimits);
         }
 
         /** With default duplicate detection. */
@@ -194,6 +213,12 @@ public record DestinationSettings(boolean isAutoCreated, List<Rule> rules) {
     public AutoDeletion autoDeletion(String destination) {
         Rule rule = rule(destination);
         return rule == null ? AutoDeletion.DEFAULT : rule.autoDeletion();
+    }
+
+    /** The delivery rate and the acknowledgement timeout of a destination. */
+    public ConsumerLimits consumerLimits(String destination) {
+        Rule rule = rule(destination);
+        return rule == null ? ConsumerLimits.NONE : rule.consumerLimits();
     }
 
     /** Returns the pattern of the rule that applies to a destination; empty if the defaults apply. */

@@ -1,5 +1,6 @@
 package io.epona.broker.simulation;
 
+import io.epona.broker.settings.ConsumerLimits;
 import io.epona.broker.message.page.SimulatedScratchFile;
 import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.message.queue.QueueMemorySettings;
@@ -167,6 +168,7 @@ record SimulatedSettings(CoreSettings core, JournalConfig journal, long diskLate
                         values.over(Tracking.DEFAULT),
                         values.over(DuplicateDetection.DEFAULT),
                         values.over(Addressing.DEFAULT),
-                        values.over(AutoDeletion.DEFAULT)));
+                        values.over(AutoDeletion.DEFAULT),
+ values.over(ConsumerLimits.NONE)));
     }
 }

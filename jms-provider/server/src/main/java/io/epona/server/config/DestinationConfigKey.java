@@ -1,5 +1,6 @@
 package io.epona.server.config;
 
+import io.epona.broker.settings.ConsumerLimits;
 import io.epona.broker.settings.Addressing;
 import io.epona.broker.settings.AutoDeletion;
 import io.epona.broker.settings.DeliveryPolicy;
@@ -116,6 +117,7 @@ public record DestinationConfigKey(DestinationKey definition) implements Compara
                 properties.over(tracking),
                 properties.over(detection),
                 properties.over(Addressing.DEFAULT),
-                properties.over(AutoDeletion.DEFAULT)));
+                properties.over(AutoDeletion.DEFAULT),
+ properties.over(ConsumerLimits.NONE)));
     }
 }

@@ -1,5 +1,6 @@
 package io.epona.broker.destination.policy;
 
+import io.epona.broker.settings.ConsumerLimits;
 import io.epona.broker.message.queue.QueueName;
 import io.epona.broker.settings.Addressing;
 import io.epona.broker.settings.AutoDeletion;
@@ -51,9 +52,12 @@ public final class DestinationPolicyResolver {
     /** How many rules and destinations set a kind. */
     private int kindCount;
 
+    /** How many rules and destinations have consumer limits. */
+    private int consumerLimitCount;
+
     private Consumer<QueueName> onChange = name -> {};
 
-    private record PolicyOverride(DestinationProperties properties, DeliveryPolicy policy, Tracking.Trace trace) {}
+    private record PolicyOverride(DestinationProperties properties, DeliveryPolicy policy, Tracking.Trace trace, ConsumerLimits consumerLimits) {}
 
     public DestinationPolicyResolver(DestinationSettings settings) {
         this.settings = settings;
@@ -63,6 +67,9 @@ public final class DestinationPolicyResolver {
         kindCount = (int) settings.rules().stream()
                 .filter(rule -> rule.addressing().kind() != Addressing.Kind.AUTO)
                 .count();
+        consumerLimitCount = settings.rules().stream()
+                .mapToInt(rule -> count(rule.consumerLimits()))
+                .sum();
         settings.rules().forEach(rule -> countIndexed(rule.tracking(), 1));
     }
 
@@ -201,6 +208,19 @@ public final class DestinationPolicyResolver {
         return own == null ? settings.tracking(queue.destination()).trace() : own.trace();
     }
 
+    /** The consumer limits of a queue. A subscription uses those of its topic or wildcard. Needs no lookup if none are set. */
+    public ConsumerLimits consumerLimits(QueueName queue) {
+        if (consumerLimitCount == 0) {
+            return ConsumerLimits.NONE;
+        }
+        PolicyOverride own = overrides.get(key(queue.destination(), queue.isTopic()));
+        return own == null ? settings.consumerLimits(queue.destination()) : own.consumerLimits();
+    }
+
+    private static int count(ConsumerLimits limits) {
+        return limits.equals(ConsumerLimits.NONE) ? 0 : 1;
+    }
+
     /** Whether any destination may block or reject sends. */
     public boolean mayReject() {
         return settings.rules().stream().anyMatch(rule -> rule.limits().isAny()) || !overrides.isEmpty();
@@ -223,6 +243,8 @@ public final class DestinationPolicyResolver {
         traceCount -= properties(name, isTopic).saysTrace() ? 1 : 0;
         traceCount += properties.saysTrace() ? 1 : 0;
         kindCount += (saysKind(properties) ? 1 : 0) - (saysKind(properties(name, isTopic)) ? 1 : 0);
+        consumerLimitCount += count(properties.over(ConsumerLimits.NONE))
+                - count(properties(name, isTopic).over(ConsumerLimits.NONE));
         deliveryPausedCount -= properties(name, isTopic).isPausedForReceivers() ? 1 : 0;
         deliveryPausedCount += properties.isPausedForReceivers() ? 1 : 0;
         if (properties.isEmpty()) {
@@ -230,7 +252,7 @@ public final class DestinationPolicyResolver {
         } else {
             Tracking.Trace trace = properties.over(settings.tracking(name)).trace();
             overrides.put(
-                    key(name, isTopic), new PolicyOverride(properties, properties.over(settings.policy(name)), trace));
+                    key(name, isTopic), new PolicyOverride(properties, properties.over(settings.policy(name)), trace, properties.over(settings.consumerLimits(name))));
         }
         routes.set(key(name, isTopic), properties);
         deadLetterQueues = null;

@@ -21,6 +21,8 @@ public record AllowedValues(Kind kind, long min, long max, QuantityUnit unit, Li
     public static final long MAX_COUNT = 1L << 50;
     /** The highest number of ids in a duplicate window. */
     public static final int MAX_DUPLICATE_WINDOW = 1_000_000;
+    /** The highest delivery rate, in messages per second. */
+    public static final int MAX_RATE = 1_000_000;
 
     /** The form of a value. */
     public enum Kind {

@@ -131,6 +131,18 @@ public enum DestinationKey {
             "how long an automatically created destination is empty and unused before it is"
                     + " [deleted](../guide/destinations.md#idle-destinations); 0: never for a queue, 5 minutes for a"
                     + " topic"),
+    DELIVERY_RATE(
+            "deliveryRate",
+            Scope.CONFIGURABLE,
+            "0",
+            AllowedValues.decimal(0, AllowedValues.MAX_RATE),
+            "maximum messages per second that a queue, or each subscription to a topic, delivers; 0: unlimited"),
+    ACK_TIMEOUT_MS(
+            "ackTimeoutMs",
+            Scope.CONFIGURABLE,
+            "0",
+            AllowedValues.duration(),
+            "how long a consumer may leave a message unacknowledged before it is redelivered; 0: unlimited"),
     EXCLUSIVE(
             "exclusive",
             Scope.PROPERTY_ONLY,

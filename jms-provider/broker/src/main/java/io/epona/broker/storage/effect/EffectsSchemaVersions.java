@@ -47,6 +47,9 @@ public final class EffectsSchemaVersions implements JournaledState {
     /** The first version with the origin of a destination, and the properties for addressing and auto-deletion. */
     public static final int AUTO_DELETION = 18;
 
+    /** The first version with the properties for the delivery rate and the acknowledgement timeout. */
+    public static final int CONSUMER_LIMITS = 20;
+
     private int active = BASELINE;
     private long recordedAt;
 
