@@ -100,11 +100,22 @@ groups:
           epona_destination_oldest_message_age_seconds > 300
           and epona_destination_consumers > 0
           and rate(epona_destination_acknowledged_messages_total[5m]) == 0
+          unless epona_destination_throttled == 1
         for: 5m
         labels:
           severity: warning
         annotations:
           summary: "{{ $labels.destination }} is stalled: it has consumers, but no message is being acknowledged"
+      # A peak is meant to be throttled. A backlog that has grown for an hour is no peak.
+      - alert: EponaDeliveryRateTooLow
+        expr: >-
+          avg_over_time(epona_destination_throttled[10m]) > 0.5
+          and deriv(epona_destination_messages[10m]) > 0
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.destination }} receives more messages than its deliveryRate lets out"
       - alert: EponaSlowConsumers
         expr: epona_slow_consumers > 0
         for: 5m

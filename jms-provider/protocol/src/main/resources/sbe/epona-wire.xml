@@ -304,6 +304,11 @@
         <field name="waited" id="4" type="uint8" sinceVersion="15" />
         <field name="overdraft" id="5" type="uint16" sinceVersion="23" />
     </sbe:message>
+    <!-- The most messages that a consumer of a destination with a delivery rate should prefetch; 0 lifts the limit -->
+    <sbe:message name="PrefetchLimit" id="255" sinceVersion="25">
+        <field name="consumer" id="1" type="uint32" />
+        <field name="messages" id="2" type="uint32" />
+    </sbe:message>
     <!-- Polls for messages: the response follows all deliveries that the broker can make now -->
     <sbe:message name="Look" id="37" sinceVersion="8">
         <field name="request" id="1" type="uint32" />

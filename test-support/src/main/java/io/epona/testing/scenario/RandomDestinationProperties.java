@@ -64,8 +64,17 @@ final class RandomDestinationProperties {
     Map<String, String> changes() {
         List<Supplier<Map<String, String>>> choices =
                 new ArrayList<>(byFeature().values());
-        choices.add(() ->
-                Map.of("indexedProperties", ModelMessageProperties.COLOR, "trace", oneOf("on", "sampled", "off"), "deliveryRate", "0", "ackTimeoutMs", "0"));
+        choices.add(() -> Map.of(
+                "indexedProperties",
+                ModelMessageProperties.COLOR,
+                "trace",
+                oneOf(
+                        "on", "sampled",
+                        "off"), // No run reaches this rate: a delivery between two operations would be unpredictable.
+                "deliveryRate",
+                "1000000",
+                "ackTimeoutMs",
+                "0"));
         Map<String, String> changes =
                 new TreeMap<>(choices.get(random.nextInt(choices.size())).get());
         if (random.nextInt(changes.containsKey("paused") ? 2 : 5) == 0) {

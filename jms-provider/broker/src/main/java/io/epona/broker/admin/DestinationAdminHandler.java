@@ -152,8 +152,17 @@ public final class DestinationAdminHandler {
             // An older node stops at a key that it does not know.
             duplicates.requireSupport();
         }
-        requireVersion(properties, EffectsSchemaVersions.AUTO_DELETION, DestinationKey.KIND, DestinationKey.FOREIGN_SYNTAX, DestinationKey.AUTO_DELETE_AFTER_MS);
-        requireVersion(properties, EffectsSchemaVersions.CONSUMER_LIMITS, DestinationKey.DELIVERY_RATE, DestinationKey.ACK_TIMEOUT_MS);
+        requireVersion(
+                properties,
+                EffectsSchemaVersions.AUTO_DELETION,
+                DestinationKey.KIND,
+                DestinationKey.FOREIGN_SYNTAX,
+                DestinationKey.AUTO_DELETE_AFTER_MS);
+        requireVersion(
+                properties,
+                EffectsSchemaVersions.CONSUMER_LIMITS,
+                DestinationKey.DELIVERY_RATE,
+                DestinationKey.ACK_TIMEOUT_MS);
         checkKind(kind == DestinationKind.TOPIC, name, properties);
         if (changes.keySet().stream().anyMatch(key -> Route.isKey(key) && changes.get(key) != null)) {
             request.check(() -> routes.check(request.authorizer(), name, kind == DestinationKind.TOPIC, properties));

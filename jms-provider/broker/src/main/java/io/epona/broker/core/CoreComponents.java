@@ -157,7 +157,16 @@ final class CoreComponents {
         ExpiredMessageHandler expiry = new ExpiredMessageHandler(deadLetters, removal, effects);
         RedeliveryHandler redelivery = new RedeliveryHandler(deadLetters, expiry, removal, effects, clock);
         this.deliveries = new DeliveryScheduler(
-                indexedJournal, clock, policies, removal, expiry, redelivery, statistics, reader, state.origins());
+                indexedJournal,
+                loop,
+                clock,
+                policies,
+                removal,
+                expiry,
+                redelivery,
+                statistics,
+                reader,
+                state.origins());
         this.access = new AccessControl(settings.users(), new LoginFailureBackoff(clock));
         this.awaitingDurability = new ResponsesAwaitingDurability(deliveries.stages());
         this.flow = new FlowControl(loop, throttle, settings.limits().producerWindow());

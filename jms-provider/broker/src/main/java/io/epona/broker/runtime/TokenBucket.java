@@ -56,6 +56,12 @@ public final class TokenBucket {
         tokens -= count;
     }
 
+    /** Returns tokens that were taken and not used, up to the capacity. */
+    public void refund(long count, long nowNs) {
+        refill(nowNs);
+        tokens = Math.min(capacity, tokens + count);
+    }
+
     /**
      * How long it takes until this many tokens are available; 0 if they are.
      *

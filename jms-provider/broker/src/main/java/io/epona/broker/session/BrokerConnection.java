@@ -88,6 +88,11 @@ public final class BrokerConnection implements SendingClient {
         return protocolVersion >= Protocol.COMPRESSION_VERSION;
     }
 
+    /** A gateway's clients choose their own prefetch. */
+    boolean acceptsPrefetchLimit() {
+        return protocolVersion >= Protocol.PREFETCH_LIMIT_VERSION && !isGateway();
+    }
+
     /** The longest stored message that the client can receive. */
     int maxReceivableLength() {
         return protocolVersion >= Protocol.MESSAGE_LIMIT_VERSION

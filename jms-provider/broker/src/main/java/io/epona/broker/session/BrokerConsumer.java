@@ -55,6 +55,9 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
     /** The latest delivery for which {@link SendDeadlockBreaker} has let a message into the full queue. */
     private long lastReplacedId;
 
+    /** The limit of the prefetch window as of the last delivery or opening; 0 unless the queue has a delivery rate. */
+    private int prefetchLimit;
+
     private int generation;
     private boolean isClosed;
 
@@ -155,7 +158,7 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
      * @param alone how many of them were acknowledged outside a transaction
      */
     void onAcknowledged(DeliveryIdRange range, long alone) {
-        if (subscription != null) {
+        if (subscription != null && !isRateLimited()) {
             backpressure.onAcknowledged(queue(), alone);
         }
         if (connection.clientSocket() == null) {
@@ -248,6 +251,21 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
         // The client's address may have changed.
         traceEvent = null;
         batchKey = null;
+        prefetchLimit = 0;
+    }
+
+    /** Sends the limit of the prefetch window, if it has changed on this socket. */
+    void updatePrefetchLimit(ClientSocket socket) {
+        int limit = deliveries.rates().prefetchLimit(queue());
+        if (limit != prefetchLimit && connection.acceptsPrefetchLimit()) {
+            frames.prefetchLimit(socket, number, limit);
+        }
+        prefetchLimit = limit;
+    }
+
+    /** The backlog of such a consumer is intended, so it must not slow producers down. */
+    private boolean isRateLimited() {
+        return prefetchLimit != 0;
     }
 
     /**
@@ -343,7 +361,10 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
      * @param overdraft see {@link QueueConsumer#allowOverdraft}
      */
     public void addCredit(long messages, long bytes, boolean hasWaited, int overdraft) {
-        backpressure.onConsumerCredit(queue(), messages, bytes, hasWaited);
+        backpressure.onConsumerCredit(queue(), messages, bytes, hasWaited && !isRateLimited());
+        if (isRateLimited() && messages > 0 && connection.acceptsPrefetchLimit()) {
+            consumer.shrinkWindow(prefetchLimit);
+        }
         consumer.allowOverdraft(overdraft, deliveries.nowMs());
         consumer.addCredit(messages, bytes);
     }
@@ -373,6 +394,9 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
         deliveries.redelivery().requeue(consumer, from, to, reason);
         if (reason != RequeueReason.UNSEEN) {
             progress.onSettled(before - consumer.inFlightCount(), to);
+        } else if (!connection.isGateway()) {
+            // A gateway's client may release what its application has worked on, and must not loop above the rate.
+            deliveries.rates().refund(queue(), before - consumer.inFlightCount());
         }
     }
 
@@ -490,6 +514,7 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
         traceSlot = deliveries.statistics().trace().onDelivered(chunk.number(from), count, traceEvent, traceSlot);
         deliveries.onDelivered(chunk, from, count, isHistory(chunk, from));
         ClientSocket socket = connection.clientSocket();
+        updatePrefetchLimit(socket);
         for (int i = 0; i < count; i++) {
             QueuedMessageReader message = deliveries.readForDelivery(chunk, from + i, isHistory(chunk, from + i));
             if (!connection.supportsCompression()) {

@@ -212,6 +212,8 @@ public final class ConsumerRequestHandler {
     }
 
     private void sendOpened(ClientSocket socket, BrokerConsumer consumer, LongArrayList rejected) {
+        // The client grants its first credit when it reads the response.
+        consumer.updatePrefetchLimit(socket);
         ResumedDeliveryClaims holding = consumer.claims();
         responses
                 .frames()

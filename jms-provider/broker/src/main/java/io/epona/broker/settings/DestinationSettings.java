@@ -38,7 +38,16 @@ public record DestinationSettings(boolean isAutoCreated, List<Rule> rules) {
                 DuplicateDetection duplicateDetection,
                 Addressing addressing,
                 AutoDeletion autoDeletion) {
-            this(pattern, policy, limits, retention, tracking, duplicateDetection, addressing, autoDeletion, ConsumerLimits.NONE);
+            this(
+                    pattern,
+                    policy,
+                    limits,
+                    retention,
+                    tracking,
+                    duplicateDetection,
+                    addressing,
+                    autoDeletion,
+                    ConsumerLimits.NONE);
         }
 
         /** With default addressing and auto-deletion. */
@@ -63,17 +72,43 @@ public record DestinationSettings(boolean isAutoCreated, List<Rule> rules) {
         /** Returns a copy with this addressing. */
         public Rule with(Addressing newAddressing) {
             return new Rule(
-                    pattern, policy, limits, retention, tracking, duplicateDetection, newAddressing, autoDeletion, consumerLimits);
+                    pattern,
+                    policy,
+                    limits,
+                    retention,
+                    tracking,
+                    duplicateDetection,
+                    newAddressing,
+                    autoDeletion,
+                    consumerLimits);
         }
 
         /** Returns a copy with this auto-deletion. */
         public Rule with(AutoDeletion newDeletion) {
-            return new Rule(pattern, policy, limits, retention, tracking, duplicateDetection, addressing, newDeletion, consumerLimits);
+            return new Rule(
+                    pattern,
+                    policy,
+                    limits,
+                    retention,
+                    tracking,
+                    duplicateDetection,
+                    addressing,
+                    newDeletion,
+                    consumerLimits);
         }
 
         /** Returns a copy with these consumer limits. */
         public Rule with(ConsumerLimits newLimits) {
-            return new Rule(pattern, policy, limits, retention, tracking, duplicateDetection, addressing, autoDeletion, newLimits);
+            return new Rule(
+                    pattern,
+                    policy,
+                    limits,
+                    retention,
+                    tracking,
+                    duplicateDetection,
+                    addressing,
+                    autoDeletion,
+                    newLimits);
         }
 
         /** With default duplicate detection. */

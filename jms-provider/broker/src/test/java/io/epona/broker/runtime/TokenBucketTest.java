@@ -27,6 +27,18 @@ class TokenBucketTest {
     }
 
     @Test
+    void shouldRefundNoMoreThanItsCapacity() {
+        TokenBucket bucket = new TokenBucket(10, 3, 0);
+        bucket.take(3, 0);
+
+        bucket.refund(2, 0);
+        assertEquals(2, bucket.available(0));
+
+        bucket.refund(2, 0);
+        assertEquals(3, bucket.available(0));
+    }
+
+    @Test
     void shouldRepayADebtFirst() {
         TokenBucket bucket = new TokenBucket(10, 10, 0);
 

@@ -1,12 +1,12 @@
 package io.epona.broker.simulation;
 
-import io.epona.broker.settings.ConsumerLimits;
 import io.epona.broker.message.page.SimulatedScratchFile;
 import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.message.queue.QueueMemorySettings;
 import io.epona.broker.runtime.CoreSettings;
 import io.epona.broker.settings.Addressing;
 import io.epona.broker.settings.AutoDeletion;
+import io.epona.broker.settings.ConsumerLimits;
 import io.epona.broker.settings.DeliveryPolicy;
 import io.epona.broker.settings.DestinationLimits;
 import io.epona.broker.settings.DestinationProperties;
@@ -169,6 +169,6 @@ record SimulatedSettings(CoreSettings core, JournalConfig journal, long diskLate
                         values.over(DuplicateDetection.DEFAULT),
                         values.over(Addressing.DEFAULT),
                         values.over(AutoDeletion.DEFAULT),
- values.over(ConsumerLimits.NONE)));
+                        values.over(ConsumerLimits.NONE)));
     }
 }

@@ -9,6 +9,7 @@ import io.epona.protocol.wire.DeliveryBatchDecoder;
 import io.epona.protocol.wire.DeliveryDecoder;
 import io.epona.protocol.wire.DisconnectEncoder;
 import io.epona.protocol.wire.HeldRefusedDecoder;
+import io.epona.protocol.wire.PrefetchLimitDecoder;
 import io.epona.protocol.wire.ProducerCreditDecoder;
 import io.epona.protocol.wire.ResumeCompleteEncoder;
 import io.epona.protocol.wire.SendConfirmedDecoder;
@@ -103,6 +104,9 @@ final class WireApplication {
                 HeldRefusedDecoder more =
                         new HeldRefusedDecoder().wrapAndApplyHeader(frame.buffer(), 0, frame.header());
                 more.refused().forEach(each -> refused.add(more.consumer() + "/" + each.deliveryId()));
+            }
+            case PrefetchLimitDecoder.TEMPLATE_ID -> {
+                // The model decides on the credit.
             }
             case SendConfirmedDecoder.TEMPLATE_ID,
                     SendRejectedDecoder.TEMPLATE_ID,

@@ -32,6 +32,7 @@ import io.epona.protocol.wire.HeldRefusedDecoder;
 import io.epona.protocol.wire.InspectedDecoder;
 import io.epona.protocol.wire.MessageHeaderDecoder;
 import io.epona.protocol.wire.MessagesHandledDecoder;
+import io.epona.protocol.wire.PrefetchLimitDecoder;
 import io.epona.protocol.wire.ProducerCreditDecoder;
 import io.epona.protocol.wire.ResolveBranchDecoder;
 import io.epona.protocol.wire.ResponseDecoder;
@@ -96,6 +97,8 @@ final class InboundFrameRouter {
                 onConsumerOpened(new ConsumerOpenedDecoder().wrapAndApplyHeader(buffer, offset, header));
             case HeldRefusedDecoder.TEMPLATE_ID ->
                 onHeldRefused(new HeldRefusedDecoder().wrapAndApplyHeader(buffer, offset, header));
+            case PrefetchLimitDecoder.TEMPLATE_ID ->
+                onPrefetchLimit(new PrefetchLimitDecoder().wrapAndApplyHeader(buffer, offset, header));
             case BrowsedDecoder.TEMPLATE_ID ->
                 onBrowsed(new BrowsedDecoder().wrapAndApplyHeader(buffer, offset, header));
             case BrowseResponseDecoder.TEMPLATE_ID ->
@@ -253,6 +256,13 @@ final class InboundFrameRouter {
                 refused.add(each.deliveryId());
             }
             consumer.handler().onHeldRefused(consumer, refused);
+        }
+    }
+
+    private void onPrefetchLimit(PrefetchLimitDecoder frame) {
+        ClientConsumer consumer = routingTable.consumer(frame.consumer());
+        if (consumer != null) {
+            consumer.handler().onPrefetchLimit(consumer, frame.messages());
         }
     }
 

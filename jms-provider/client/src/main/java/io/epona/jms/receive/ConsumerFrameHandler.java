@@ -17,4 +17,7 @@ public interface ConsumerFrameHandler {
 
     /** Some unacknowledged messages of a consumer that is being reopened went to other consumers; more may follow. */
     void onHeldRefused(ClientConsumer consumer, Set<Long> refused);
+
+    /** The consumer's destination has a new delivery rate, which limits its prefetch window; 0 for no limit. */
+    void onPrefetchLimit(ClientConsumer consumer, long messages);
 }

@@ -58,6 +58,8 @@ public final class ConsumerOpener {
         for (ClientConsumer consumer : consumers.all()) {
             consumer.setOpenOnLink(false);
             consumer.prefetch().revoke();
+            // The broker repeats a limit that still applies.
+            consumer.prefetch().limit(0);
             // A listener may have waited for this shard before it asks the others.
             consumer.arrived();
         }

@@ -14,10 +14,16 @@ final class PrefetchCredit {
     /** A wait is reported with this many grants: a fast application that was descheduled finds a full buffer. */
     private static final int WAITED_GRANTS = 4;
 
-    private final int messages;
+    private final int configuredMessages;
     private final int bytes;
     private final PrefetchOverdraft overdraft;
-    /** Negative until the application has worked off an overdraft that was left when the credit was revoked. */
+    /** The window: the configured one, unless the broker has {@linkplain #limit limited} it. */
+    private int messages;
+
+    /**
+     * Negative until the application has worked off a surplus: an overdraft that was left when the credit was revoked, or the
+     * credit of a window that has shrunk.
+     */
     private int usedMessages;
 
     private long usedBytes;
@@ -31,7 +37,8 @@ final class PrefetchCredit {
     private long starvedAt;
 
     PrefetchCredit(EponaUri uri) {
-        messages = uri.option(UriOption.PREFETCH_MESSAGES);
+        configuredMessages = uri.option(UriOption.PREFETCH_MESSAGES);
+        messages = configuredMessages;
         bytes = uri.option(UriOption.PREFETCH_BYTES);
         overdraft = new PrefetchOverdraft(messages, uri.option(UriOption.MAX_PREFETCH_MESSAGES));
     }
@@ -49,6 +56,14 @@ final class PrefetchCredit {
         if (grantedMessages > 0 || grantedBytes > 0) {
             writer.consumerCredit(consumer.number(), grantedMessages, grantedBytes, false, 0);
         }
+    }
+
+    /** Applies the broker's limit to the window; 0 lifts it. A limit never makes the consumer fetch on demand. */
+    void limit(long maxMessages) {
+        int window =
+                maxMessages == 0 ? configuredMessages : (int) Math.min(configuredMessages, Math.max(2, maxMessages));
+        usedMessages += window - messages;
+        messages = window;
     }
 
     /** See {@link ConsumerDeliveryTracker#touch}. */
@@ -136,7 +151,8 @@ final class PrefetchCredit {
     /** Grants the used credit again once half of it is used. */
     void replenish(int consumer, FrameWriter writer, SessionLock lock) {
         if (!isOnDemand() && isGranted && (messagesBeforeGrant() < 0 || bytesBeforeGrant() < 0)) {
-            int overdraftMessages = usedMessages < 0 ? 0 : overdraft.measure(lock.nowNs());
+            int overdraftMessages =
+                    usedMessages < 0 || messages < configuredMessages ? 0 : overdraft.measure(lock.nowNs());
             grant(consumer, Math.max(0, usedMessages), overdraftMessages, writer);
         }
     }

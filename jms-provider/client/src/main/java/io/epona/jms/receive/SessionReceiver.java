@@ -398,6 +398,19 @@ public final class SessionReceiver implements ConsumerFrameHandler {
         }
     }
 
+    @Override
+    public void onPrefetchLimit(ClientConsumer consumer, long messages) {
+        lock.lock();
+        try {
+            consumer.prefetch().limit(messages);
+            if (!consumer.isClosing()) {
+                replenish(consumer);
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
     public void onAcknowledgeConfirmed(long sequence) {
         lock.lock();
         try {

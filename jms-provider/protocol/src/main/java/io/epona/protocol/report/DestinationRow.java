@@ -10,6 +10,7 @@ import io.epona.protocol.row.Row;
  * @param destination its URI
  * @param paused who is paused, or empty
  * @param effectiveDuplicateWindow the smallest of all shards, since a repeat may meet any of them
+ * @param deliveryRate a decimal number, for which reports have no type; empty if unlimited
  */
 public record DestinationRow(
         @Merged(Merged.Rule.KEY) String destination,
@@ -87,5 +88,12 @@ public record DestinationRow(
 
         @Merged(Merged.Rule.MIN)
         @Metric(name = "effective_duplicate_window", help = "Number of latest ids within which a repeat is recognized")
-        long effectiveDuplicateWindow)
+        long effectiveDuplicateWindow,
+
+        @Metric(name = "max_deliveries_per_second", help = "Delivery rate limit of the destination; 0 if unlimited")
+        String deliveryRate,
+
+        @Column("throttled")
+        @Metric(name = "throttled", help = "1 while the delivery rate limit keeps messages from a consumer")
+        boolean isThrottled)
         implements Row {}

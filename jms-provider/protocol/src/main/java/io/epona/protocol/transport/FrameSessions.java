@@ -30,6 +30,7 @@ import io.epona.protocol.wire.LookDecoder;
 import io.epona.protocol.wire.MessageHeaderDecoder;
 import io.epona.protocol.wire.OpenConsumerDecoder;
 import io.epona.protocol.wire.OpenSessionDecoder;
+import io.epona.protocol.wire.PrefetchLimitDecoder;
 import io.epona.protocol.wire.ProducerCreditDecoder;
 import io.epona.protocol.wire.RecoverDecoder;
 import io.epona.protocol.wire.ReleaseDecoder;
@@ -170,6 +171,7 @@ public final class FrameSessions {
             case HeldRefusedDecoder.TEMPLATE_ID -> HeldRefusedDecoder.consumerEncodingOffset();
             case CloseConsumerDecoder.TEMPLATE_ID -> CloseConsumerDecoder.consumerEncodingOffset();
             case ConsumerCreditDecoder.TEMPLATE_ID -> ConsumerCreditDecoder.consumerEncodingOffset();
+            case PrefetchLimitDecoder.TEMPLATE_ID -> PrefetchLimitDecoder.consumerEncodingOffset();
             case LookDecoder.TEMPLATE_ID -> LookDecoder.consumerEncodingOffset();
             case ReleaseDecoder.TEMPLATE_ID -> ReleaseDecoder.consumerEncodingOffset();
             case FailDeliveriesDecoder.TEMPLATE_ID -> FailDeliveriesDecoder.consumerEncodingOffset();

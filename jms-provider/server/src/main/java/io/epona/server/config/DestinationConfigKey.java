@@ -1,8 +1,8 @@
 package io.epona.server.config;
 
-import io.epona.broker.settings.ConsumerLimits;
 import io.epona.broker.settings.Addressing;
 import io.epona.broker.settings.AutoDeletion;
+import io.epona.broker.settings.ConsumerLimits;
 import io.epona.broker.settings.DeliveryPolicy;
 import io.epona.broker.settings.DestinationLimits;
 import io.epona.broker.settings.DestinationProperties;
@@ -118,6 +118,6 @@ public record DestinationConfigKey(DestinationKey definition) implements Compara
                 properties.over(detection),
                 properties.over(Addressing.DEFAULT),
                 properties.over(AutoDeletion.DEFAULT),
- properties.over(ConsumerLimits.NONE)));
+                properties.over(ConsumerLimits.NONE)));
     }
 }

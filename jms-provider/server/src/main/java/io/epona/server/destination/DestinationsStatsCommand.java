@@ -18,6 +18,7 @@ import io.epona.server.text.KeyValueFormat;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.math.BigDecimal;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -108,6 +109,10 @@ final class DestinationsStatsCommand implements Callable<Integer> {
                 limits.put(limit.getKey(), limit.getValue());
                 limits.put("atLimit", row.atLimit());
             }
+        }
+        if (!row.deliveryRate().isEmpty()) {
+            limits.put("deliveryRate", new BigDecimal(row.deliveryRate()));
+            limits.put("throttled", row.isThrottled());
         }
         return limits;
     }

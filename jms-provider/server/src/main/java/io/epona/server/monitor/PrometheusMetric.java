@@ -50,7 +50,8 @@ record PrometheusMetric(String fullName, String help, int column) {
         if (value instanceof Boolean flag) {
             return flag ? 1 : 0;
         } else if (value instanceof String text) {
-            return text.isEmpty() ? 0 : 1;
+            // Reports carry a rate as decimal text.
+            return text.isEmpty() ? 0 : fullName.endsWith("_per_second") ? Double.parseDouble(text) : 1;
         }
         double number = ((Number) value).doubleValue();
         return fullName.endsWith("_seconds") ? number / MS_PER_SECOND : number;

@@ -17,7 +17,8 @@ const PAGE = 50;
 
 const destinationColumns = [
     { title: "Destination", sort: "destination", name: true, show: (row) =>
-        row.paused ? h("span", {}, link(row.destination), h("span", { class: "bad" }, " paused")) : link(row.destination) },
+        row.paused ? h("span", {}, link(row.destination), h("span", { class: "bad" }, " paused"))
+            : row.throttled ? h("span", {}, link(row.destination), " throttled") : link(row.destination) },
     { title: "Messages", sort: "messages", number: true, show: (row) =>
         row.deadLetterQueue && row.messages > 0 ? h("span", { class: "bad" }, count(row.messages)) : count(row.messages) },
     { title: "In flight", sort: "inFlight", number: true, show: (row) => count(row.inFlight) },

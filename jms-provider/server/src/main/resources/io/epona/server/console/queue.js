@@ -44,6 +44,11 @@ function limits(row) {
     return shown.filter(([limit]) => limit > 0).map(([limit, show, what]) => tile(`max ${what} (${row.atLimit})`, show(limit)));
 }
 
+/** Returns a tile for the delivery rate limit, if there is one. */
+function deliveryRate(row) {
+    return row.deliveryRate ? [tile(`max out per second${row.throttled ? " (throttled)" : ""}`, row.deliveryRate)] : [];
+}
+
 /** The page of a destination. Its message list reloads only on request, so that it stays still while it is read. */
 export function destinationPage(uri) {
     const name = uri.slice("queue://".length);
@@ -90,7 +95,8 @@ export function destinationPage(uri) {
             tile("evicted by limits", count(row.limited)),
             tile("expired", count(row.expired)),
             tile("size", bytes(row.bytes)),
-            ...limits(row));
+            ...limits(row),
+            ...deliveryRate(row));
         render(state, pause(row, buttons));
         render(routeSection, ...await routes(uri, may.administer));
         const consumers = await callApi("consumers", { destination: uri });

@@ -47,5 +47,7 @@ enum Feature {
     /** Gateways' clients work off a queue that dead-letters, and fail at its poison messages. */
     JOBS,
     /** Several clients of one gateway send large messages at once, more than its buffers hold. */
-    LARGE_SENDERS
+    LARGE_SENDERS,
+    /** The consumed queues and the topic have a delivery rate that producers exceed. */
+    DELIVERY_RATES
 }

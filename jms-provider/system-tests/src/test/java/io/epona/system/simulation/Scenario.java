@@ -3,10 +3,12 @@ package io.epona.system.simulation;
 import io.epona.broker.message.page.SimulatedScratchFile;
 import io.epona.broker.message.queue.QueueMemorySettings;
 import io.epona.broker.runtime.CoreSettings;
+import io.epona.broker.settings.ConsumerLimits;
 import io.epona.broker.settings.DeliveryPolicy;
 import io.epona.broker.settings.DestinationLimits;
 import io.epona.broker.settings.DestinationSettings;
 import io.epona.broker.settings.Limits;
+import io.epona.broker.settings.NamePattern;
 import io.epona.journal.DurabilityLevel;
 import io.epona.journal.JournalConfig;
 import io.epona.protocol.Durability;
@@ -248,7 +250,7 @@ record Scenario(
 
     CoreSettings drawCoreSettings(Random random) {
         DeliveryPolicy endless = new DeliveryPolicy(0, 0, 1, 0, 0, "", "");
-        DestinationSettings destinations = DestinationSettings.DEFAULT
+        DestinationSettings destinations = drawDeliveryRates(endless, random)
                 .with(Source.REFUSING.label(), endless, limit(DestinationLimits.AtLimit.REFUSE))
                 .with(Source.BLOCKING.label(), endless, limit(DestinationLimits.AtLimit.BLOCK))
                 .with(Source.JOBS.label(), new DeliveryPolicy(JobLedger.MAX_DELIVERIES, 0, 1, 0, 0, "DLQ.*", ""))
@@ -277,6 +279,18 @@ record Scenario(
                         : new QueueMemorySettings(PAGED_CHUNK_CAPACITY, 0, SimulatedScratchFile::new),
                 // Large messages are then streamed, which a compressed one never is.
                 has(Feature.COMPRESSION) ? Protocol.MAX_FRAME_LENGTH : oneOf(random, List.of(100 * KIB, MIB)));
+    }
+
+    /** The lower rate has the smallest prefetch window, and still drains a queue within the consumers' timeouts. */
+    private DestinationSettings drawDeliveryRates(DeliveryPolicy policy, Random random) {
+        DestinationSettings settings = DestinationSettings.DEFAULT;
+        if (has(Feature.DELIVERY_RATES)) {
+            for (String name : List.of(Source.SOLO.label(), Source.COMPETED.label(), "news")) {
+                settings = settings.with(new DestinationSettings.Rule(NamePattern.of(name), policy)
+                        .with(new ConsumerLimits(oneOf(random, List.of(8, 50)), 0)));
+            }
+        }
+        return settings;
     }
 
     private static DestinationLimits limit(DestinationLimits.AtLimit policy) {

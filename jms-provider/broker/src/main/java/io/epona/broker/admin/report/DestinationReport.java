@@ -2,10 +2,12 @@ package io.epona.broker.admin.report;
 
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.Topic;
+import io.epona.broker.destination.delivery.DeliveryRateLimiter;
 import io.epona.broker.destination.delivery.DeliveryStatistics;
 import io.epona.broker.destination.delivery.DequeueCounters;
 import io.epona.broker.destination.policy.DestinationPolicyResolver;
 import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.message.queue.QueueName;
 import io.epona.broker.message.queue.QueueStatistics;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.runtime.report.Report;
@@ -19,6 +21,7 @@ import io.epona.broker.storage.archive.RetainedDestination;
 import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.report.DestinationRow;
+import java.math.BigDecimal;
 import java.util.List;
 import org.agrona.concurrent.EpochClock;
 
@@ -33,6 +36,7 @@ final class DestinationReport implements Report<DestinationRow> {
     private final DestinationRegistry destinations;
     private final DestinationPolicyResolver policies;
     private final DeliveryStatistics statistics;
+    private final DeliveryRateLimiter rates;
     private final HistoryArchive archive;
     private final EpochClock clock;
 
@@ -40,12 +44,14 @@ final class DestinationReport implements Report<DestinationRow> {
             DestinationRegistry destinations,
             DestinationPolicyResolver policies,
             DeliveryStatistics statistics,
+            DeliveryRateLimiter rates,
             HistoryArchive archive,
             EpochClock clock) {
         this.archive = archive;
         this.destinations = destinations;
         this.policies = policies;
         this.statistics = statistics;
+        this.rates = rates;
         this.clock = clock;
     }
 
@@ -124,7 +130,9 @@ final class DestinationReport implements Report<DestinationRow> {
                 retainedBytes(queue.number()),
                 destinations.duplicateIds().idCount(queue.number()),
                 window,
-                destinations.duplicateIds().effectiveWindow(queue.number(), window)));
+                destinations.duplicateIds().effectiveWindow(queue.number(), window),
+                deliveryRate(queue.fullName()),
+                rates.isThrottled(queue)));
     }
 
     private void add(ReportPageBuilder<DestinationRow> page, Topic topic) {
@@ -175,7 +183,14 @@ final class DestinationReport implements Report<DestinationRow> {
                 retainedBytes(topic.number()),
                 destinations.duplicateIds().idCount(topic.number()),
                 window,
-                destinations.duplicateIds().effectiveWindow(topic.number(), window)));
+                destinations.duplicateIds().effectiveWindow(topic.number(), window),
+                deliveryRate(QueueName.ofTopic(topic.name())),
+                subscriptions.stream().anyMatch(rates::isThrottled)));
+    }
+
+    private String deliveryRate(QueueName name) {
+        double rate = policies.consumerLimits(name).deliveryRate();
+        return rate == 0 ? "" : BigDecimal.valueOf(rate).stripTrailingZeros().toPlainString();
     }
 
     /** The setting, or 0 if the destination checks no ids. */

@@ -99,6 +99,7 @@ public final class ReportRequestHandler {
                         state.destinations(),
                         policies,
                         deliveries.statistics(),
+                        deliveries.rates(),
                         state.history().archive(),
                         clock));
     }

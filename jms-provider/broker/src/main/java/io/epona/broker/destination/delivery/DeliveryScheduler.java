@@ -10,6 +10,7 @@ import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.message.queue.QueueEntryFilter;
 import io.epona.broker.message.queue.QueueObserverView;
 import io.epona.broker.message.selector.MessageSelector;
+import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.MessageStageLatencies;
 import io.epona.broker.settings.Tracking;
 import io.epona.broker.storage.effect.EncodedMessageCopier;
@@ -62,6 +63,7 @@ public final class DeliveryScheduler {
     private final RelocationOrigins origins;
     private final QueueDispatchTurn turn;
     private final ArrivingKeyHold hold;
+    private final DeliveryRateLimiter rates;
     private final CpuCachePrefetcher prefetch = new CpuCachePrefetcher();
     /** See {@link #afterTurn}. */
     private final Map<MessageQueue, Deque<AfterTurnTask>> afterTurnTasks = new HashMap<>();
@@ -75,6 +77,7 @@ public final class DeliveryScheduler {
 
     public DeliveryScheduler(
             IndexedJournal indexedJournal,
+            BrokerEventLoop loop,
             EpochClock clock,
             DestinationPolicyResolver policies,
             MessageRemover removal,
@@ -95,6 +98,7 @@ public final class DeliveryScheduler {
         this.origins = origins;
         this.turn = new QueueDispatchTurn(message, origins::originOf);
         this.hold = new ArrivingKeyHold(policies.shards(), message);
+        this.rates = new DeliveryRateLimiter(policies, loop, this::schedule);
         this.stages = new MessageStageLatencies(journal);
     }
 
@@ -109,6 +113,10 @@ public final class DeliveryScheduler {
     /** The latencies between the stages of a message. */
     public MessageStageLatencies stages() {
         return stages;
+    }
+
+    public DeliveryRateLimiter rates() {
+        return rates;
     }
 
     public RedeliveryHandler redelivery() {
@@ -216,20 +224,16 @@ public final class DeliveryScheduler {
             MessageQueue queue = scheduled.poll();
             if (policies.isDeliveryPaused(queue.fullName())) {
                 queue.setScheduled(false);
+                rates.endTurn(queue, 0, false);
                 endTurn(queue, Long.MAX_VALUE);
                 continue;
             } else if (QueueObserverView.isBlocked(queue)) {
                 scheduled.add(queue);
                 continue;
             }
-            queue.restrict(hold.filterFor(queue.fullName()));
-            expiry.begin(nowMs);
-            statistics.trace().begin(queue, nowMs);
-            int limit = !historyQueues.isEmpty() && historyQueues.contains(queue) ? HISTORY_TURN_LIMIT : TURN_LIMIT;
-            DispatchStopReason result = queue.dispatch(turn.begin(durablePosition, nowMs, limit, sharers, expiry));
-            expiry.end(queue);
+            DispatchStopReason result = runTurn(queue, durablePosition, nowMs, sharers);
             switch (result) {
-                case DONE -> {
+                case DONE, THROTTLED -> {
                     queue.setScheduled(false);
                     endTurn(queue, Long.MAX_VALUE);
                 }
@@ -246,6 +250,19 @@ public final class DeliveryScheduler {
         }
         stages.endDelivered();
         return !scheduled.isEmpty();
+    }
+
+    private DispatchStopReason runTurn(MessageQueue queue, long durablePosition, long nowMs, int sharers) {
+        queue.restrict(hold.filterFor(queue.fullName()));
+        expiry.begin(nowMs);
+        statistics.trace().begin(queue, nowMs);
+        int limit = !historyQueues.isEmpty() && historyQueues.contains(queue) ? HISTORY_TURN_LIMIT : TURN_LIMIT;
+        turn.begin(durablePosition, nowMs, limit, sharers, expiry).allow(rates.beginTurn(queue));
+        long deliveredBefore = deliveredCount;
+        DispatchStopReason result = queue.dispatch(turn);
+        rates.endTurn(queue, deliveredCount - deliveredBefore, result == DispatchStopReason.THROTTLED);
+        expiry.end(queue);
+        return result;
     }
 
     /** Settles an in-flight message that expired before the client delivered it to the application. */
@@ -271,6 +288,7 @@ public final class DeliveryScheduler {
     public void discard(MessageQueue queue) {
         statistics.onDiscarded(queue);
         removal.discard(queue);
+        rates.forget(queue);
         historyQueues.remove(queue);
     }
 

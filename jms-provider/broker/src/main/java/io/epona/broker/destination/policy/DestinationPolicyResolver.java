@@ -1,9 +1,9 @@
 package io.epona.broker.destination.policy;
 
-import io.epona.broker.settings.ConsumerLimits;
 import io.epona.broker.message.queue.QueueName;
 import io.epona.broker.settings.Addressing;
 import io.epona.broker.settings.AutoDeletion;
+import io.epona.broker.settings.ConsumerLimits;
 import io.epona.broker.settings.DeliveryPolicy;
 import io.epona.broker.settings.DestinationLimits;
 import io.epona.broker.settings.DestinationProperties;
@@ -57,7 +57,11 @@ public final class DestinationPolicyResolver {
 
     private Consumer<QueueName> onChange = name -> {};
 
-    private record PolicyOverride(DestinationProperties properties, DeliveryPolicy policy, Tracking.Trace trace, ConsumerLimits consumerLimits) {}
+    private record PolicyOverride(
+            DestinationProperties properties,
+            DeliveryPolicy policy,
+            Tracking.Trace trace,
+            ConsumerLimits consumerLimits) {}
 
     public DestinationPolicyResolver(DestinationSettings settings) {
         this.settings = settings;
@@ -252,7 +256,12 @@ public final class DestinationPolicyResolver {
         } else {
             Tracking.Trace trace = properties.over(settings.tracking(name)).trace();
             overrides.put(
-                    key(name, isTopic), new PolicyOverride(properties, properties.over(settings.policy(name)), trace, properties.over(settings.consumerLimits(name))));
+                    key(name, isTopic),
+                    new PolicyOverride(
+                            properties,
+                            properties.over(settings.policy(name)),
+                            trace,
+                            properties.over(settings.consumerLimits(name))));
         }
         routes.set(key(name, isTopic), properties);
         deadLetterQueues = null;

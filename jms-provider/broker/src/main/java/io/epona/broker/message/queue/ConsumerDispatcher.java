@@ -310,6 +310,9 @@ final class ConsumerDispatcher {
         }
         firstSkipped = null;
         sortByPriority();
+        if (turn.isThrottled()) {
+            return DispatchStopReason.THROTTLED;
+        }
         return groups != null && groups.hasNewWork() ? DispatchStopReason.LIMIT : result;
     }
 
@@ -417,6 +420,10 @@ final class ConsumerDispatcher {
         if (consumer.isTooLong(chunk, index)) {
             skipTooLong(consumer, chunk.length(index));
             return true;
+        } else if (!turn.admitsDelivery()) {
+            // The consumer keeps its place at the head of the line, so it gets the next token.
+            consumer.putBack(chunk, index);
+            return true;
         } else if (!consumer.admits(chunk, index)) {
             return true;
         } else if (!turn.verifier().verifyFirst(chunk, index)) {
@@ -430,7 +437,7 @@ final class ConsumerDispatcher {
                 ? quantum.left(consumer, attached.size(), readyCount(consumer.queue()), turn.nowMs())
                 : Integer.MAX_VALUE;
         int count = lockRun(turn, consumer, chunk, index, Math.min(share, Math.min(turn.left(), consumer.room())));
-        turn.use(count);
+        turn.onDelivered(count);
         if (count == share) {
             quantum.end(consumer);
             enqueue(pollFirst());

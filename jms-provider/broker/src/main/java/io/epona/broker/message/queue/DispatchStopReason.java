@@ -7,5 +7,7 @@ public enum DispatchStopReason {
     /** The next message is not durable yet. */
     NOT_DURABLE,
     /** The turn's limit was reached. */
-    LIMIT
+    LIMIT,
+    /** A consumer could take a message, but the delivery rate allows no more. */
+    THROTTLED
 }

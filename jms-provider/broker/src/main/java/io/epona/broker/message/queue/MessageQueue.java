@@ -193,6 +193,11 @@ public final class MessageQueue implements DeliveryBudget.Waiter {
         return consumerCount;
     }
 
+    /** Whether several consumers share the messages. */
+    public boolean hasCompetingConsumers() {
+        return dispatcher.hasCompetingConsumers();
+    }
+
     /** Whether the dispatcher has listed this queue. The flag prevents listing it twice. */
     public boolean isScheduled() {
         return isScheduled;

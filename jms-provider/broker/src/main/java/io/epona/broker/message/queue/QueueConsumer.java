@@ -107,6 +107,11 @@ public final class QueueConsumer {
         queue.enqueueConsumer(this);
     }
 
+    /** Notes that the client keeps at most this many messages prefetched or granted. Call before {@link #addCredit}. */
+    public void shrinkWindow(int messages) {
+        windowMessages = Math.min(windowMessages, messages);
+    }
+
     /**
      * Lets the consumer receive this many messages beyond its credit for a moment, but only while it has no competitor.
      * Later grants repay them. Call before {@link #addCredit}, which enqueues the consumer.
@@ -124,9 +129,7 @@ public final class QueueConsumer {
     }
 
     private long usableCredit() {
-        return overdraft == 0 || queue.dispatcher().hasCompetingConsumers()
-                ? creditMessages
-                : creditMessages + overdraft;
+        return overdraft == 0 || queue.hasCompetingConsumers() ? creditMessages : creditMessages + overdraft;
     }
 
     /** Charges the bytes by which a delivery is longer than the stored message. */
@@ -256,10 +259,17 @@ public final class QueueConsumer {
     /** Whether the transport accepts a message that was found for this consumer. If not, it will be found again. */
     boolean admits(QueueEntryChunk chunk, int index) {
         boolean isAdmitted = sender.admits(chunk, index);
-        if (!isAdmitted && isSelective()) {
-            cursor.onReturned(chunk, index);
+        if (!isAdmitted) {
+            putBack(chunk, index);
         }
         return isAdmitted;
+    }
+
+    /** Has a message that was found for this consumer, and not delivered, found again. */
+    void putBack(QueueEntryChunk chunk, int index) {
+        if (isSelective()) {
+            cursor.onReturned(chunk, index);
+        }
     }
 
     void setAttached(boolean isNowAttached) {

@@ -24,6 +24,10 @@ public final class QueueDispatchTurn {
     private final DurabilityVisibilityGate visibility;
     private long nowMs;
     private int limit;
+    /** How many more deliveries the rate allows. Unlike {@link #limit}, it does not count expired messages. */
+    private long allowance;
+
+    private boolean isThrottled;
     private QueueEntryVisitor onExpired;
     private boolean isHidden;
     private boolean isUnfinished;
@@ -55,6 +59,8 @@ public final class QueueDispatchTurn {
         visibility.hideFromPosition(newDurablePosition);
         nowMs = newNowMs;
         limit = newLimit;
+        allowance = Long.MAX_VALUE;
+        isThrottled = false;
         if (onExpired != newOnExpired) {
             // Skipping a redundant store avoids the GC write barrier.
             onExpired = newOnExpired;
@@ -64,6 +70,24 @@ public final class QueueDispatchTurn {
         isExhausted = false;
         budget.refill(sharers);
         return this;
+    }
+
+    /** Limits the deliveries of the turn that has just begun to those that the queue's rate allows. */
+    public void allow(long deliveries) {
+        allowance = deliveries;
+    }
+
+    /** Called for a message that a consumer could take. Ends the turn if the rate allows no more deliveries. */
+    boolean admitsDelivery() {
+        if (allowance <= 0) {
+            isThrottled = true;
+            limit = 0;
+        }
+        return !isThrottled;
+    }
+
+    boolean isThrottled() {
+        return isThrottled;
     }
 
     long durablePosition() {
@@ -98,7 +122,13 @@ public final class QueueDispatchTurn {
 
     /** How many more messages the turn may deliver. */
     int left() {
-        return limit;
+        return (int) Math.min(limit, allowance);
+    }
+
+    /** Counts deliveries against the limit and the rate. */
+    void onDelivered(int count) {
+        use(count);
+        allowance -= count;
     }
 
     /** Counts messages against the limit. */

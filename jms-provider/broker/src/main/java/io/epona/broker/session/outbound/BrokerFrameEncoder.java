@@ -23,6 +23,7 @@ import io.epona.protocol.wire.DisconnectEncoder;
 import io.epona.protocol.wire.HeartbeatEncoder;
 import io.epona.protocol.wire.HeldRefusedEncoder;
 import io.epona.protocol.wire.MessageHeaderEncoder;
+import io.epona.protocol.wire.PrefetchLimitEncoder;
 import io.epona.protocol.wire.ProducerCreditEncoder;
 import io.epona.protocol.wire.ResponseEncoder;
 import io.epona.protocol.wire.SendConfirmedEncoder;
@@ -218,6 +219,16 @@ public final class BrokerFrameEncoder {
                 .code(code.number())
                 .putText(text, 0, text.length);
         socket.end(HEADER + sendRejected.encodedLength());
+    }
+
+    /** @param messages 0 for no limit */
+    public void prefetchLimit(ClientSocket socket, long consumer, int messages) {
+        MutableDirectBuffer buffer = socket.begin(HEADER + PrefetchLimitEncoder.BLOCK_LENGTH);
+        new PrefetchLimitEncoder()
+                .wrapAndApplyHeader(buffer, socket.offset(), header)
+                .consumer(consumer)
+                .messages(messages);
+        socket.end(HEADER + PrefetchLimitEncoder.BLOCK_LENGTH);
     }
 
     public void producerCredit(ClientSocket socket, long session, long bytes) {

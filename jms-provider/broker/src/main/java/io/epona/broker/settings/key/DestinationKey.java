@@ -136,7 +136,8 @@ public enum DestinationKey {
             Scope.CONFIGURABLE,
             "0",
             AllowedValues.decimal(0, AllowedValues.MAX_RATE),
-            "maximum messages per second that a queue, or each subscription to a topic, delivers; 0: unlimited"),
+            "maximum messages per second that a queue, or each subscription to a topic,"
+                    + " [delivers](../guide/delivery-rate.md); 0: unlimited"),
     ACK_TIMEOUT_MS(
             "ackTimeoutMs",
             Scope.CONFIGURABLE,

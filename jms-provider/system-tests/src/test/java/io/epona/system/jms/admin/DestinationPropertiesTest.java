@@ -116,7 +116,9 @@ class DestinationPropertiesTest extends SmallSegmentsTest {
     void shouldBeRejectedWithTheKeyAndAllowedValues() throws Exception {
         refuses("key=maxDeliveries value=-1 allowed=0..", Map.of("maxDeliveries", "-1"));
         refuses("key=redeliveryJitter value=2 allowed=0..1", Map.of("redeliveryJitter", "2"));
-        refuses("no such property: key=colour allowed=ackTimeoutMs,atLimit,autoDeleteAfterMs,", Map.of("colour", "red"));
+        refuses(
+                "no such property: key=colour allowed=ackTimeoutMs,atLimit,autoDeleteAfterMs,",
+                Map.of("colour", "red"));
 
         admin(admin -> assertNull(admin.queue("orders"), "nothing has changed"));
     }

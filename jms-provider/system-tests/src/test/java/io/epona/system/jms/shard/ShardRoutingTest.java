@@ -112,6 +112,19 @@ class ShardRoutingTest extends ShardedJmsTest {
     }
 
     @Test
+    void shouldGiveAConsumerWithoutPrefetchTheDeliveryRateOfEachShard() throws Exception {
+        // Each shard has one token while the test runs.
+        admin.setQueueProperties("orders", true, Map.of("deliveryRate", "0.0001"));
+        Session session = connect(uri(0) + "?prefetchMessages=0").createSession();
+        sendToGroups(session, ORDERS, "m");
+        MessageConsumer consumer = session.createConsumer(ORDERS);
+
+        receive(consumer, 2);
+
+        assertNull(consumer.receiveNoWait());
+    }
+
+    @Test
     void shouldCommitAndRollBackAcrossShards() throws Exception {
         Session session = connect(uri(0)).createSession(Session.SESSION_TRANSACTED);
         MessageConsumer consumer = session.createConsumer(REMOTE);
