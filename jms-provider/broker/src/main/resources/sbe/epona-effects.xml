@@ -301,6 +301,8 @@
         <field name="shard" id="1" type="uint8" />
         <!-- The time of the backup from which this shard alone was restored, until it is reconciled; otherwise 0. -->
         <field name="restoredFromMs" id="3" type="int64" sinceVersion="19" />
+        <!-- Changes with the first backup in each run of the broker; 1 or less before any. -->
+        <field name="backupEpoch" id="4" type="int64" sinceVersion="20" />
         <data name="text" id="2" type="shortText" />
     </sbe:message>
     <!-- The batch that this shard is handing to another; 0 for none. The scope is the wire's HandoverScope. For a schedule, the only

@@ -358,6 +358,8 @@
     <sbe:message name="Recover" id="27">
         <field name="request" id="1" type="uint32" />
         <field name="session" id="2" type="uint32" />
+        <!-- 1: a shard has caused the rollback, which therefore is no failed delivery -->
+        <field name="uncounted" id="4" type="uint8" sinceVersion="25" />
         <group name="delivered" id="3" dimensionType="groupSizeEncoding">
             <field name="consumer" id="1" type="uint32" />
             <field name="to" id="2" type="int64" />
@@ -455,6 +457,8 @@
         <field name="formatId" id="6" type="int32" />
         <field name="firstProducerId" id="9" type="int64" sinceVersion="20" />
         <field name="firstPart" id="10" type="uint32" sinceVersion="20" />
+        <!-- In a replay, that of the response to the part's start; otherwise 0 -->
+        <field name="backupEpoch" id="11" type="int64" sinceVersion="25" />
         <data name="globalId" id="7" type="shortText" />
         <data name="qualifier" id="8" type="shortText" />
     </sbe:message>
@@ -466,6 +470,7 @@
         <field name="doomed" id="5" type="uint8" />
         <field name="sendCount" id="6" type="uint32" />
         <field name="formatId" id="7" type="int32" />
+        <field name="uncounted" id="11" type="uint8" sinceVersion="25" />
         <group name="ranges" id="8" dimensionType="groupSizeEncoding">
             <field name="consumer" id="1" type="uint32" />
             <field name="from" id="2" type="int64" />
@@ -483,6 +488,9 @@
         <field name="shards" id="8" type="shardSet" sinceVersion="17" />
         <field name="firstProducerId" id="9" type="int64" sinceVersion="20" />
         <field name="firstPart" id="10" type="uint32" sinceVersion="20" />
+        <field name="uncounted" id="11" type="uint8" sinceVersion="25" />
+        <!-- 1: a COMMIT publishes the sends, and leaves the branch prepared with the messages that it has consumed -->
+        <field name="sendsOnly" id="12" type="uint8" sinceVersion="25" />
         <data name="globalId" id="6" type="shortText" />
         <data name="qualifier" id="7" type="shortText" />
     </sbe:message>
@@ -490,6 +498,7 @@
         <field name="request" id="1" type="uint32" />
         <field name="session" id="2" type="uint32" />
         <field name="code" id="3" type="int32" />
+        <field name="backupEpoch" id="5" type="int64" sinceVersion="25" />
         <data name="text" id="4" type="shortText" />
     </sbe:message>
     <sbe:message name="ListBranches" id="54">
@@ -636,6 +645,8 @@
         <field name="request" id="1" type="uint32" />
         <field name="kind" id="2" type="DestinationKind" />
         <field name="create" id="3" type="uint8" />
+        <!-- Unless 0, the request fails if the destination has a tombstone of this time or later -->
+        <field name="unchangedSinceMs" id="6" type="int64" sinceVersion="25" />
         <group name="changes" id="4" dimensionType="groupSizeEncoding">
             <field name="takenBack" id="1" type="uint8" />
             <data name="key" id="2" type="shortText" />

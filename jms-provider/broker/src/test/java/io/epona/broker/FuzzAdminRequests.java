@@ -189,6 +189,7 @@ final class FuzzAdminRequests {
     private int setProperties() {
         SetPropertiesEncoder frame = new SetPropertiesEncoder()
                 .wrapAndApplyHeader(buffer, 0, header)
+                .unchangedSinceMs(0)
                 .request(values.number(9))
                 .kind(kind())
                 .create((short) values.random().nextInt(2));

@@ -273,6 +273,7 @@ final class FuzzFrames {
     private byte[] recover() {
         RecoverEncoder frame = new RecoverEncoder()
                 .wrapAndApplyHeader(buffer, 0, header)
+                .uncounted((short) 0)
                 .request(values.number(9))
                 .session(session());
         frame.deliveredCount(1).next().consumer(consumer()).to(values.near(lastDelivery));
@@ -375,6 +376,7 @@ final class FuzzFrames {
         byte[] id = globalId();
         return end(new StartBranchEncoder()
                 .wrapAndApplyHeader(buffer, 0, header)
+                .backupEpoch(0)
                 .request(values.number(9))
                 .session(session())
                 .part(values.number(3))
@@ -392,6 +394,7 @@ final class FuzzFrames {
         byte[] id = globalId();
         EndBranchEncoder frame = new EndBranchEncoder()
                 .wrapAndApplyHeader(buffer, 0, header)
+                .uncounted((short) 0)
                 .request(values.number(9))
                 .session(session())
                 .part(values.number(3))
@@ -410,6 +413,8 @@ final class FuzzFrames {
         byte[] id = globalId();
         return end(new CompleteBranchEncoder()
                 .wrapAndApplyHeader(buffer, 0, header)
+                .uncounted((short) 0)
+                .sendsOnly((short) 0)
                 .request(values.number(9))
                 .session(session())
                 .verb(BranchVerb.values()[values.random().nextInt(7)])

@@ -129,6 +129,7 @@ final class SimulatedBranch {
         NioBuffer buffer = NioBuffer.growable(256);
         StartBranchEncoder start = new StartBranchEncoder();
         start.wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
+                .backupEpoch(0)
                 .request(0)
                 .session(session)
                 .part(part)
@@ -145,6 +146,7 @@ final class SimulatedBranch {
         NioBuffer buffer = NioBuffer.growable(256);
         EndBranchEncoder end = new EndBranchEncoder();
         end.wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
+                .uncounted((short) 0)
                 .request(0)
                 .session(session)
                 .part(part)
@@ -163,6 +165,8 @@ final class SimulatedBranch {
         NioBuffer buffer = NioBuffer.growable(256);
         CompleteBranchEncoder complete = new CompleteBranchEncoder();
         complete.wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
+                .uncounted((short) 0)
+                .sendsOnly((short) 0)
                 .request(request)
                 .session(session)
                 .verb(phase.verb)

@@ -378,7 +378,10 @@ public final class WireClient implements AutoCloseable {
     /** Requeues the session's in-flight messages and discards its transaction. */
     WireClient recover(int request, int session, int consumer, long deliveredTo) throws IOException {
         RecoverEncoder frame = new RecoverEncoder();
-        frame.wrapAndApplyHeader(buffer, 0, header).request(request).session(session);
+        frame.wrapAndApplyHeader(buffer, 0, header)
+                .request(request)
+                .session(session)
+                .uncounted((short) 0);
         frame.deliveredCount(1).next().consumer(consumer).to(deliveredTo);
         return write(frame.encodedLength());
     }

@@ -72,7 +72,8 @@ class WireLimitsTest {
 
     private int setProperty(String queue, String key, int length, int filler) {
         NioBuffer frame = NioBuffer.allocate(length + 128);
-        SetPropertiesEncoder set = new SetPropertiesEncoder().wrapAndApplyHeader(frame, 0, header);
+        SetPropertiesEncoder set =
+                new SetPropertiesEncoder().wrapAndApplyHeader(frame, 0, header).unchangedSinceMs(0);
         set.kind(DestinationKind.QUEUE).create((short) 1).changesCount(1).next().key(key);
         set.limit(putText(frame, set.limit(), "", length, filler));
         set.name(queue);
@@ -176,6 +177,7 @@ class WireLimitsTest {
         NioBuffer frame = NioBuffer.allocate(64);
         new StartBranchEncoder()
                 .wrapAndApplyHeader(frame, 0, header)
+                .backupEpoch(0)
                 .session(session)
                 .start(kind)
                 .formatId(formatId)
@@ -185,7 +187,8 @@ class WireLimitsTest {
 
     private void end(SingleThreadedCore.Socket client, int session, int formatId) {
         NioBuffer frame = NioBuffer.allocate(64);
-        EndBranchEncoder end = new EndBranchEncoder().wrapAndApplyHeader(frame, 0, header);
+        EndBranchEncoder end =
+                new EndBranchEncoder().wrapAndApplyHeader(frame, 0, header).uncounted((short) 0);
         end.session(session).end(BranchEnd.SUCCESS).formatId(formatId).rangesCount(0);
         end.globalId("g");
         client.send(frame);
@@ -195,6 +198,8 @@ class WireLimitsTest {
         NioBuffer frame = NioBuffer.allocate(64);
         new CompleteBranchEncoder()
                 .wrapAndApplyHeader(frame, 0, header)
+                .uncounted((short) 0)
+                .sendsOnly((short) 0)
                 .session(1)
                 .verb(BranchVerb.PREPARE)
                 .shards(0)

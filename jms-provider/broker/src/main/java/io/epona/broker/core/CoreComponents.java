@@ -82,6 +82,7 @@ import io.epona.broker.storage.memory.HeapBudget;
 import io.epona.broker.transaction.SendKeyReader;
 import io.epona.broker.transaction.TransactionSendBuffer;
 import io.epona.broker.transaction.large.LargeTransactionCommitter;
+import io.epona.broker.transaction.xa.BackupFence;
 import io.epona.broker.transaction.xa.CrossShardKeyHolds;
 import io.epona.broker.transaction.xa.CrossShardResolver;
 import io.epona.broker.transaction.xa.TransactionStatusCheckSender;
@@ -336,7 +337,16 @@ final class CoreComponents {
                 clock);
         ShardConnections shardConnections = shardConnections();
         ShardMapHandler shardMaps = new ShardMapHandler(state, effects.versions(), shardConnections, isDurable, clock);
-        reports.with(ReportType.SHARD, new ShardReport(state, shardMaps, shardConnections, access, clock))
+        reports.with(
+                        ReportType.SHARD,
+                        new ShardReport(
+                                state.destinations(),
+                                state.numbers(),
+                                state.branches(),
+                                shardMaps,
+                                shardConnections,
+                                access,
+                                clock))
                 .with(ReportType.SHARD_DEFINITIONS, new ShardDefinitionReport(state.destinations()))
                 .with(ReportType.SHARD_BACKLOG, new ShardBacklogReport(state, shardConnections, catchUp));
         return new AdminRequestDecoder(
@@ -356,7 +366,7 @@ final class CoreComponents {
                 reports.with(ReportType.METRICS_HISTORY, new MetricsHistoryReport(metrics)),
                 new BrokerControlHandler(access, connections, leadership, loop),
                 new BackupRequestHandler(
-                        indexedJournal, policies.shards(), effects, branches::onShardSnapshot, isDurable, loop, clock),
+                        indexedJournal, policies.shards(), effects, branches.backupFence(), isDurable, loop, clock),
                 shardMaps,
                 new HandoverRequestDecoder(
                         handover, new HandoverTarget(state, flow.throttle(), catchUp, scheduleHandover())));
@@ -393,7 +403,14 @@ final class CoreComponents {
     private XaBranchAssociations branchAssociations() {
         XaReplayWindows windows = new XaReplayWindows(state.duplicateDetector(), effects);
         return new XaBranchAssociations(
-                settings, effects, flow.throttle().heap(), state.branches(), windows, loop, deliveries.redelivery());
+                settings,
+                effects,
+                flow.throttle().heap(),
+                state.branches(),
+                windows,
+                loop,
+                deliveries.redelivery(),
+                new BackupFence(state.destinations().shards(), effects));
     }
 
     private CrossShardKeyHolds keyHolds() {

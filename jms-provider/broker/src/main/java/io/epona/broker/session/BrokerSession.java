@@ -166,18 +166,19 @@ public final class BrokerSession implements XaParticipantSession {
     }
 
     @Override
-    public void requeue(DeliveryIdRange range) {
-        acknowledger.requeue(range);
+    public void requeue(DeliveryIdRange range, boolean isUncounted) {
+        acknowledger.requeue(range, isUncounted);
     }
 
     /**
      * Discards the transaction and requeues all unacknowledged deliveries, for a rollback or a recover.
      *
      * @param delivered for each consumer, the last delivery that reached the application
+     * @param isUncounted whether a shard has caused the rollback
      */
-    public void recover(Iterable<DeliveryIdRange> delivered) {
+    public void recover(Iterable<DeliveryIdRange> delivered, boolean isUncounted) {
         transaction.clear();
-        acknowledger.recover(delivered);
+        acknowledger.recover(delivered, isUncounted);
     }
 
     /** Releases the session's resources. The client can still resume it while its producer is retained. */

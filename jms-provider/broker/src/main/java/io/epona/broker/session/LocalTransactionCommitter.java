@@ -31,6 +31,9 @@ public final class LocalTransactionCommitter {
          * @return whether each delivery of the range was that of a non-persistent message in memory
          */
         boolean removeInTransaction(DeliveryIdRange range);
+
+        /** Notes whether a commit has failed because of a held key, so that its rollback is no failed delivery. */
+        void setCommitHeld(boolean isHeld);
     }
 
     private final SendingConnectionIdentity sender;
@@ -121,6 +124,7 @@ public final class LocalTransactionCommitter {
      * repeats sends that nobody has received.
      */
     private void apply(long sequence, Collection<DeliveryIdRange> ranges) {
+        deliveries.setCommitHeld(false);
         confirmer.recordDeferredRejections();
         long before = effects.lastPosition();
         // An empty commit may stand for a message, or follow work whose durability the client waits for.
@@ -151,6 +155,7 @@ public final class LocalTransactionCommitter {
     /** Rolls back a transaction whose commit has waited too long for a full or paused destination. */
     void onTimeout(long sequence, DestinationSendGate destinationSendGate, long waitedMs) {
         transaction.clear();
+        deliveries.setCommitHeld(holds.isHold(destinationSendGate));
         confirmer.rejectTimedOut(sequence, 0, destinationSendGate, waitedMs);
     }
 }

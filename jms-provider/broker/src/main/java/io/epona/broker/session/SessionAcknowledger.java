@@ -23,6 +23,9 @@ public final class SessionAcknowledger implements LocalTransactionCommitter.Unac
     /** Counts for the range that a transaction is removing. */
     private long nonPersistentCount;
 
+    /** Whether the last commit has timed out at a held key, and its rollback is still to come. */
+    private boolean isCommitHeld;
+
     SessionAcknowledger(
             ConsumerRegistry connectionConsumers,
             SessionConfirmationSender confirmer,
@@ -68,6 +71,11 @@ public final class SessionAcknowledger implements LocalTransactionCommitter.Unac
     }
 
     @Override
+    public void setCommitHeld(boolean isHeld) {
+        isCommitHeld = isHeld;
+    }
+
+    @Override
     public boolean removeInTransaction(DeliveryIdRange range) {
         nonPersistentCount = 0;
         remove(range, false);
@@ -105,10 +113,10 @@ public final class SessionAcknowledger implements LocalTransactionCommitter.Unac
     }
 
     /** Requeues messages that were delivered to the application. */
-    void requeue(DeliveryIdRange range) {
+    void requeue(DeliveryIdRange range, boolean isUncounted) {
         BrokerConsumer consumer = consumers.get(range.consumer());
         if (consumer != null) {
-            consumer.requeue(range.from(), range.to(), RequeueReason.DELIVERED);
+            consumer.requeue(range.from(), range.to(), RequeueReason.ofRollback(isUncounted));
             connectionConsumers.removeIfSettled(consumer);
         }
     }
@@ -117,18 +125,21 @@ public final class SessionAcknowledger implements LocalTransactionCommitter.Unac
      * Requeues all unacknowledged deliveries.
      *
      * @param delivered for each consumer, the last delivery that reached the application
+     * @param isUncounted see {@link RequeueReason#UNCOUNTED}
      */
-    void recover(Iterable<DeliveryIdRange> delivered) {
+    void recover(Iterable<DeliveryIdRange> delivered, boolean isUncounted) {
+        RequeueReason reason = RequeueReason.ofRollback(isUncounted || isCommitHeld);
+        isCommitHeld = false;
         for (DeliveryIdRange range : delivered) {
             BrokerConsumer consumer = consumers.get(range.consumer());
             if (consumer != null) {
-                consumer.requeue(Long.MIN_VALUE, range.to(), RequeueReason.DELIVERED);
+                consumer.requeue(Long.MIN_VALUE, range.to(), reason);
             }
         }
         for (BrokerConsumer consumer : consumers.values().toArray(new BrokerConsumer[0])) {
             // Whatever a closed consumer still has in flight has reached the application, unless it was loaded.
             boolean isSeen = consumer.isClosed() && !consumer.isLoaded();
-            consumer.requeueAll(isSeen ? RequeueReason.DELIVERED : RequeueReason.UNSEEN);
+            consumer.requeueAll(isSeen ? reason : RequeueReason.UNSEEN);
             consumer.clearCredit();
             connectionConsumers.removeIfSettled(consumer);
         }

@@ -91,7 +91,8 @@ public final class XaRequestExecutor {
     /** Responds immediately: neither start nor end promises durability. */
     private void respond(BrokerConnection connection, BrokerSession session, long request, XaBranchResult result) {
         if (request != NO_REQUEST) {
-            connection.write(socket -> frames.branchResponse(socket, request, session.number(), result));
+            long epoch = branches.backupFence().epoch();
+            connection.write(socket -> frames.branchResponse(socket, request, session.number(), result, epoch));
         }
     }
 
@@ -163,7 +164,8 @@ public final class XaRequestExecutor {
         if (isHeuristic(verb)) {
             connection.authorizer().audit("decided", "xid", xid, "as", verb, "xaCode", result.code());
         }
-        session.afterDurable(socket -> frames.branchResponse(socket, request, session.number(), result));
+        long epoch = branches.backupFence().epoch();
+        session.afterDurable(socket -> frames.branchResponse(socket, request, session.number(), result, epoch));
     }
 
     private XaBranchResult authorizeAndComplete(BrokerConnection connection, XaCompleteRequest requested) {

@@ -4,6 +4,7 @@ import io.epona.broker.destination.DestinationSendGate;
 import io.epona.broker.destination.SendDestination;
 import io.epona.broker.destination.SendingConnectionIdentity;
 import io.epona.broker.destination.delivery.RedeliveryHandler;
+import io.epona.broker.destination.delivery.RedeliveryHandler.RequeueReason;
 import io.epona.broker.destination.delivery.SentMessageRouter;
 import io.epona.broker.destination.delivery.XaLockedMessages;
 import io.epona.broker.message.queue.MessageGroupKey;
@@ -43,6 +44,8 @@ public final class XaBranchWork {
     private long sendingAfter = Long.MAX_VALUE;
     /** Whether a consumed message belongs to a group. */
     private boolean hasGroups;
+
+    private boolean isUncounted;
 
     public XaBranchWork(InMemoryMessageStore memory, LargeTransactionStore transactions) {
         this.memory = memory;
@@ -219,6 +222,12 @@ public final class XaBranchWork {
 
     /** Releases all resources after the work was committed, or the consumed messages were requeued. */
     public void clear() {
+        clearSends();
+        consumed.clear();
+    }
+
+    /** Releases the sends, after they were published or discarded. */
+    public void clearSends() {
         for (int i = 0; i < slots.size(); i++) {
             memory.release(slots.getLong(i));
         }
@@ -226,15 +235,20 @@ public final class XaBranchWork {
         sends.clear();
         spilledSends.forEach(spilled -> transactions.rollBack(spilled.transaction()));
         spilledSends.clear();
-        consumed.clear();
         memoryLength = 0;
         fanOutBytes = 0;
         sendingAfter = Long.MAX_VALUE;
     }
 
+    /** Notes that a shard keeps the branch from committing, so that a rollback is no failed delivery. */
+    public void markUncounted() {
+        isUncounted = true;
+    }
+
     /** Requeues the consumed messages and discards the sends. */
     public void undo(RedeliveryHandler redelivery) {
-        consumed().forEach(redelivery::requeue);
+        RequeueReason reason = RequeueReason.ofRollback(isUncounted);
+        consumed().forEach((queue, messages) -> redelivery.requeue(queue, messages, reason));
         clear();
     }
 

@@ -93,6 +93,8 @@ class CrossShardTimeoutTest {
         int number = application.session(ModelSessionId.Mode.XA).number();
         WireConnection.Frame frame = wire.ask(request -> new CompleteBranchEncoder()
                         .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
+                        .uncounted((short) 0)
+                        .sendsOnly((short) 0)
                         .request(request)
                         .session(number)
                         .verb(verb)

@@ -99,6 +99,7 @@ final class MeteredClient implements ClientSocket {
         NioBuffer buffer = NioBuffer.allocate(MessageBatch.MAX_LENGTH);
         StartBranchEncoder start = new StartBranchEncoder()
                 .wrapAndApplyHeader(buffer, 0, WireConnection.HEADER)
+                .backupEpoch(0)
                 .session(1)
                 .part(1)
                 .start(BranchStart.BEGIN)
@@ -109,6 +110,7 @@ final class MeteredClient implements ClientSocket {
         buffer = NioBuffer.allocate(MessageBatch.MAX_LENGTH);
         EndBranchEncoder end = new EndBranchEncoder()
                 .wrapAndApplyHeader(buffer, 0, WireConnection.HEADER)
+                .uncounted((short) 0)
                 .session(1)
                 .part(1)
                 .end(BranchEnd.SUCCESS)
@@ -123,6 +125,8 @@ final class MeteredClient implements ClientSocket {
         NioBuffer buffer = NioBuffer.allocate(MessageBatch.MAX_LENGTH);
         CompleteBranchEncoder complete = new CompleteBranchEncoder()
                 .wrapAndApplyHeader(buffer, 0, WireConnection.HEADER)
+                .uncounted((short) 0)
+                .sendsOnly((short) 0)
                 .request(1)
                 .session(1)
                 .verb(verb)

@@ -110,6 +110,7 @@ final class WireAdmin implements AdminDriver {
         return ask(request -> {
             SetPropertiesEncoder frame = new SetPropertiesEncoder()
                     .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
+                    .unchangedSinceMs(0)
                     .request(request)
                     .kind(WireMessages.kind(destination))
                     .create(WireConnection.flag(true));

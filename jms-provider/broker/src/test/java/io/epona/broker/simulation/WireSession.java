@@ -283,6 +283,7 @@ final class WireSession {
         wire.ask(request -> {
                     RecoverEncoder frame = new RecoverEncoder()
                             .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
+                            .uncounted((short) 0)
                             .request(request)
                             .session(number());
                     RecoverEncoder.DeliveredEncoder delivered = frame.deliveredCount(lastSeen.size());
@@ -339,6 +340,7 @@ final class WireSession {
     private int encodeStart(long request, BranchStart start, int part, long firstProducerId, int firstPart) {
         return new StartBranchEncoder()
                 .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
+                .backupEpoch(0)
                 .request(request)
                 .session(number())
                 .part(part)
@@ -378,6 +380,7 @@ final class WireSession {
         wire.ask(request -> {
             EndBranchEncoder frame = new EndBranchEncoder()
                     .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
+                    .uncounted((short) 0)
                     .request(request)
                     .session(number())
                     .part(part)
@@ -405,6 +408,8 @@ final class WireSession {
         wire.coverage().verbs.add(verb);
         return response(wire.ask(request -> new CompleteBranchEncoder()
                 .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
+                .uncounted((short) 0)
+                .sendsOnly((short) 0)
                 .request(request)
                 .session(number())
                 .verb(verb)

@@ -343,7 +343,7 @@ final class InboundFrameRouter {
         ClientSession session = routingTable.takeRequest(frame.request());
         if (session != null) {
             int code = frame.code();
-            session.branches().requests().onResponse((int) frame.request(), code, frame.text());
+            session.branches().requests().onResponse((int) frame.request(), code, frame.text(), frame.backupEpoch());
         }
     }
 

@@ -30,6 +30,7 @@ public final class TransactionParticipant {
     private final SessionReceiver receiving;
     private final boolean isTransacted;
     private final ConsumerRollbackHandler rollbackHandler;
+    private boolean isNextRecoveryUncounted;
 
     TransactionParticipant(
             SessionLink link,
@@ -190,11 +191,20 @@ public final class TransactionParticipant {
         request.throwIfRejected();
     }
 
+    /** Notes that a shard has caused the rollback that follows, which therefore is no failed delivery. Lock held. */
+    public void markUncounted() {
+        isNextRecoveryUncounted = true;
+    }
+
     /** Rolls back the transaction, and asks the broker to requeue all unacknowledged messages. Lock held. */
     public RequestsAwaitingResponse.Request beginRecovery() {
         boolean releasesAll = isTransacted || transaction.hasRejectedCommit();
         rollbackHandler.beginRecovery();
         transaction.reset();
-        return requests.begin(rollbackHandler::recoverFrame, () -> rollbackHandler.endRecovery(releasesAll));
+        boolean isUncounted = isNextRecoveryUncounted;
+        isNextRecoveryUncounted = false;
+        return requests.begin(
+                request -> rollbackHandler.recoverFrame(request, isUncounted),
+                () -> rollbackHandler.endRecovery(releasesAll));
     }
 }

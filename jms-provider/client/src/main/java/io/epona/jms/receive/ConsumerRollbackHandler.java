@@ -43,9 +43,9 @@ public final class ConsumerRollbackHandler {
     }
 
     /** Builds the recover request, which reports what the application has received. Lock held. */
-    public OutgoingFrame recoverFrame(int request) {
+    public OutgoingFrame recoverFrame(int request, boolean isUncounted) {
         assert lock.isHeld();
-        return SessionRequestEncoder.recover(request, sessionNumber, consumers.deliveredRanges());
+        return SessionRequestEncoder.recover(request, sessionNumber, consumers.deliveredRanges(), isUncounted);
     }
 
     /**

@@ -269,10 +269,10 @@ public final class SessionRequestEncoder {
         });
     }
 
-    static OutgoingFrame recover(int request, int session, List<AckRange> delivered) {
+    static OutgoingFrame recover(int request, int session, List<AckRange> delivered, boolean isUncounted) {
         return new OutgoingFrame(FIXED_LENGTH + DELIVERED_LENGTH * delivered.size(), (buffer, offset, header) -> {
             RecoverEncoder recover = new RecoverEncoder().wrapAndApplyHeader(buffer, offset, header);
-            recover.request(request).session(session);
+            recover.request(request).session(session).uncounted((short) (isUncounted ? 1 : 0));
             RecoverEncoder.DeliveredEncoder group = recover.deliveredCount(delivered.size());
             for (AckRange range : delivered) {
                 group.next().consumer(range.consumer().number()).to(range.to());

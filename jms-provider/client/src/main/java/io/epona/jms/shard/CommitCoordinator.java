@@ -40,6 +40,9 @@ public final class CommitCoordinator {
 
     private CommitOutcome outcome = CommitOutcome.NONE;
 
+    /** Whether a call in the current transaction has failed because of a shard. */
+    private boolean hasShardFailure;
+
     CommitCoordinator(SessionShards shards, ClientPlatform platform, boolean isEarly) {
         this.isEarly = isEarly;
         this.shards = shards;
@@ -64,6 +67,11 @@ public final class CommitCoordinator {
         }
     }
 
+    /** Called when a send has failed because its shard is unreachable. Lock held. */
+    void onShardUnreachable() {
+        hasShardFailure |= shards.isTransacted();
+    }
+
     /**
      * Commits or, in a session that is not transacted, acknowledges everything delivered: atomically, and with an outcome that is known even
      * after a reconnect. Blocks until the broker confirms it. After an interrupt or a timeout, the next call on the session first waits for the outcome.
@@ -80,6 +88,7 @@ public final class CommitCoordinator {
                 settleLastCommit();
                 working = awaitWorking();
             } while (!outcome.isSettled());
+            hasShardFailure = false;
             if (working.size() == 1) {
                 ClientSession only = working.get(0);
                 moveTo(new CommitOutcome.Pending(only, only.transactions().beginCommit()));
@@ -157,6 +166,7 @@ public final class CommitCoordinator {
             }
             // The session can go on with the other shards, but not with this transaction.
             checkUsable();
+            hasShardFailure = true;
             abort(rejected(e.getMessage()));
         }
         // A close may have rolled the transaction back meanwhile, and so may the removal of a shard.
@@ -272,6 +282,28 @@ public final class CommitCoordinator {
         }
     }
 
+    /** Called before the session closes, which rolls its transaction back. */
+    void beforeClose() {
+        lock.lock();
+        try {
+            if (shards.isTransacted()) {
+                markIfUncounted(shards.opened());
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** A rollback is no failed delivery if a shard has kept the transaction from committing, or would have. */
+    private void markIfUncounted(List<ClientSession> sessions) {
+        boolean needsUnreachableShard =
+                select(TransactionParticipant::hasWork).stream().anyMatch(each -> shards.isUnreachable(each.shard()));
+        if (hasShardFailure || needsUnreachableShard) {
+            sessions.forEach(session -> session.transactions().markUncounted());
+        }
+        hasShardFailure = false;
+    }
+
     /** Waits for the shards that have yet to confirm a commit, so that its coordinator learns of them before the session closes. */
     void awaitConfirmations() {
         shards.opened().forEach(session -> session.branches().awaitCommitsWhileLinked());
@@ -331,7 +363,8 @@ public final class CommitCoordinator {
     }
 
     /** All shards begin before any is awaited: after a timeout, a commit must not find a part of the work. */
-    private static void rollBack(List<ClientSession> sessions) throws JMSException {
+    private void rollBack(List<ClientSession> sessions) throws JMSException {
+        markIfUncounted(sessions);
         List<RequestsAwaitingResponse.Request> requests = sessions.stream()
                 .map(session -> session.transactions().beginRecovery())
                 .toList();

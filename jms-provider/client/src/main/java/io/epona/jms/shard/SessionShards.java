@@ -163,6 +163,11 @@ public final class SessionShards {
         return link != null && link.isConnected();
     }
 
+    /** Whether this is one of several shards, and the connection has no link to it now. */
+    boolean isUnreachable(int shard) {
+        return topology.links().size() > 1 && contains(shard) && !isConnected(shard);
+    }
+
     /** Like {@link #isConnected}, but also while the link is resuming. */
     boolean hasSocket(int shard) {
         ResumableConnection link = topology.links().get(shard);

@@ -37,6 +37,9 @@ final class ShardedBranchCompleter {
         if (verb == BranchVerb.ROLLBACK && !placement.isAssociated()) {
             placement.seal();
         }
+        if (verb == BranchVerb.ROLLBACK) {
+            markIfUncounted(placement);
+        }
         try {
             int result = complete(verb, placement);
             placement.seal();
@@ -55,6 +58,18 @@ final class ShardedBranchCompleter {
                 resources.placements().remove(placement, e.errorCode == XAException.XA_HEURCOM);
             }
             throw e;
+        }
+    }
+
+    /** A rollback is no failed delivery if a shard that the branch needs is or was unreachable. */
+    void markIfUncounted(BranchPlacements.Placement placement) {
+        if (shards.count() == 1) {
+            return;
+        }
+        List<Integer> members = ShardSets.list(placement.shards());
+        if (placement.isUncounted() || members.stream().anyMatch(shards::isUnreachable)) {
+            placement.markUncounted();
+            members.forEach(shard -> resources.participants(shard).markUncounted(placement.xid()));
         }
     }
 
@@ -120,7 +135,7 @@ final class ShardedBranchCompleter {
             placement.onPreparedAcrossShards();
             branch.commit(true);
         } else if (verb == BranchVerb.COMMIT && !placement.isOpen()) {
-            branch.commitForManager(placement.sources());
+            branch.commitForManager(placement.sinks(), placement.sources());
         } else {
             branch.decide(verb);
         }
@@ -159,6 +174,7 @@ final class ShardedBranchCompleter {
                                         .of(placement.xid())
                                         .isEmpty());
         if (isIncomplete || placement.rollbackReason() != null) {
+            markIfUncounted(placement);
             branch.rollBack();
             XaResponse.rolledBack(
                             XAException.XA_RBROLLBACK,

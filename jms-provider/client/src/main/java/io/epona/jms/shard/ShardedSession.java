@@ -162,6 +162,7 @@ public final class ShardedSession {
             } catch (JMSException e) {
                 // Nothing was sent, so another shard takes the message if this one was removed meanwhile.
                 if (!shards.isRemoved(session) || ErrorCode.INTERRUPTED.label().equals(e.getErrorCode())) {
+                    onSendFailed(session);
                     throw e;
                 }
             }
@@ -171,6 +172,13 @@ public final class ShardedSession {
                 branches.onRouted(session);
                 return new Sent(session.sender(), session.sender().send(message, isPersistent, isAwaited, destination));
             }
+        }
+    }
+
+    private void onSendFailed(ClientSession session) {
+        if (shards.isUnreachable(session.shard())) {
+            transactions.onShardUnreachable();
+            branches.onShardUnreachable();
         }
     }
 
@@ -237,6 +245,7 @@ public final class ShardedSession {
     public void close(CloseDeadline deadline, boolean isConnectionClosing) throws JMSException {
         beginClose();
         transactions.abandon();
+        transactions.beforeClose();
         transactions.awaitConfirmations();
         branches.beforeClose();
         JMSException failure = null;

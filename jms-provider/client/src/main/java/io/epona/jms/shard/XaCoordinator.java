@@ -182,7 +182,14 @@ public final class XaCoordinator {
     /** Notes that a send stays on the shard that {@link #beforeSend} was given. Lock held. */
     void onRouted(ClientSession session) {
         if (isAssociated()) {
-            association.current().onUsed(session.shard());
+            association.current().onSent(session.shard());
+        }
+    }
+
+    /** Called when a send has failed because its shard is unreachable. Lock held. */
+    void onShardUnreachable() {
+        if (isAssociated()) {
+            association.current().markUncounted();
         }
     }
 
@@ -268,6 +275,9 @@ public final class XaCoordinator {
             if (shards.isRemoved(session) && !placement.isUsed(session.shard())) {
                 return;
             }
+            if (shards.isUnreachable(session.shard())) {
+                placement.markUncounted();
+            }
             placement.markRollbackOnly(
                     "branch could not start on a shard: shard=" + session.shard() + " cause=" + e.getMessage());
         }
@@ -291,6 +301,7 @@ public final class XaCoordinator {
             } else if (shards.map() != null) {
                 enlistIf(session -> session.transactions().hasWork());
             }
+            completer.markIfUncounted(placement);
             endOn(shards.opened().iterator(), xid, placement.rollbackReason() == null ? kind : BranchEnd.FAIL);
             if (kind != BranchEnd.FAIL && placement.rollbackReason() != null) {
                 XaResponse.rolledBack(XAException.XA_RBCOMMFAIL, placement.rollbackReason())
@@ -301,6 +312,7 @@ public final class XaCoordinator {
             exit = XaAssociation.Exit.FAILED;
             throw e;
         } finally {
+            completer.markIfUncounted(placement);
             finishEnd(placement, exit);
         }
     }
@@ -348,7 +360,12 @@ public final class XaCoordinator {
                 // No shard's branch has these messages, and they must not become part of the next transaction.
                 shards.opened().stream()
                         .filter(session -> session.transactions().hasWork())
-                        .forEach(session -> session.transactions().beginRecovery());
+                        .forEach(session -> {
+                            if (placement.isUncounted()) {
+                                session.transactions().markUncounted();
+                            }
+                            session.transactions().beginRecovery();
+                        });
             }
             association.onEnded(exit);
             lock.signalResponse();

@@ -19,12 +19,14 @@ public final class BranchPlacements {
         private int shards;
         private int used;
         private int sources;
+        private int sinks;
         private int associations;
         private volatile String rollbackReason;
         private volatile boolean isPreparedAcrossShards;
         private volatile boolean isCommitRequested;
         private volatile boolean isSealed;
         private volatile boolean isOver;
+        private volatile boolean isUncounted;
 
         private Placement(BranchXid xid) {
             this.xid = xid;
@@ -46,6 +48,17 @@ public final class BranchPlacements {
         /** Notes that the branch has sent to a shard or received from it, or is about to. */
         public synchronized void onUsed(int shard) {
             used |= ShardSets.of(shard);
+        }
+
+        /** Notes that the branch has sent to a shard. */
+        public synchronized void onSent(int shard) {
+            onUsed(shard);
+            sinks |= ShardSets.of(shard);
+        }
+
+        /** The set of shards to which the branch has sent. */
+        public synchronized int sinks() {
+            return sinks;
         }
 
         /** Notes that the branch has received from a shard. */
@@ -89,6 +102,15 @@ public final class BranchPlacements {
 
         public void markRollbackOnly(String reason) {
             rollbackReason = reason;
+        }
+
+        /** Whether a shard has been unreachable for the branch, so that a rollback is no failed delivery. */
+        public boolean isUncounted() {
+            return isUncounted;
+        }
+
+        public void markUncounted() {
+            isUncounted = true;
         }
 
         /** Whether a one-phase commit has prepared it as a cross-shard transaction. */

@@ -72,6 +72,7 @@ public final class MultiShardBranch {
             }
         } catch (JMSException | XAException e) {
             completers.values().forEach(ClientXaBranchCompleter::cancel);
+            markIfUncounted(e);
             rollBack(shards);
             boolean isRollback = e instanceof XAException failure && failure.errorCode >= XAException.XA_RBBASE;
             XAException failure = XaResponse.failure(
@@ -80,6 +81,17 @@ public final class MultiShardBranch {
             failure.initCause(e);
             throw failure;
         }
+    }
+
+    /** A rollback is no failed delivery if a shard has not responded to the prepare, or holds a key. */
+    private void markIfUncounted(Exception failure) {
+        if (!(failure instanceof XAException response) || response.errorCode == XAException.XA_RBTRANSIENT) {
+            markUncounted();
+        }
+    }
+
+    private void markUncounted() {
+        sessions.values().forEach(each -> each.requests().markUncounted(xid));
     }
 
     private Map<Integer, ClientXaBranchCompleter> completers(Map<Integer, SessionXaBranches> some, int preparedOn) {
@@ -102,6 +114,7 @@ public final class MultiShardBranch {
             commitOthers(coordinator, areOthersAwaited);
             forget(true);
         } else if (decision.isRolledBack()) {
+            markUncounted();
             rollBack(shards);
             XaResponse.rolledBack(
                             XAException.XA_RBTIMEOUT, "cross-shard transaction was not committed in time: xid=" + xid)
@@ -165,7 +178,11 @@ public final class MultiShardBranch {
                 int vote = sessions.get(shard).complete(BranchVerb.PREPARE, xid, completers.get(shard));
                 prepared |= vote == XAResource.XA_OK ? ShardSets.of(shard) : 0;
             }
+        } catch (JMSException e) {
+            markIfUncounted(e);
+            throw e;
         } catch (XAException e) {
+            markIfUncounted(e);
             // After these codes a transaction manager need not call rollback.
             if (e.errorCode >= XAException.XA_RBBASE || e.errorCode == XAException.XAER_NOTA) {
                 rollBack();
@@ -184,45 +201,71 @@ public final class MultiShardBranch {
     }
 
     /**
-     * Passes a transaction manager's commit on.
+     * Passes a transaction manager's commit on. A commit on a source releases groups to the next consumer, whose sends must not overtake
+     * those of this branch. So all sends are published first, and the sources are left to a retry if that fails.
      *
-     * @param sources the set of shards where the branch has consumed. It has only sent on the others, its <em>sinks</em>
+     * @param sinks the set of shards to which the branch has sent
+     * @param sources the set of shards where it has consumed
      */
-    public void commitForManager(int sources) throws XAException {
-        commitInOrder(shards & ~sources, shards & sources);
+    public void commitForManager(int sinks, int sources) throws XAException {
+        int both = shards & sinks & sources;
+        // The last shard to publish needs no separate step for that.
+        int last = Integer.lowestOneBit(both);
+        int others = shards & sources & ~last;
+        List<XaResponse> responses = commitBefore(shards & ~sources, shards & sources);
+        commitSends(both & ~last);
+        responses.addAll(commitBefore(last, others));
+        responses.addAll(decideOnEach(others, BranchVerb.COMMIT));
+        merge(true, responses).check();
     }
 
-    /** Like {@link #commitForManager}, for a branch that may be on any of the shards. Asks them for its sinks and sources. */
+    /**
+     * Like {@link #commitForManager}, for a branch that may be on any of the shards. Asks them for its sinks and sources. A shard
+     * that does not list it may be either, so it goes in between. It may also be unrelated to the branch, so its failure defers nothing.
+     */
     public void commitRecovered() throws XAException {
         int sinks = 0;
         int sources = 0;
         for (int shard : sessions.keySet()) {
             Optional<XaBranchInfo> listed = findOn(shard);
-            if (listed.isPresent() && listed.get().consumed() > 0) {
-                sources |= ShardSets.of(shard);
-            } else if (listed.isPresent()) {
-                sinks |= ShardSets.of(shard);
+            if (listed.isPresent()) {
+                sources |= listed.get().consumed() > 0 ? ShardSets.of(shard) : 0;
+                sinks |= listed.get().consumed() == 0 || listed.get().sent() > 0 ? ShardSets.of(shard) : 0;
             }
         }
-        commitInOrder(sinks, sources);
-    }
-
-    /**
-     * A commit on a source releases groups to the next consumer, whose sends must not overtake those of this branch. So it follows
-     * the sinks, and is left to a retry if one stays prepared. A shard in neither set may be a source, so it follows the sinks too.
-     * It may also be unrelated to the branch, so its failure defers nothing.
-     */
-    private void commitInOrder(int sinks, int sources) throws XAException {
-        List<XaResponse> responses = decideOnEach(sinks, BranchVerb.COMMIT);
-        for (XaResponse response : responses) {
-            if (sinks != shards && !ClientXaBranchCompleter.isOver(response.code())) {
-                // After any other code, the manager may forget a branch that is prepared on the remaining shards.
-                throw XaResponse.failure(XAException.XAER_RMFAIL, response.text());
-            }
-        }
+        List<XaResponse> responses = commitBefore(sinks & ~sources, shards & ~sinks | sources);
+        commitSends(sinks & sources);
         responses.addAll(decideOnEach(shards & ~sinks & ~sources, BranchVerb.COMMIT));
         responses.addAll(decideOnEach(sources, BranchVerb.COMMIT));
         merge(true, responses).check();
+    }
+
+    /** Commits on a set of shards, and throws if one of them stays prepared while others must wait for it. */
+    private List<XaResponse> commitBefore(int set, int waiting) throws XAException {
+        List<XaResponse> responses = decideOnEach(set, BranchVerb.COMMIT);
+        if (waiting != 0) {
+            for (XaResponse response : responses) {
+                requireOver(response);
+            }
+        }
+        return responses;
+    }
+
+    private void commitSends(int set) throws XAException {
+        for (int shard : ShardSets.list(set)) {
+            try {
+                requireOver(sessions.get(shard).requests().commitSends(xid));
+            } catch (JMSException e) {
+                throw XaResponse.failure(XAException.XAER_RMFAIL, e.getMessage());
+            }
+        }
+    }
+
+    private static void requireOver(XaResponse response) throws XAException {
+        if (!ClientXaBranchCompleter.isOver(response.code())) {
+            // After any other code, the manager may forget a branch that is prepared on the remaining shards.
+            throw XaResponse.failure(XAException.XAER_RMFAIL, response.text());
+        }
     }
 
     private List<XaResponse> decideOnEach(int set, BranchVerb verb) {

@@ -35,6 +35,10 @@ final class SessionXaBranchPart {
     private FrameLink endLink;
 
     private boolean isRollbackOnly;
+    private boolean isUncounted;
+
+    /** That of the response to the start; 0 without one. */
+    private long backupEpoch;
     /** Null until the branch's prepare or one-phase commit is first requested. */
     private RequestAgeClock ageClock;
 
@@ -145,6 +149,23 @@ final class SessionXaBranchPart {
 
     void markRollbackOnly() {
         isRollbackOnly = true;
+    }
+
+    /** See {@link XaParticipantRegistry#markUncounted}. */
+    boolean isUncounted() {
+        return isUncounted;
+    }
+
+    void setUncounted(boolean isNowUncounted) {
+        isUncounted = isNowUncounted;
+    }
+
+    long backupEpoch() {
+        return backupEpoch;
+    }
+
+    void setBackupEpoch(long epoch) {
+        backupEpoch = epoch;
     }
 
     void onCompletionRequested(LongSupplier monotonicNs) {

@@ -189,6 +189,7 @@ public final class SessionXaBranches {
         try {
             requests.await(part.startRequest(), "start branch xid=" + part.xid());
             requestSender.takeResponse(part.startRequest()).check();
+            part.setBackupEpoch(requestSender.backupEpoch());
             link.checkAlive();
             isGranted = true;
         } finally {
@@ -272,6 +273,7 @@ public final class SessionXaBranches {
 
     private void endCurrent(BranchEnd kind, boolean isEarly) {
         consumers.acknowledgeDelivered();
+        work.current().setUncounted(participants.isUncounted(work.current().xid()));
         work.current().endWith(kind, consumers.sendAcknowledgements(), ends.begin(isEarly));
         ended.add(work.current());
         work.setCurrent(null);

@@ -26,6 +26,7 @@ public final class XaParticipantRegistry {
         private int lostParts;
         private FirstXaBranchPart firstPart = FirstXaBranchPart.NONE;
         private boolean isCompleting;
+        private boolean isUncounted;
     }
 
     synchronized void add(BranchXid xid, SessionXaBranches session) {
@@ -106,6 +107,19 @@ public final class XaParticipantRegistry {
     synchronized int lostParts(BranchXid xid) {
         Members members = branches.get(xid);
         return members == null ? 0 : members.lostParts;
+    }
+
+    /** Notes that a shard keeps the branch from committing, so that its rollback is no failed delivery. */
+    public synchronized void markUncounted(BranchXid xid) {
+        Members members = branches.get(xid);
+        if (members != null) {
+            members.isUncounted = true;
+        }
+    }
+
+    synchronized boolean isUncounted(BranchXid xid) {
+        Members members = branches.get(xid);
+        return members != null && members.isUncounted;
     }
 
     /** Removes a completed branch. */

@@ -37,6 +37,7 @@ final class XaRequestEncoder {
                     .part(part.number())
                     .start(part.kind())
                     .timeoutMs(part.timeoutMs())
+                    .backupEpoch(part.backupEpoch())
                     .firstProducerId(part.firstPart().producerId())
                     .firstPart(part.firstPart().number())
                     .formatId(part.xid().getFormatId())
@@ -57,6 +58,7 @@ final class XaRequestEncoder {
                     .end(part.end())
                     .doomed((short) (part.isRollbackOnly() ? 1 : 0))
                     .sendCount(part.sendCount())
+                    .uncounted((short) (part.isUncounted() ? 1 : 0))
                     .formatId(part.xid().getFormatId());
             EndBranchEncoder.RangesEncoder group = end.rangesCount(part.ranges().size());
             for (AckRange range : part.ranges()) {
@@ -70,23 +72,23 @@ final class XaRequestEncoder {
         });
     }
 
-    static OutgoingFrame complete(
-            int request,
-            int session,
-            BranchVerb verb,
-            BranchXid xid,
-            int parts,
-            int shards,
-            FirstXaBranchPart firstPart) {
+    /** The fields of a request to prepare or complete a branch that a resend does not change. */
+    record Completion(
+            BranchVerb verb, BranchXid xid, int parts, int shards, boolean isUncounted, boolean isSendsOnly) {}
+
+    static OutgoingFrame complete(int request, int session, Completion completion, FirstXaBranchPart firstPart) {
+        BranchXid xid = completion.xid();
         byte[] globalId = xid.getGlobalTransactionId();
         byte[] qualifier = xid.getBranchQualifier();
         return new OutgoingFrame(FIXED_LENGTH, (buffer, offset, header) -> {
             CompleteBranchEncoder complete = new CompleteBranchEncoder().wrapAndApplyHeader(buffer, offset, header);
             complete.request(request)
                     .session(session)
-                    .verb(verb)
-                    .parts(parts)
-                    .shards(shards)
+                    .verb(completion.verb())
+                    .parts(completion.parts())
+                    .shards(completion.shards())
+                    .uncounted((short) (completion.isUncounted() ? 1 : 0))
+                    .sendsOnly((short) (completion.isSendsOnly() ? 1 : 0))
                     .firstProducerId(firstPart.producerId())
                     .firstPart(firstPart.number())
                     .formatId(xid.getFormatId())

@@ -3,6 +3,7 @@ package io.epona.jms.xa;
 import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.session.RequestsAwaitingResponse;
 import io.epona.jms.session.SessionLock;
+import io.epona.jms.xa.XaRequestEncoder.Completion;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.wire.BranchVerb;
@@ -25,6 +26,8 @@ public final class XaRequestSender {
     private final Map<Integer, List<XaBranchInfo>> listings = new HashMap<>();
     /** The cross-shard transactions that have committed, but perhaps not yet on this shard. */
     private final Map<BranchXid, DecidedCommit> uncommitted = new LinkedHashMap<>();
+
+    private long backupEpoch;
 
     private record DecidedCommit(int shards, RequestsAwaitingResponse.Request request, Runnable onCommitted) {}
 
@@ -50,11 +53,35 @@ public final class XaRequestSender {
 
     /** The first half of {@link #request}, which {@link #await} or {@link #cancel} must follow. */
     RequestsAwaitingResponse.Request begin(BranchVerb verb, BranchXid xid, int parts, int shards) throws JMSException {
+        return begin(completion(verb, xid, parts, shards));
+    }
+
+    /** Like {@link #request}, for a commit of only the sends. An older broker commits the whole branch. */
+    XaResponse commitSends(BranchXid xid) throws JMSException {
+        return await(begin(new Completion(BranchVerb.COMMIT, xid, 0, 0, false, true)), BranchVerb.COMMIT, xid);
+    }
+
+    private Completion completion(BranchVerb verb, BranchXid xid, int parts, int shards) {
+        boolean isUncounted = verb == BranchVerb.ROLLBACK && participants.isUncounted(xid);
+        return new Completion(verb, xid, parts, shards, isUncounted, false);
+    }
+
+    /** See {@link XaParticipantRegistry#markUncounted}. */
+    void markUncounted(BranchXid xid) {
+        participants.markUncounted(xid);
+    }
+
+    /** That of the broker's last response; 0 if it is too old to have one. Lock held. */
+    long backupEpoch() {
+        return backupEpoch;
+    }
+
+    private RequestsAwaitingResponse.Request begin(Completion completion) throws JMSException {
         lock.lock();
         try {
             owner.checkNotEnded();
             return requests.beginAwaited(number -> XaRequestEncoder.complete(
-                    number, sessionNumber, verb, xid, parts, shards, participants.firstPart(xid)));
+                    number, sessionNumber, completion, participants.firstPart(completion.xid())));
         } finally {
             lock.unlock();
         }
@@ -107,9 +134,10 @@ public final class XaRequestSender {
 
     private RequestsAwaitingResponse.Request decide(BranchVerb verb, BranchXid xid, int shards) {
         FirstXaBranchPart firstPart = participants.firstPart(xid);
+        Completion completion = completion(verb, xid, 0, shards);
         int[] number = new int[1];
-        RequestsAwaitingResponse.Request request = requests.beginAtOnce(
-                id -> XaRequestEncoder.complete(id, sessionNumber, verb, xid, 0, shards, firstPart), () -> {
+        RequestsAwaitingResponse.Request request =
+                requests.beginAtOnce(id -> XaRequestEncoder.complete(id, sessionNumber, completion, firstPart), () -> {
                     XaResponse response = responses.remove(number[0]);
                     if (response != null && response.code() != XAException.XAER_RMFAIL) {
                         onCommitted(xid);
@@ -186,9 +214,10 @@ public final class XaRequestSender {
 
     // Called by the event loop; these methods take the lock
 
-    public void onResponse(int request, int code, String text) {
+    public void onResponse(int request, int code, String text, long epoch) {
         lock.lock();
         try {
+            backupEpoch = Math.max(0, epoch);
             if (requests.isPending(request) && !ends.isOpen(request)) {
                 responses.put(request, new XaResponse(code, text));
             }

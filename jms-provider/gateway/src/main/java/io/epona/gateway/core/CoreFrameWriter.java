@@ -201,7 +201,8 @@ final class CoreFrameWriter {
         RecoverEncoder frame = new RecoverEncoder()
                 .wrapAndApplyHeader(begin(RANGE_LENGTH * consumers.size()), frames.offset(), header)
                 .request(request)
-                .session(session);
+                .session(session)
+                .uncounted((short) 0);
         RecoverEncoder.DeliveredEncoder group = frame.deliveredCount(consumers.size());
         consumers.forEach(each -> group.next().consumer(each.number()).to(each.count()));
         end(frame.encodedLength());

@@ -311,7 +311,7 @@ public final class OfflineMessageImporter implements AutoCloseable {
         // Last, so that clients reject a shard whose import was interrupted.
         if (becomesShard(exported)) {
             ShardMapRecordEncoder.write(
-                    effects, exported.shard().shard(), exported.shard().map(), 0);
+                    effects, exported.shard().shard(), exported.shard().map(), 0, 0);
         }
     }
 

@@ -7,6 +7,7 @@ import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.index.IndexedJournal;
+import io.epona.broker.transaction.xa.BackupFence;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalSegment.SegmentRecords;
 import io.epona.protocol.ErrorCode;
@@ -29,7 +30,7 @@ public final class BackupRequestHandler {
     private final Journal journal;
     private final ShardMembership shards;
     private final JournalEffectWriter effects;
-    private final Runnable onHeld;
+    private final BackupFence fence;
     private final boolean isDurable;
     private final BrokerEventLoop loop;
     private final EpochClock clock;
@@ -38,18 +39,17 @@ public final class BackupRequestHandler {
 
     private int pendingReadCount;
 
-    /** @param onHeld runs when a shard takes its snapshot */
     public BackupRequestHandler(
             IndexedJournal indexedJournal,
             ShardMembership shards,
             JournalEffectWriter effects,
-            Runnable onHeld,
+            BackupFence fence,
             boolean isDurable,
             BrokerEventLoop loop,
             EpochClock clock) {
         this.shards = shards;
         this.effects = effects;
-        this.onHeld = onHeld;
+        this.fence = fence;
         this.indexedJournal = indexedJournal;
         this.journal = indexedJournal.journal();
         this.isDurable = isDurable;
@@ -72,10 +72,12 @@ public final class BackupRequestHandler {
             throw rejection("broker is one of several shards, which must be backed up together; use epona backup of the"
                     + " broker's release: shard=" + shards.shard());
         }
+        if (isHeld) {
+            fence.beforeSnapshot(clock.time());
+        }
         SnapshotLeases.Lease lease = leases.add(journal.oldestPosition(), journal.appendPosition());
         if (isHeld) {
             leases.hold(lease, request.holdOtherClients());
-            onHeld.run();
         }
         request.authorizer().audit("backup started", "bytes", lease.end() - lease.start());
         respondWhenSynced(request, lease, clock.time());

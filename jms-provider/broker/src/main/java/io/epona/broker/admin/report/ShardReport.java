@@ -1,15 +1,17 @@
 package io.epona.broker.admin.report;
 
 import io.epona.broker.admin.ShardMapHandler;
+import io.epona.broker.destination.DestinationRegistry;
+import io.epona.broker.destination.delivery.MessageNumberSequence;
 import io.epona.broker.destination.policy.ShardMembership;
 import io.epona.broker.message.queue.MessageQueue;
-import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.runtime.report.Report;
 import io.epona.broker.runtime.report.ReportPageBuilder;
 import io.epona.broker.security.access.AccessControl;
 import io.epona.broker.session.ShardConnections;
 import io.epona.broker.transaction.xa.XaBranch.XaBranchState;
+import io.epona.broker.transaction.xa.XaBranchStore;
 import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.ErrorCode;
@@ -26,41 +28,45 @@ import org.agrona.concurrent.EpochClock;
 public final class ShardReport implements Report<ShardRow> {
     private static final Pattern CHECK = Pattern.compile(ShardRow.CHECK + "(\\d{1,18}) (epona(\\+tls)?://[^?\\s]+)");
 
-    private final BrokerState state;
+    private final DestinationRegistry destinations;
+    private final MessageNumberSequence numbers;
+    private final XaBranchStore branches;
     private final ShardMapHandler maps;
     private final ShardConnections connections;
     private final AccessControl access;
     private final EpochClock clock;
 
     public ShardReport(
-            BrokerState state,
+            DestinationRegistry destinations,
+            MessageNumberSequence numbers,
+            XaBranchStore branches,
             ShardMapHandler maps,
             ShardConnections connections,
             AccessControl access,
             EpochClock clock) {
         this.clock = clock;
         this.access = access;
-        this.state = state;
+        this.destinations = destinations;
+        this.numbers = numbers;
+        this.branches = branches;
         this.maps = maps;
         this.connections = connections;
     }
 
     @Override
     public void fill(ReportPageBuilder<ShardRow> page, String about, long after) throws RequestRejectedException {
-        ShardMembership shards = state.destinations().shards();
+        ShardMembership shards = destinations.shards();
         List<String> behind = connections.behind();
         page.add(new ShardRow(
                 shards.shard(),
                 shards.durableMap() == null ? "" : shards.durableMap().toString(),
                 maps.whyUnfit(),
-                state.numbers().last(),
-                state.destinations()
+                numbers.last(),
+                destinations
                         .queuesAndSubscriptions()
                         .mapToLong(MessageQueue::messageCount)
                         .sum(),
-                state.branches().all().stream()
-                        .filter(branch -> branch.shards() != 0)
-                        .count(),
+                branches.all().stream().filter(branch -> branch.shards() != 0).count(),
                 health(shards),
                 behind.size(),
                 behind.isEmpty() ? "" : behind.get(0),
@@ -70,7 +76,7 @@ public final class ShardReport implements Report<ShardRow> {
     }
 
     private ShardHealthRow health(ShardMembership shards) {
-        long oldestUnsettledMs = state.branches().all().stream()
+        long oldestUnsettledMs = branches.all().stream()
                 .filter(branch -> branch.shards() != 0 && branch.is(XaBranchState.PREPARED))
                 .mapToLong(branch -> Math.max(0, clock.time() - branch.preparedMs()))
                 .max()
@@ -79,11 +85,11 @@ public final class ShardReport implements Report<ShardRow> {
                 shards.restoredFromMs(),
                 maps.movePhaseMs(),
                 oldestUnsettledMs,
-                shards.map() == null ? 0 : ShardDefinitionReport.hash(state.destinations()));
+                shards.map() == null ? 0 : ShardDefinitionReport.hash(destinations));
     }
 
     private SupervisorState supervisor(ReportPageBuilder<ShardRow> page, String about) throws RequestRejectedException {
-        SupervisedShard supervised = state.destinations().shards().supervised();
+        SupervisedShard supervised = destinations.shards().supervised();
         if (!about.startsWith(ShardRow.CHECK)) {
             return supervised.state();
         }

@@ -224,7 +224,7 @@ public final class ClientRequestDecoder {
         for (RecoverDecoder.DeliveredDecoder delivered : frame.delivered()) {
             ranges.add(new DeliveryIdRange((int) delivered.consumer(), 0, delivered.to()));
         }
-        connection.session((int) frame.session()).recover(ranges);
+        connection.session((int) frame.session()).recover(ranges, frame.uncounted() == 1);
         responses.done(connection, frame.request());
     }
 

@@ -74,7 +74,7 @@ public final class XaRequestDecoder {
                     ErrorCode.PROTOCOL_VIOLATION, "timeout is negative: timeoutMs=" + timeoutMs);
         }
         XaBranchAssociations.XaStartRequest requested = new XaBranchAssociations.XaStartRequest(
-                xid(formatId, globalId, qualifier), part, kind, timeoutMs, firstPart);
+                xid(formatId, globalId, qualifier), part, kind, timeoutMs, firstPart, Math.max(0, frame.backupEpoch()));
         requests.start(connection, session, request, requested);
     }
 
@@ -110,7 +110,13 @@ public final class XaRequestDecoder {
         byte[] qualifier = new byte[frame.qualifierLength()];
         frame.getQualifier(qualifier, 0, qualifier.length);
         XaBranchAssociations.XaEndRequest requested = new XaBranchAssociations.XaEndRequest(
-                xid(formatId, globalId, qualifier), part, kind, isRollbackOnly, sendCount, ranges);
+                xid(formatId, globalId, qualifier),
+                part,
+                kind,
+                isRollbackOnly,
+                frame.uncounted() == 1,
+                sendCount,
+                ranges);
         requests.end(connection, session, request, requested);
     }
 
@@ -127,7 +133,11 @@ public final class XaRequestDecoder {
         BranchXid xid = xid(formatId, globalId, qualifier);
         XaBranch.XaBranchPart firstPart = firstPart(frame.firstProducerId(), frame.firstPart());
         requests.complete(
-                connection, session, request, new XaCompleteRequest(verb, xid, parts, frame.shards(), firstPart));
+                connection,
+                session,
+                request,
+                new XaCompleteRequest(
+                        verb, xid, parts, frame.shards(), firstPart, frame.uncounted() == 1, frame.sendsOnly() == 1));
     }
 
     private void list(BrokerConnection connection, ListBranchesDecoder frame) {

@@ -59,6 +59,8 @@ public final class RedeliveryHandler implements QueueEntryVisitor {
         UNSEEN,
         /** They were delivered to the application. */
         DELIVERED,
+        /** They were delivered to a transaction that a shard has kept from committing. They are only marked, like {@link #PREFETCHED}. */
+        UNCOUNTED,
         /** The application has rejected them, so they are dead-lettered whatever their delivery count. */
         REJECTED,
         /** They were sent, but probably not processed. They are marked as redelivered, by a count of at least 1. */
@@ -66,7 +68,16 @@ public final class RedeliveryHandler implements QueueEntryVisitor {
         /** Their consumer has ended, either because of them or before it began them. They count, with a higher limit. */
         SUSPECTED,
         /** Their consumer has ended without saying which it has processed. {@link ConsumerProgress} decides. */
-        LOST
+        LOST;
+
+        /** The reason for the messages that a rolled-back transaction has received. */
+        public static RequeueReason ofRollback(boolean isUncounted) {
+            return isUncounted ? UNCOUNTED : DELIVERED;
+        }
+
+        private boolean onlyMarks() {
+            return this == PREFETCHED || this == UNCOUNTED;
+        }
     }
 
     /** Requeues the deliveries in this inclusive range of ids, which their consumer has abandoned. */
@@ -87,8 +98,8 @@ public final class RedeliveryHandler implements QueueEntryVisitor {
     }
 
     /** Requeues the messages of one queue that a transaction had consumed and locked. */
-    public void requeue(MessageQueue from, XaLockedMessages messages) {
-        begin(from, RequeueReason.DELIVERED);
+    public void requeue(MessageQueue from, XaLockedMessages messages, RequeueReason newReason) {
+        begin(from, newReason);
         messages.forEach(this);
         endBatch();
     }
@@ -124,14 +135,13 @@ public final class RedeliveryHandler implements QueueEntryVisitor {
             beginBatch();
         }
         batchCount++;
-        boolean isCounted =
-                reason == RequeueReason.PREFETCHED ? chunk.deliveryCount(index) == 0 : reason != RequeueReason.UNSEEN;
+        boolean isCounted = reason.onlyMarks() ? chunk.deliveryCount(index) == 0 : reason != RequeueReason.UNSEEN;
         if (isCounted) {
             chunk.countDelivery(index);
         }
         if (chunk.isExpired(index, nowMs)) {
             expiry.onEntry(chunk, index);
-        } else if (isCounted) {
+        } else if (isCounted || reason == RequeueReason.UNCOUNTED) {
             redeliver(chunk, index);
         } else {
             queue.requeue(chunk, index);
@@ -140,7 +150,7 @@ public final class RedeliveryHandler implements QueueEntryVisitor {
 
     private boolean isAtLimit(int deliveryCount) {
         int extra = reason == RequeueReason.SUSPECTED ? EXTRA_SUSPECTED_DELIVERIES : 0;
-        return mayDeadLetter && reason != RequeueReason.PREFETCHED && deliveryCount - extra >= policy.maxDeliveries();
+        return mayDeadLetter && !reason.onlyMarks() && deliveryCount - extra >= policy.maxDeliveries();
     }
 
     private long delayMs(long messageNumber, int deliveryCount) {

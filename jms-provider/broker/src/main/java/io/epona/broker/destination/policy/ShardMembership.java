@@ -41,6 +41,7 @@ public final class ShardMembership implements JournaledState {
     private long recordedAt;
     private long addressesSince;
     private long restoredFromMs;
+    private long backupEpoch = 1;
     private boolean isRequired;
     private int expectedShard = -1;
 
@@ -81,6 +82,17 @@ public final class ShardMembership implements JournaledState {
     public void setRestoredFrom(long timeMs) {
         restoredFromMs = timeMs;
         supervised.setRestored(isRestored());
+    }
+
+    /** Rises with the first backup in each run of the broker; 1 before any. */
+    public long backupEpoch() {
+        return backupEpoch;
+    }
+
+    /** Changes the epoch and journals it. The broker must be a shard. */
+    public void setBackupEpoch(long epoch, JournalEffectWriter effects) {
+        backupEpoch = epoch;
+        set(shard, map, effects);
     }
 
     public DefinitionChangeLog changes() {
@@ -156,12 +168,13 @@ public final class ShardMembership implements JournaledState {
     }
 
     private void write(JournalEffectWriter effects) {
-        ShardMapRecordEncoder.write(effects, shard, map, restoredFromMs);
+        ShardMapRecordEncoder.write(effects, shard, map, restoredFromMs, backupEpoch);
     }
 
     /** Sets the map during recovery. */
     public void restore(ShardMapSetDecoder effect, long position) {
-        // The field is negative in an older record.
+        // These fields are negative in an older record.
+        backupEpoch = Math.max(1, effect.backupEpoch());
         setRestoredFrom(Math.max(0, effect.restoredFromMs()));
         adopt(effect.shard(), ShardMap.parse(effect.text()));
         onDurable(map);

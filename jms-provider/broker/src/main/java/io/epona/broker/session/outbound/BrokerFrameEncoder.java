@@ -336,7 +336,8 @@ public final class BrokerFrameEncoder {
         socket.end(HEADER + acknowledgeConfirmed.encodedLength());
     }
 
-    public void branchResponse(ClientSocket socket, long request, long session, XaBranchResult result) {
+    public void branchResponse(
+            ClientSocket socket, long request, long session, XaBranchResult result, long backupEpoch) {
         byte[] text = text(result.text());
         MutableDirectBuffer buffer = socket.begin(
                 HEADER + BranchResponseEncoder.BLOCK_LENGTH + BranchResponseEncoder.textHeaderLength() + text.length);
@@ -345,6 +346,7 @@ public final class BrokerFrameEncoder {
                 .request(request)
                 .session(session)
                 .code(result.code())
+                .backupEpoch(backupEpoch)
                 .putText(text, 0, text.length);
         socket.end(HEADER + branchResponse.encodedLength());
     }

@@ -50,6 +50,9 @@ public final class EffectsSchemaVersions implements JournaledState {
     /** The first version with the properties for the delivery rate and the acknowledgement timeout. */
     public static final int CONSUMER_LIMITS = 20;
 
+    /** The first version in which a shard records that it was backed up. */
+    public static final int BACKUP_EPOCHS = 20;
+
     private int active = BASELINE;
     private long recordedAt;
 

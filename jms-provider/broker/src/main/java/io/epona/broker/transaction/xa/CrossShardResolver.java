@@ -127,13 +127,19 @@ public final class CrossShardResolver {
                     branch.xid(),
                     ShardSets.list(branch.shards()),
                     branch.origin().connection());
-            completer.complete(BranchVerb.ROLLBACK, branch.xid(), 0, branch.shards());
+            rollBack(branch);
         } else if (!ShardSets.contains(membership.map().shards(), ShardSets.lowest(branch.shards()))) {
             // A pinned commit would have kept the coordinator from being removed.
-            completer.complete(BranchVerb.ROLLBACK, branch.xid(), 0, branch.shards());
+            rollBack(branch);
         } else {
             relay.accept(message(ResolutionStep.QUERY, ShardSets.lowest(branch.shards()), branch.xid()));
         }
+    }
+
+    /** The application has asked to commit, so its messages are not to blame. */
+    private void rollBack(XaBranch branch) {
+        branch.work().markUncounted();
+        completer.complete(BranchVerb.ROLLBACK, branch.xid(), 0, branch.shards());
     }
 
     private BranchResolution message(ResolutionStep step, int to, BranchXid xid) {
@@ -161,7 +167,7 @@ public final class CrossShardResolver {
         } else if (message.step() == ResolutionStep.DONE && outcome != null && outcome.shards() != 0) {
             confirm(outcome, message.from());
         } else if (message.step() == ResolutionStep.ROLLBACK && isCoordinatedBy(branch, sender)) {
-            completer.complete(BranchVerb.ROLLBACK, xid, 0, branch.shards());
+            rollBack(branch);
         } else if (message.step() == ResolutionStep.COMMIT && isCoordinatedBy(branch, sender)) {
             completer.complete(BranchVerb.COMMIT, xid, 0, branch.shards());
         }

@@ -19,7 +19,6 @@ import io.epona.logging.AsyncLogger;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
-import io.epona.protocol.XidFormat;
 import io.epona.protocol.wire.BranchEnd;
 import io.epona.protocol.wire.BranchStart;
 import javax.transaction.xa.XAException;
@@ -40,7 +39,7 @@ public final class XaBranchAssociations {
     private final EarlyXaStarts earlyStarts;
     private final BrokerEventLoop loop;
     private final RedeliveryHandler redelivery;
-    private boolean hasShardSnapshot;
+    private final BackupFence backupFence;
 
     public XaBranchAssociations(
             CoreSettings settings,
@@ -49,7 +48,9 @@ public final class XaBranchAssociations {
             XaBranchStore store,
             XaReplayWindows windows,
             BrokerEventLoop loop,
-            RedeliveryHandler redelivery) {
+            RedeliveryHandler redelivery,
+            BackupFence backupFence) {
+        this.backupFence = backupFence;
         this.settings = settings;
         this.effects = effects;
         this.heap = heap;
@@ -64,14 +65,21 @@ public final class XaBranchAssociations {
      * An XA start request.
      *
      * @param firstPart identifies a branch that was started early; otherwise null
+     * @param backupEpoch the {@linkplain BackupFence#epoch epoch} in which a replayed part was started; 0 if unknown
      */
     public record XaStartRequest(
-            BranchXid xid, int part, BranchStart kind, long timeoutMs, XaBranch.XaBranchPart firstPart) {}
+            BranchXid xid,
+            int part,
+            BranchStart kind,
+            long timeoutMs,
+            XaBranch.XaBranchPart firstPart,
+            long backupEpoch) {}
 
     /**
      * An XA end request.
      *
      * @param isRollbackOnly whether the client knows that a message it consumed was redelivered to another consumer
+     * @param isUncounted whether a shard keeps the branch from committing, so that a rollback is no failed delivery
      * @param ranges the consumed deliveries
      */
     public record XaEndRequest(
@@ -79,6 +87,7 @@ public final class XaBranchAssociations {
             int part,
             BranchEnd kind,
             boolean isRollbackOnly,
+            boolean isUncounted,
             long sendCount,
             Iterable<DeliveryIdRange> ranges) {}
 
@@ -94,9 +103,8 @@ public final class XaBranchAssociations {
         return earlyStarts;
     }
 
-    /** Called when this shard takes its snapshot for a backup of all shards. */
-    public void onShardSnapshot() {
-        hasShardSnapshot = true;
+    public BackupFence backupFence() {
+        return backupFence;
     }
 
     public XaBranchResult start(XaParticipantSession session, XaStartRequest start) {
@@ -193,24 +201,10 @@ public final class XaBranchAssociations {
         }
         XaBranch branch = known == null ? create(session, start) : known;
         enter(session, start, branch);
-        if (known == null && isMissingFromBackup(session, start.xid())) {
+        if (known == null && backupFence.excludes(session, start.xid(), start.backupEpoch())) {
             rollBack(branch, XAException.XA_RBCOMMFAIL, "a restart had lost the branch when the shards were backed up");
         }
         return XaBranchResult.OK;
-    }
-
-    /**
-     * Whether a replayed branch is from before the restart, and a backup has been taken without it. It must not commit.
-     *
-     * <p>Otherwise: 1. Another shard prepares the branch. 2. This one restarts. 3. A backup finds the branch prepared, and open
-     * nowhere. 4. The client replays and prepares it here, and its transaction manager logs the commit. 5. After a restore,
-     * that commits only the other shard's part.
-     */
-    private boolean isMissingFromBackup(XaParticipantSession session, BranchXid xid) {
-        // The only start of a local transaction's branch is sent as a replay. The shards decide it by themselves.
-        boolean isLocal = xid.getFormatId() == XidFormat.CROSS_SHARD.id()
-                || xid.getFormatId() == XidFormat.LEGACY_CROSS_SHARD.id();
-        return hasShardSnapshot && !session.hasStartedBranch() && !isLocal;
     }
 
     private static XaBranch.XaBranchPart part(XaParticipantSession session, int number) {
@@ -284,6 +278,9 @@ public final class XaBranchAssociations {
         }
         XaBranch branch = association.branch();
         leave(session);
+        if (branch != null && end.isUncounted()) {
+            branch.work().markUncounted();
+        }
         XaBranchResult result = XaBranchResult.OK;
         if (branch == null || branch.is(XaBranch.XaBranchState.PREPARED) || association.isRepetition()) {
             // The branch already has this work, transferred before the client was disconnected.
@@ -310,6 +307,9 @@ public final class XaBranchAssociations {
         } else if (end.kind() == BranchEnd.FAIL && !branch.is(XaBranch.XaBranchState.PREPARED)) {
             // After a rejected early start, the Xid is another branch's.
             if (branch.involves(session.producerId())) {
+                if (end.isUncounted()) {
+                    branch.work().markUncounted();
+                }
                 undo(branch, XAException.XA_RBROLLBACK, "ended with TMFAIL");
             }
             return XaBranchResult.OK;
@@ -321,7 +321,7 @@ public final class XaBranchAssociations {
 
     private static void requeue(XaParticipantSession session, XaEndRequest end) {
         for (DeliveryIdRange range : end.ranges()) {
-            session.requeue(range);
+            session.requeue(range, end.isUncounted());
         }
     }
 

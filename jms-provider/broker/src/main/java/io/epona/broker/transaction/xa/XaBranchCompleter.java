@@ -86,6 +86,11 @@ public final class XaBranchCompleter {
             // Only the client that started the branch knows whether all its parts have arrived.
             return reject(branch, XAException.XA_RBCOMMFAIL, "branch was started early by another client");
         }
+        if (branch != null && request.isUncounted() && request.verb() == BranchVerb.ROLLBACK) {
+            branch.work().markUncounted();
+        } else if (branch != null && request.isSendsOnly() && request.verb() == BranchVerb.COMMIT) {
+            return commitSends(branch);
+        }
         return complete(request.verb(), request.xid(), request.parts(), request.shards());
     }
 
@@ -268,9 +273,14 @@ public final class XaBranchCompleter {
             return reject(branch, XAException.XA_RBROLLBACK, "destination of a send was deleted: " + gone);
         }
         DestinationSendGate closed = branch.work().closedGate();
-        closed = closed == null && shards == 0 ? holds.gateFor(branch) : closed;
         if (closed != null) {
             return reject(branch, XAException.XA_RBOTHER, closed.describe());
+        }
+        DestinationSendGate held = shards == 0 ? holds.gateFor(branch) : null;
+        if (held != null) {
+            // By this code the client knows that its rollbacks on the other shards are uncounted too.
+            branch.work().markUncounted();
+            return reject(branch, XAException.XA_RBTRANSIENT, held.describe());
         }
         return null;
     }
@@ -320,6 +330,7 @@ public final class XaBranchCompleter {
         }
         DestinationSendGate held = branch.shards() == 0 ? null : holds.gateFor(branch);
         if (held != null && isCoordinator(branch)) {
+            branch.work().markUncounted();
             undo(branch, BranchOutcome.ROLLED_BACK);
             return XaBranchResult.rolledBack(ErrorCode.TRANSACTION_ROLLED_BACK, held.describe());
         } else if (held != null) {
@@ -330,8 +341,34 @@ public final class XaBranchCompleter {
         return XaBranchResult.OK;
     }
 
+    /**
+     * Publishes the sends of a branch that its transaction manager has decided to commit. The branch stays prepared, and so blocks the
+     * groups that it has consumed from until the other shards have its sends too. Its new records replace the old ones, as in a compaction.
+     */
+    private XaBranchResult commitSends(XaBranch branch) {
+        if (!branch.is(XaBranch.XaBranchState.PREPARED) || branch.shards() != 0) {
+            return XaBranchResult.protocol("branch is not prepared by a transaction manager: xid=" + branch.xid());
+        } else if (branch.work().sentCount() == 0) {
+            return XaBranchResult.OK;
+        } else if (!effects.reserve().hasRoomForPreparedSends(branch.recordedLength())) {
+            // The whole commit takes less room, and may be what frees the disk.
+            return commit(branch);
+        }
+        publish(branch, () -> store.recordPrepared(branch, effects));
+        return XaBranchResult.OK;
+    }
+
     /** Publishes the sends and removes the consumed messages, in one record group with the outcome. */
     private void apply(XaBranch branch, BranchOutcome outcome) {
+        publish(branch, () -> {
+            branch.work().consumed().forEach(this::remove);
+            branch.work().clear();
+            complete(branch, outcome);
+        });
+    }
+
+    /** @param rest writes the other records of the group */
+    private void publish(XaBranch branch, Runnable rest) {
         // Route first: recreating a force-deleted destination writes a record group of its own.
         List<SendDestination> targets = new ArrayList<>();
         branch.work().forEachSent((message, send) -> targets.add(route(message, send)));
@@ -343,9 +380,8 @@ public final class XaBranchCompleter {
             branch.work().publish(router, targets);
             larges.forEach(Runnable::run);
             branch.work().spilledSends().clear();
-            branch.work().consumed().forEach(this::remove);
-            branch.work().clear();
-            complete(branch, outcome);
+            branch.work().clearSends();
+            rest.run();
             group.end();
         }
         router.appender().withholdUnjournaled(firstNumber, targets);

@@ -29,6 +29,10 @@ public interface XaParticipantSession {
     /** Transfers in-flight messages to a branch. */
     void transferTo(DeliveryIdRange range, XaBranchWork work);
 
-    /** Requeues messages that were delivered to the application. */
-    void requeue(DeliveryIdRange range);
+    /**
+     * Requeues messages that were delivered to the application.
+     *
+     * @param isUncounted whether a shard has caused the rollback
+     */
+    void requeue(DeliveryIdRange range, boolean isUncounted);
 }

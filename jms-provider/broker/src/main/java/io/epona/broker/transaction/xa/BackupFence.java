@@ -1,0 +1,59 @@
+package io.epona.broker.transaction.xa;
+
+import io.epona.broker.destination.policy.ShardMembership;
+import io.epona.broker.storage.effect.EffectsSchemaVersions;
+import io.epona.broker.storage.effect.JournalEffectWriter;
+import io.epona.protocol.BranchXid;
+import io.epona.protocol.XidFormat;
+
+/**
+ * Keeps a branch from committing if a restart had lost it when the shards were backed up. Event loop only.
+ *
+ * <p>Otherwise: 1. Another shard prepares the branch. 2. This one restarts. 3. A backup finds the branch prepared, and open
+ * nowhere. 4. The client replays and prepares it here, and its transaction manager logs the commit. 5. After a restore,
+ * that commits only the other shard's part.
+ *
+ * <p>The shard may restart again before step 4. So the first snapshot of each run journals a new <em>epoch</em>, and a replay names
+ * the epoch in which its part was started. Later snapshots of a run need none: they have every branch that the run has started.
+ */
+public final class BackupFence {
+    private final ShardMembership membership;
+    private final JournalEffectWriter effects;
+    private boolean hasSnapshot;
+
+    /** It lags behind {@link #hasSnapshot} if a cluster activates the effects version between two snapshots. */
+    private boolean hasNewEpoch;
+
+    public BackupFence(ShardMembership membership, JournalEffectWriter effects) {
+        this.membership = membership;
+        this.effects = effects;
+    }
+
+    /** Called before this shard takes its snapshot for a backup of all shards, so that the epoch is durable with it. */
+    public void beforeSnapshot(long nowMs) {
+        if (!hasNewEpoch && effects.versions().allows(EffectsSchemaVersions.BACKUP_EPOCHS)) {
+            // A client may learn an epoch that a crash undoes, and a counter would then repeat it.
+            membership.setBackupEpoch(Math.max(nowMs, epoch() + 1), effects);
+            hasNewEpoch = true;
+        }
+        hasSnapshot = true;
+    }
+
+    /** Positive. Clients get it in each response to an XA request. */
+    public long epoch() {
+        return membership.backupEpoch();
+    }
+
+    /**
+     * Whether a replayed branch that the broker does not have may be missing from a backup.
+     *
+     * @param startEpoch 0 if the client does not know it
+     */
+    boolean excludes(XaParticipantSession session, BranchXid xid, long startEpoch) {
+        // The only start of a local transaction's branch is sent as a replay. The shards decide it by themselves.
+        boolean isLocal = xid.getFormatId() == XidFormat.CROSS_SHARD.id()
+                || xid.getFormatId() == XidFormat.LEGACY_CROSS_SHARD.id();
+        boolean isOlder = startEpoch != 0 && startEpoch < epoch();
+        return (hasSnapshot || isOlder) && !session.hasStartedBranch() && !isLocal;
+    }
+}
