@@ -72,6 +72,9 @@ public final class Protocol {
     /** The first version in which the broker limits the prefetch window on a destination with a delivery rate. */
     public static final int PREFETCH_LIMIT_VERSION = 25;
 
+    /** The first version in which a change of properties can depend on the destination's tombstone. */
+    public static final int REPAIR_VERSION = 25;
+
     /** The maximum number of connections that share a socket. */
     public static final int MAX_LINKS = 1_000;
     /** Length of the length field in front of each frame. */

@@ -137,6 +137,23 @@ public final class DestinationAdminHandler {
         }
     }
 
+    /**
+     * Rejects a supervisor's repair that a client's change has overtaken.
+     *
+     * @param sinceMs 0 or less for a request without this condition
+     */
+    public void requireUnchanged(AdminRequest request, DestinationKind kind, String name, long sinceMs)
+            throws RequestRejectedException {
+        if (sinceMs > 0) {
+            request.require(Permission.ADMINISTER, scope(kind, name));
+            DefinitionKey key = DefinitionKey.ofDestination(name, kind != DestinationKind.TOPIC);
+            if (destinations.shards().changes().mayHaveChanged(key, sinceMs)) {
+                throw new RequestRejectedException(
+                        ErrorCode.ILLEGAL_STATE, "destination may have been changed meanwhile: " + key.describe());
+            }
+        }
+    }
+
     /** @param changes values by key; a null value removes the property */
     public void setProperties(
             AdminRequest request, DestinationKind kind, String name, boolean isToBeCreated, Map<String, String> changes)

@@ -94,15 +94,7 @@ final class DefinitionReconciler {
                 report.accept("deleted " + key.describe() + " messages=" + count);
             }
             if (wanted != null) {
-                restored.call(SubscriptionRequests.create(new DurableSubscriptionInfo(
-                        wanted.topic(),
-                        key.clientId(),
-                        key.name(),
-                        wanted.selector(),
-                        wanted.isShared(),
-                        wanted.isNoLocal(),
-                        0,
-                        null)));
+                restored.call(SubscriptionRequests.create(wanted));
             }
         }
     }

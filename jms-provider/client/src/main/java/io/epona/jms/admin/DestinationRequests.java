@@ -7,6 +7,7 @@ import io.epona.jms.link.AdminRequestSender.BulkStepResult;
 import io.epona.jms.link.AdminRequestSender.ListingPage;
 import io.epona.jms.link.MinVersion;
 import io.epona.jms.link.ShardRouting;
+import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.CreateDestinationEncoder;
 import io.epona.protocol.wire.DeleteDestinationEncoder;
 import io.epona.protocol.wire.DestinationKind;
@@ -57,17 +58,27 @@ final class DestinationRequests {
     /** @param changes values by key; a null value removes the property */
     static AdminRequest<Void> setProperties(
             DestinationKind kind, String name, boolean isToBeCreated, Map<String, String> changes) {
+        return setProperties(kind, name, isToBeCreated, changes, 0);
+    }
+
+    /** @param unchangedSinceMs unless 0, the request fails if the destination has a tombstone of this time or later */
+    static AdminRequest<Void> setProperties(
+            DestinationKind kind,
+            String name,
+            boolean isToBeCreated,
+            Map<String, String> changes,
+            long unchangedSinceMs) {
         // A resend encodes the request again, and must not see what the caller has changed meanwhile.
         Map<String, String> copy = new HashMap<>(changes);
         return new AdminRequest<>(
-                MinVersion.ANY,
+                unchangedSinceMs == 0 ? MinVersion.ANY : MinVersion.of(Protocol.REPAIR_VERSION),
                 ShardRouting.WHERE_PRESENT,
                 Void.class,
                 "set name=" + name,
                 AdminRequest.textsOf(copy, name),
                 (request, buffer, offset, header) -> {
                     SetPropertiesEncoder set = new SetPropertiesEncoder().wrapAndApplyHeader(buffer, offset, header);
-                    set.request(request).kind(kind).create(flag(isToBeCreated));
+                    set.request(request).kind(kind).create(flag(isToBeCreated)).unchangedSinceMs(unchangedSinceMs);
                     SetPropertiesEncoder.ChangesEncoder group = set.changesCount(copy.size());
                     copy.forEach((key, value) ->
                             group.next().takenBack(flag(value == null)).key(key).value(value));

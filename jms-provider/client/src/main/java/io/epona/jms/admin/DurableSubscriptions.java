@@ -4,6 +4,7 @@ import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.link.AdminRequest;
 import io.epona.jms.link.AdminRequestSender.BulkStepResult;
 import io.epona.jms.link.MinVersion;
+import io.epona.jms.shard.DeletionCheck;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.report.ReportType;
@@ -135,9 +136,10 @@ public final class DurableSubscriptions {
             int owners = shards.shardsOf(info.topic(), false);
             order.sort(Comparator.comparing(shard -> !ShardSets.contains(owners, shard.shard())));
         }
-        return ShardFanOut.wherePresent(order, request.routing(), shard -> shard.call(request)).stream()
-                .mapToLong(BulkStepResult::count)
-                .sum();
+        DeletionCheck check = shards.beginDeletion();
+        List<BulkStepResult> results = ShardFanOut.wherePresent(order, request.routing(), shard -> shard.call(request));
+        check.verify("subscription=" + name, () -> find(clientId, name) != null);
+        return results.stream().mapToLong(BulkStepResult::count).sum();
     }
 
     /** Moves a subscription to a position, on the shards where the topic has slots. */

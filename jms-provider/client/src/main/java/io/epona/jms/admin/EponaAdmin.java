@@ -9,6 +9,7 @@ import io.epona.jms.link.Credentials;
 import io.epona.jms.link.MinVersion;
 import io.epona.jms.link.SharedClientResources;
 import io.epona.jms.session.SessionLink;
+import io.epona.jms.shard.DeletionCheck;
 import io.epona.jms.shard.ShardedConnection;
 import io.epona.jms.shard.ShardedSession;
 import io.epona.protocol.EponaUri;
@@ -358,7 +359,14 @@ public final class EponaAdmin implements AutoCloseable {
                     "destination is in use, force the deletion: name=" + name + " messages=" + info.messages()
                             + " consumers=" + info.consumers() + " subscriptions=" + info.subscriptions());
         }
-        return shards.sum(DestinationRequests.delete(kind, name, isForced));
+        DeletionCheck check = shards.beginDeletion();
+        long count = shards.sum(DestinationRequests.delete(kind, name, isForced));
+        check.verify(
+                "topic=" + name,
+                () -> kind == DestinationKind.TOPIC
+                        && durableSubscriptions().list("").stream()
+                                .anyMatch(each -> each.topic().equals(name)));
+        return count;
     }
 
     /** The counts of a topic include wildcard subscriptions, which do not prevent its deletion. */

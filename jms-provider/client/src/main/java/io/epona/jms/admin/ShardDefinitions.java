@@ -92,6 +92,11 @@ final class ShardDefinitions {
         return row == null || row.changedMs() <= timeMs ? null : DefinitionChange.valueOf(row.change());
     }
 
+    /** The time of the last change of a definition; 0 if the shard has no tombstone of it. */
+    long changedMs(DefinitionKey key) {
+        return changes.containsKey(key) ? changes.get(key).changedMs() : 0;
+    }
+
     /** Whether the shard lacks a definition because it has deleted it. */
     boolean hasDeleted(DefinitionKey key) {
         DefinitionChange change = changeAfter(key, Long.MIN_VALUE);

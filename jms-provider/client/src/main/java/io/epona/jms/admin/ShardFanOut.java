@@ -9,6 +9,7 @@ import io.epona.jms.message.JmsMessageDecoder;
 import io.epona.jms.receive.BrowserEnumeration;
 import io.epona.jms.receive.BrowserSnapshot;
 import io.epona.jms.receive.InboundDelivery;
+import io.epona.jms.shard.DeletionCheck;
 import io.epona.jms.shard.ShardedBrowser;
 import io.epona.jms.shard.ShardedConnection;
 import io.epona.jms.shard.ShardedSession;
@@ -50,6 +51,10 @@ final class ShardFanOut {
     /** Null for a broker without shards. */
     ShardMap map() {
         return connection.map();
+    }
+
+    DeletionCheck beginDeletion() {
+        return new DeletionCheck(session.shards());
     }
 
     boolean isSingle() {

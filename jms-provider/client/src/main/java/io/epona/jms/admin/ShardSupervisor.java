@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Does a shard's part of the deployment's work, on an ordinary connection to all shards. While that is open, it relays the messages that
- * settle cross-shard commits. The supervisor of shard 0 also finishes a move whose command has ended.
+ * settle cross-shard commits. The supervisor of shard 0 also finishes a move whose command has ended, and repairs definitions.
  *
  * <p>{@code epona run} has one while its broker serves. It has no thread of its own: one thread calls {@link #step} and then {@link #close}.
  */
@@ -42,6 +42,7 @@ public final class ShardSupervisor implements AutoCloseable {
     private final SupervisedShard local;
     private final boolean isConfigured;
     private final Connector connector;
+    private final DefinitionRepairer repairer = new DefinitionRepairer();
 
     /** Null while there is no connection. */
     private volatile EponaAdmin admin;
@@ -162,6 +163,9 @@ public final class ShardSupervisor implements AutoCloseable {
                 finishChange();
             }
             settleHandover(local.map());
+            if (local.shard() == 0 && unreachable(admin).isEmpty()) {
+                repairer.step(admin.fanOut(), admin.link().lock().nowNs());
+            }
             outcome = SupervisorState.CONNECTED;
         } catch (JMSException e) {
             outcome = new SupervisorState(Kind.FAILED, e.getMessage());

@@ -8,6 +8,7 @@ import io.epona.jms.link.AdminRequestSender.ListingPage;
 import io.epona.jms.link.MinVersion;
 import io.epona.jms.link.ShardRouting;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.report.ShardDefinitionRow;
 import io.epona.protocol.text.StartPosition;
 import io.epona.protocol.wire.CreateSubscriptionEncoder;
 import io.epona.protocol.wire.DeleteSubscriptionEncoder;
@@ -35,6 +36,12 @@ final class SubscriptionRequests {
                         .afterClientId(after.clientId())
                         .afterName(after.name())
                         .encodedLength());
+    }
+
+    /** Gives a shard a subscription that another one reports. */
+    static AdminRequest<Void> create(ShardDefinitionRow row) {
+        return create(new DurableSubscriptionInfo(
+                row.topic(), row.clientId(), row.name(), row.selector(), row.isShared(), row.isNoLocal(), 0, null));
     }
 
     /** Gives a shard a subscription that another one has. */

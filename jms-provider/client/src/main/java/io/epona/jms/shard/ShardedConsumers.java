@@ -250,6 +250,7 @@ public final class ShardedConsumers {
         if (shards.count() > 1) {
             checkIdle(clientId, subscription);
         }
+        DeletionCheck check = new DeletionCheck(shards);
         JMSException missing = null;
         boolean isDeleted = false;
         for (ClientSession session : shards.all()) {
@@ -266,6 +267,16 @@ public final class ShardedConsumers {
         if (!isDeleted) {
             throw missing;
         }
+        check.verify("subscription=" + subscription, () -> isOnAnyShard(clientId, subscription));
+    }
+
+    private boolean isOnAnyShard(String clientId, String subscription) throws JMSException {
+        for (ClientSession session : shards.all()) {
+            if (find(session, clientId, subscription).isPresent()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private void awaitAllLinked(String what) throws JMSException {

@@ -237,10 +237,12 @@ public final class AdminRequestDecoder {
             String value = change.value();
             changes.put(key, isRemoved ? null : value);
         }
-        run(
-                connection,
-                frame.request(),
-                request -> destinations.setProperties(request, kind, frame.name(), frame.create() != 0, changes));
+        long unchangedSinceMs = frame.unchangedSinceMs();
+        String name = frame.name();
+        run(connection, frame.request(), request -> {
+            destinations.requireUnchanged(request, kind, name, unchangedSinceMs);
+            destinations.setProperties(request, kind, name, frame.create() != 0, changes);
+        });
     }
 
     private void decode(BrokerConnection connection, PurgeMessagesDecoder frame) {

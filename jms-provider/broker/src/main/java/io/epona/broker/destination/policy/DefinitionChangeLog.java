@@ -62,11 +62,20 @@ public final class DefinitionChangeLog implements JournaledState {
 
     /** Journals a change that has just been made, unless an older node may read the record or the disk is full. */
     public void add(DefinitionKey key, DefinitionChange change) {
-        if (journal.versions().allows(EffectType.DEFINITION_CHANGED)
-                && !journal.reserve().isInUse()) {
+        if (isRecording()) {
             long timeUs = Math.max(clock.time() * US_PER_MS, byTime.isEmpty() ? 0 : byTime.lastKey() + 1);
             record(new Entry(key, change, timeUs, 0), journal);
         }
+    }
+
+    private boolean isRecording() {
+        return journal.versions().allows(EffectType.DEFINITION_CHANGED)
+                && !journal.reserve().isInUse();
+    }
+
+    /** Whether a definition has a change of this time or later, or changes go unrecorded now. */
+    public boolean mayHaveChanged(DefinitionKey key, long sinceMs) {
+        return !isRecording() || byKey.containsKey(key) && byKey.get(key).timeMs() >= sinceMs;
     }
 
     private void record(Entry entry, JournalEffectWriter effects) {

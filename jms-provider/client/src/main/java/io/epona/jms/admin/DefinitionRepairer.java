@@ -1,0 +1,202 @@
+package io.epona.jms.admin;
+
+import io.epona.jms.shard.DeletionCheck;
+import io.epona.logging.AsyncLogger;
+import io.epona.protocol.report.ReportType;
+import io.epona.protocol.report.ShardDefinitionRow;
+import io.epona.protocol.report.ShardHealthRow;
+import io.epona.protocol.shard.DefinitionChange;
+import io.epona.protocol.shard.DefinitionKey;
+import io.epona.protocol.shard.ShardMap;
+import io.epona.protocol.shard.ShardSets;
+import io.epona.protocol.wire.DestinationKind;
+import jakarta.jms.JMSException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Repairs what an interrupted change has left of the definitions of destinations on several shards. A change of a whole destination needs
+ * no repair, since it has reached that one shard or not; and a client that cannot route may make it there alone.
+ *
+ * <p>No shard can tell an interrupted change from a slow one. So a repair waits until the difference has stood for a while, and must
+ * be harmless even then. A subscription is only ever added where it can get messages, which undoes a partial deletion. Properties are
+ * set only if the tombstone is still the one that was read. For one thread; methods block.
+ */
+final class DefinitionRepairer {
+    private static final AsyncLogger LOG = AsyncLogger.of(DefinitionRepairer.class);
+    private static final long INTERVAL_NS = TimeUnit.SECONDS.toNanos(5);
+
+    /** Tombstones of different shards that are closer than this may be of the same change. */
+    private static final long CLOCK_SKEW_MS = 1_000;
+
+    private final SortedMap<Integer, ShardDefinitions> definitions = new TreeMap<>();
+    private Map<DefinitionKey, Difference> differences = new HashMap<>();
+    private ShardFanOut shards;
+    private ShardMap map;
+    private long checkedNs;
+
+    /** @param state the map's version, and what each shard has of one definition */
+    private record Difference(List<Object> state, long sinceNs, boolean hasFailed) {}
+
+    private interface Repair {
+        void run() throws JMSException;
+    }
+
+    /** Compares the shards if that is due. All must be reachable. */
+    void step(ShardFanOut fanOut, long nowNs) throws JMSException {
+        if (map != null && nowNs - checkedNs < INTERVAL_NS) {
+            return;
+        }
+        shards = fanOut;
+        map = fanOut.map();
+        checkedNs = nowNs;
+        Map<DefinitionKey, Difference> earlier = differences;
+        differences = new HashMap<>();
+        if (map.moving() != null || map.addresses().size() == 1 || !mayDiffer()) {
+            return;
+        }
+        try {
+            for (int shard : map.addresses().keySet()) {
+                definitions.put(shard, ShardDefinitions.read(shards.on(shard)));
+            }
+            for (DefinitionKey key : ShardDefinitions.keysOf(definitions.values())) {
+                List<Repair> repairs = key.subject() == DefinitionKey.Subject.SUBSCRIPTION
+                        ? subscriptionRepairs(key)
+                        : propertyRepairs(key);
+                if (!repairs.isEmpty()) {
+                    differences.put(key, repairIfDue(key, repairs, earlier.get(key)));
+                }
+            }
+        } finally {
+            definitions.clear();
+        }
+    }
+
+    /** The hashes spare the shards a listing. A restored shard is reconciled instead. */
+    private boolean mayDiffer() throws JMSException {
+        Set<Long> hashes = new HashSet<>();
+        for (int shard : map.addresses().keySet()) {
+            ShardHealthRow health = shards.on(shard)
+                    .session()
+                    .administration()
+                    .firstRow(ReportType.SHARD, "")
+                    .orElseThrow()
+                    .health();
+            if (health.restoredFromMs() != 0) {
+                return false;
+            }
+            hashes.add(health.definitionsHash());
+        }
+        return hashes.size() > 1;
+    }
+
+    private Difference repairIfDue(DefinitionKey key, List<Repair> repairs, Difference earlier) {
+        List<Object> state = new ArrayList<>(List.of(map.version()));
+        definitions
+                .values()
+                .forEach(shard ->
+                        state.add(Arrays.asList(shard.subscription(key), shard.properties(key), shard.changedMs(key))));
+        if (earlier == null || !earlier.state().equals(state)) {
+            return new Difference(state, checkedNs, false);
+        } else if (checkedNs - earlier.sinceNs() < DeletionCheck.REPAIR_DELAY_NS) {
+            return earlier;
+        }
+        try {
+            for (Repair repair : repairs) {
+                repair.run();
+            }
+            return new Difference(state, checkedNs, false);
+        } catch (JMSException e) {
+            if (!earlier.hasFailed()) {
+                LOG.warn("definition cannot be repaired: {} cause={}", key.describe(), e.getMessage());
+            }
+            return new Difference(state, checkedNs, true);
+        }
+    }
+
+    /** There are none for two definitions of one subscription: replacing either would drop its messages. */
+    private List<Repair> subscriptionRepairs(DefinitionKey key) {
+        List<ShardDefinitionRow> variants = definitions.values().stream()
+                .map(shard -> shard.subscription(key))
+                .filter(Objects::nonNull)
+                .distinct()
+                .toList();
+        if (variants.size() != 1 || !map.isOnSeveralShards(variants.get(0).topic(), false)) {
+            return List.of();
+        }
+        ShardDefinitionRow row = variants.get(0);
+        List<Integer> withSlots = ShardSets.list(map.shardsOf(row.topic(), false));
+        boolean isDeleted =
+                withSlots.stream().allMatch(shard -> definitions.get(shard).hasDeleted(key));
+        List<Repair> repairs = new ArrayList<>();
+        // In descending order, because the copy on shard 0 tells clients that all shards have it.
+        definitions.forEach((shard, found) -> {
+            if (isDeleted && found.has(key)) {
+                repairs.add(0, () -> deleteIfEmpty(key, shard));
+            } else if (!isDeleted && !found.has(key)) {
+                repairs.add(0, () -> copy(row, shard));
+            }
+        });
+        return repairs;
+    }
+
+    private void copy(ShardDefinitionRow row, int shard) throws JMSException {
+        shards.on(shard).call(SubscriptionRequests.create(row));
+        LOG.warn(
+                "copied a subscription after an interrupted change; it lacks the shard's earlier messages: {} topic={} shard={}",
+                row.key().describe(),
+                row.topic(),
+                shard);
+    }
+
+    /** The shard has no slots of the topic, so the subscription gets no messages there, even if it was created again meanwhile. */
+    private void deleteIfEmpty(DefinitionKey key, int shard) throws JMSException {
+        shards.on(shard).call(SubscriptionRequests.delete(key.clientId(), key.name(), false));
+        LOG.info("finished an interrupted deletion: {} shard={}", key.describe(), shard);
+    }
+
+    /** A client sets properties in ascending order, so the lowest shard with a tombstone has every change that any has. */
+    private List<Repair> propertyRepairs(DefinitionKey key) {
+        ShardDefinitions source = definitions.values().stream()
+                .filter(shard -> shard.changedMs(key) != 0)
+                .findFirst()
+                .orElse(null);
+        if (source == null
+                || source.changeAfter(key, 0) != DefinitionChange.PROPERTIES_SET
+                || !map.isOnSeveralShards(key.name(), key.isQueue())) {
+            return List.of();
+        }
+        Map<String, String> wanted = source.properties(key);
+        List<Repair> repairs = new ArrayList<>();
+        definitions.forEach((shard, target) -> {
+            Map<String, String> found = target.properties(key);
+            if (!found.equals(wanted)
+                    && (ShardDefinitionRow.mustMatch(wanted) || ShardDefinitionRow.mustMatch(found))
+                    && target.changedMs(key) + CLOCK_SKEW_MS < source.changedMs(key)) {
+                repairs.add(() -> setProperties(key, wanted, shard));
+            }
+        });
+        return repairs;
+    }
+
+    private void setProperties(DefinitionKey key, Map<String, String> wanted, int shard) throws JMSException {
+        ShardDefinitions target = definitions.get(shard);
+        Map<String, String> changes = new HashMap<>();
+        target.properties(key).keySet().forEach(property -> changes.put(property, null));
+        changes.putAll(wanted);
+        changes.entrySet().removeAll(target.properties(key).entrySet());
+        DestinationKind kind = key.isQueue() ? DestinationKind.QUEUE : DestinationKind.TOPIC;
+        shards.on(shard)
+                .call(DestinationRequests.setProperties(kind, key.name(), true, changes, target.changedMs(key) + 1));
+        LOG.warn("finished an interrupted change of properties: {} shard={}", key.describe(), shard);
+    }
+}
