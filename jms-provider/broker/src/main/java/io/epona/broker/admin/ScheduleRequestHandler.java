@@ -101,6 +101,9 @@ public final class ScheduleRequestHandler {
     }
 
     public void delete(AdminRequest request, String name) throws RequestRejectedException {
+        if (request.authorizer().shards().isReconciler()) {
+            request.authorizer().shards().checkDefinitionChange();
+        }
         CronSchedule schedule = scheduler.schedules().find(name);
         if (schedule == null) {
             throw rejection("no such schedule: name=" + name);

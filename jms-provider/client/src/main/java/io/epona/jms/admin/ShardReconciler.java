@@ -1,13 +1,17 @@
 package io.epona.jms.admin;
 
+import io.epona.jms.destination.EponaDestination;
 import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.shard.ShardedConnection;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.report.ReportType;
+import io.epona.protocol.report.ScheduleRow;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.ShardSets;
 import jakarta.jms.JMSException;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -183,6 +187,45 @@ final class ShardReconciler {
         }
         Consumer<String> lines = line -> report.accept("shard " + restored.state.shard() + ": " + line);
         new DefinitionReconciler(restored.session, restored.state.restoredFromMs(), map, definitions, lines).run();
+        deleteStaleSchedules(restored.session, sources, map, lines);
+    }
+
+    /**
+     * Deletes the schedules that have moved to another shard since the backup, or were created there again. Only a copy that belongs
+     * on its shard counts: any other may be on its way to the restored one, and is deleted when that confirms it.
+     */
+    private static void deleteStaleSchedules(
+            AdminSession restored, List<Member> sources, ShardMap map, Consumer<String> lines) throws JMSException {
+        Map<List<String>, Integer> owners = new HashMap<>();
+        for (Member source : sources) {
+            for (ScheduleRow schedule : source.session.rows(ReportType.SCHEDULES, "")) {
+                EponaDestination destination = EponaDestination.parse(schedule.destination());
+                int placed =
+                        map.ruleFor(destination.name(), destination.isQueue()).finalShards();
+                if (ShardSets.contains(placed, source.state.shard())) {
+                    owners.put(List.of(schedule.name(), schedule.destination()), source.state.shard());
+                }
+            }
+        }
+        for (ScheduleRow schedule : restored.rows(ReportType.SCHEDULES, "")) {
+            Integer owner = owners.get(List.of(schedule.name(), schedule.destination()));
+            if (owner != null && delete(restored, schedule)) {
+                lines.accept("deleted schedule=" + schedule.name() + ", which shard " + owner + " has");
+            }
+        }
+    }
+
+    /** Returns false if the schedule is gone, or is suspended in a batch that the handover will settle. */
+    private static boolean delete(AdminSession restored, ScheduleRow schedule) throws JMSException {
+        try {
+            restored.call(ScheduleRequests.delete(schedule.name()));
+            return true;
+        } catch (JMSException e) {
+            if (!ErrorCode.ILLEGAL_STATE.label().equals(e.getErrorCode())) {
+                throw e;
+            }
+            return false;
+        }
     }
 
     /** A shard accepts only the next version. */

@@ -13,6 +13,7 @@ import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.EponaXAConnectionFactory;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.MoveOptions;
+import io.epona.jms.admin.Schedule;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.ErrorCode;
 import io.epona.server.cli.CliRun;
@@ -25,6 +26,7 @@ import jakarta.jms.JMSException;
 import jakarta.jms.JMSRuntimeException;
 import jakarta.jms.XAJMSContext;
 import java.nio.file.Path;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -100,6 +102,34 @@ class RestoredShardTest {
                 assertNotNull(billing.receive(30_000));
             }
         });
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void shouldGiveUpOnlyAScheduleThatAnotherShardHasTakenOver(int lost) throws Exception {
+        try (EponaAdmin admin = EponaAdmin.connect(uri(0))) {
+            for (String name : List.of("moved", "stayed")) {
+                admin.shards().move("queue://" + name, List.of(lost), false, MoveOptions.DEFAULT);
+                admin.createSchedule(new Schedule(name, "0 0 1 1 *", ZoneOffset.UTC, "queue://" + name, ""));
+            }
+        }
+        backUp();
+        run(0, 0, "shards move queue://moved --to " + (1 - lost));
+        run(0, 0, "shards move queue://moved --to 0,1");
+        restore(lost);
+
+        run(0, lost, "shards resume");
+
+        assertEquals(List.of("stayed"), schedules(lost));
+        assertEquals(List.of("moved"), schedules(1 - lost));
+    }
+
+    private List<Object> schedules(int shard) throws JMSException {
+        List<Object> names = new ArrayList<>();
+        try (EponaAdmin admin = EponaAdmin.connect(uri(shard) + ALONE)) {
+            admin.forEachRow("schedules", "", row -> names.add(row.get("name")));
+        }
+        return names;
     }
 
     @Test
