@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** Has the supervisors of a new shard and of the others log in at each other's addresses. For one thread; methods block. */
+/** Checks that the supervisors of a new shard and of the existing ones can authenticate to each other's brokers. For one thread; methods block. */
 final class SupervisorCheck {
     /** A supervisor may first have to finish a step. */
     private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(30);

@@ -10,8 +10,8 @@ import javax.transaction.xa.Xid;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * A message between shards about a cross-shard transaction whose client may be gone. Shards have no connections to each other: any
- * client that routes passes it on. It may be lost, late or repeated.
+ * A message between shards about a cross-shard transaction whose client may be gone. A supervisor relays it, and so does any other
+ * client that routes. It may be lost, late or repeated.
  *
  * @param to the shard that it is for
  * @param from the {@linkplain ShardSets set} of the shard that sends it or, for {@code DONE}, of those that have committed

@@ -58,7 +58,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code epona backup} and {@code epona restore} against two embedded shards: the debits are on one, the credits on the other. */
 @Tag("slow")
@@ -179,9 +179,11 @@ class ShardedBackupTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {true, false})
+    @CsvSource({"true, false", "false, false", "true, true", "false, true"})
     @Extended
-    void shouldPrepareABranchThatARestartHasLostOnlyIfNoBackupLacksIt(boolean isBackedUp) throws Exception {
+    void shouldPrepareABranchThatARestartHasLostOnlyIfNoBackupLacksIt(boolean isBackedUp, boolean isRestartedAgain)
+            throws Exception {
+        succeed("backup", directory.resolve("earlier"), "--url", uri(0));
         Xid xid = xid("lost");
         try (FrameProxy proxy = new FrameProxy(ports[1]);
                 XAJMSContext both =
@@ -206,6 +208,9 @@ class ShardedBackupTest {
             start(1, directory.resolve("data1"));
             if (isBackedUp) {
                 succeed("backup", backup, "--url", uri(0));
+            }
+            if (isRestartedAgain) {
+                start(1, directory.resolve("data1"));
             }
 
             proxy.rule(FrameProxy.ALL);

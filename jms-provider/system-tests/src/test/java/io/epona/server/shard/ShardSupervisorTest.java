@@ -3,6 +3,7 @@ package io.epona.server.shard;
 import static io.epona.server.shard.SupervisedShards.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -19,6 +20,8 @@ import io.epona.protocol.report.ShardRow;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.SupervisorState.Kind;
 import io.epona.protocol.wire.CompleteBranchDecoder;
+import io.epona.protocol.wire.OpenConsumerDecoder;
+import io.epona.server.cli.CliRun;
 import io.epona.system.proxy.FrameProxy;
 import io.epona.testing.Extended;
 import io.epona.testing.production.Login;
@@ -161,6 +164,67 @@ class ShardSupervisorTest {
                         () -> EponaAdmin.connect(shards.uri(0) + "&connectTimeoutMs=1000"));
             }
         }
+    }
+
+    @Test
+    void shouldLogInWithAClientCertificateInsteadOfAPassword() throws Exception {
+        shards = new SupervisedShards(directory, true);
+        CliRun created = CliRun.run(
+                "", "certificate", "create", "--client", Login.SUPERVISOR.user(), "--directory", shards.path("ca"));
+        assertEquals(0, created.exitCode(), created::toString);
+        // The certificate and its key, in separate files
+        String pem = Files.readString(directory.resolve("ca/" + Login.SUPERVISOR.user() + ".pem"));
+        String keyBlock = "(?s)-----BEGIN PRIVATE KEY-----.*?-----END PRIVATE KEY-----";
+        Files.writeString(directory.resolve("certificate.pem"), pem.replaceAll(keyBlock, ""));
+        Files.writeString(directory.resolve("key.pem"), pem.replaceAll("(?s).*(" + keyBlock + ").*", "$1\n"));
+        for (int shard = 0; shard < 2; shard++) {
+            shards.start(
+                    shard,
+                    "shards.user",
+                    "shards.passwordFile",
+                    "tls.clientCertificates=optional",
+                    "tls.trust=" + shards.path("ca/authority.pem"),
+                    "shards.tls.certificate=" + shards.path("certificate.pem"),
+                    "shards.tls.key=" + shards.path("key.pem"));
+        }
+
+        assertEquals(List.of(), shards.run(0, "shards add " + shards.address(1)).err());
+        shards.awaitConnected(0, 1);
+        abandonMove("assigned");
+
+        await("move has ended", () -> hasMoved(0) && hasMoved(1));
+    }
+
+    @Test
+    @Extended
+    void shouldCopyASubscriptionWhoseCreationWasInterrupted() throws Exception {
+        shards = new SupervisedShards(directory, false);
+        shards.startTwo();
+        shards.run(0, "shards move topic://prices --to 0,1");
+        try (FrameProxy proxy = new FrameProxy(shards.port(0));
+                Connection connection = connect(proxy.uri() + "?resumeTimeoutMs=300")) {
+            Session session = connection.createSession();
+            AtomicInteger opens = new AtomicInteger();
+            // Shard 0 validates the consumer first, and gets the subscription last.
+            proxy.rule((isToBroker, template, frame) ->
+                    opens.addAndGet(template == OpenConsumerDecoder.TEMPLATE_ID ? 1 : 0) > 1 ? 0 : frame.limit());
+            assertThrows(
+                    JMSException.class,
+                    () -> session.createSharedDurableConsumer(session.createTopic("prices"), "billing"));
+        }
+        assertNotEquals(definitionsHash(0), definitionsHash(1));
+
+        await("shards agree", () -> definitionsHash(0) == definitionsHash(1));
+
+        assertLine(
+                shards.run(0, "subscriptions list --url " + shards.uri(0) + "&shardRouting=0")
+                        .out(),
+                "billing");
+        shards.run(0, "shards status");
+    }
+
+    private long definitionsHash(int shard) {
+        return shards.report(shard).health().definitionsHash();
     }
 
     @Test

@@ -101,7 +101,7 @@ final class SupervisedShards implements AutoCloseable {
         return run;
     }
 
-    /** Reads it on a connection that does not route, and so relays nothing. */
+    /** Reads a shard's report. The connection does not route, so it cannot settle a commit in place of a supervisor. */
     ShardRow report(int shard) {
         try (EponaAdmin admin =
                 EponaAdmin.connect(uri(shard) + "&shardRouting=0", Login.MONITOR.user(), Login.PASSWORD)) {

@@ -39,8 +39,12 @@ final class ShardSupervisors {
     /** Call before the broker's first start. */
     void install(SimulatedBroker broker) {
         if (isEnabled) {
-            broker.onStart(this::start);
+            installAlways(broker);
         }
+    }
+
+    void installAlways(SimulatedBroker broker) {
+        broker.onStart(this::start);
     }
 
     private void start(SimulatedProcess process, SupervisedShard local) {

@@ -32,6 +32,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
@@ -41,10 +42,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A worker forwards to a queue on shard 1, and loses its link to that shard when it asks it to commit. */
 class ShardCommitOrderTest extends ShardedJmsTest {
     private static final Queue INPUT = new EponaQueue("input");
+    private static final Queue REMOTE_INPUT = new EponaQueue("remoteInput");
     private static final Queue OUTPUT = new EponaQueue("output");
     private static final Queue LOCAL = new EponaQueue("local");
     private static final int BODY_OFFSET = Protocol.LENGTH_PREFIX + Protocol.HEADER_LENGTH;
@@ -176,6 +179,68 @@ class ShardCommitOrderTest extends ShardedJmsTest {
         next.getXAResource().commit(xid("first"), false);
         assertEquals(List.of("second"), receive(input, 1));
         assertEquals(List.of("first"), receive(next.createConsumer(OUTPUT), 1));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, false", "true, false", "false, true", "true, true"})
+    void shouldReleaseNoGroupBeforeABranchWithSeveralSourcesHasPublishedEverywhere(
+            boolean sendsToBoth, boolean isRecovered) throws Exception {
+        XAResource resource = prepareWithTwoSources(sendsToBoth, "first");
+        try (EponaRuntime process = new EponaRuntime()) {
+            XAResource committer = isRecovered ? recoveryIn(process, proxy.uri() + "?resumeTimeoutMs=200") : resource;
+
+            XAException failure = assertThrows(XAException.class, () -> committer.commit(xid("first"), false));
+
+            assertEquals(XAException.XAER_RMFAIL, failure.errorCode);
+        }
+        XASession next = connect(uri(0)).createXASession();
+        MessageConsumer input = next.createConsumer(INPUT);
+        assertNull(input.receiveNoWait());
+        next.getXAResource().commit(xid("first"), false);
+        assertEquals(List.of("second"), receive(input, 1));
+        assertEquals(List.of("first"), receive(next.createConsumer(OUTPUT), 1));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 20_000})
+    void shouldPublishOnceAndKeepItsGroupsIfAShardRestartsBetweenTheTwoStepsOfACommit(int length) throws Exception {
+        XAResource resource = prepareWithTwoSources(true, "x".repeat(length));
+        AtomicInteger commits = new AtomicInteger();
+        proxy.rule((isToBroker, template, frame) ->
+                commits.addAndGet(isRequest(BranchVerb.COMMIT, template, frame) ? 1 : 0) > 1 ? 0 : frame.limit());
+        assertThrows(XAException.class, () -> resource.commit(xid("first"), false));
+
+        stop(1);
+        restart(1);
+
+        XASession next = connect(uri(0)).createXASession();
+        MessageConsumer remote = next.createConsumer(REMOTE_INPUT);
+        assertEquals(1, admin.queue("output").messages());
+        assertEquals(List.of("second"), receive(next.createConsumer(INPUT), 1));
+        assertNull(remote.receiveNoWait());
+        next.getXAResource().commit(xid("first"), false);
+        assertEquals(List.of("second"), receive(remote, 1));
+        assertEquals(List.of("x".repeat(length)), receive(next.createConsumer(OUTPUT), 1));
+        await(() -> admin.queue("output").messages() == 0, "no second copy");
+    }
+
+    /** Prepares a branch that has received from both shards, and sent to shard 1. */
+    private XAResource prepareWithTwoSources(boolean sendsToBoth, String text) throws Exception {
+        placeInput(0);
+        place("queue://remoteInput", 1);
+        Session producer = connect(uri(0)).createSession();
+        send(producer, REMOTE_INPUT, "account", "first");
+        send(producer, REMOTE_INPUT, "account", "second");
+        XASession session = begin(connect(proxy.uri() + "?prefetchMessages=0&resumeTimeoutMs=200"), "first");
+        takeInput(session, "first");
+        assertEquals(List.of("first"), receive(session.createConsumer(REMOTE_INPUT), 1));
+        send(session, OUTPUT, "g", text);
+        if (sendsToBoth) {
+            send(session, LOCAL, "g", text);
+        }
+        session.getXAResource().end(xid("first"), XAResource.TMSUCCESS);
+        session.getXAResource().prepare(xid("first"));
+        return session.getXAResource();
     }
 
     @Test

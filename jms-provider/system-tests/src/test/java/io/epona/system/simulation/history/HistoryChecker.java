@@ -184,7 +184,7 @@ final class HistoryChecker {
         return message.group != null && message.survives != Failure.NONE && !message.isAtRisk;
     }
 
-    /** When a commit was confirmed, one of its messages was received, or a group that it had consumed from went on. */
+    /** The first step at which a commit was visible: its confirmation, a receipt of one of its sends, or the next delivery of a group that it had consumed from. */
     private long shownStep(Work work) {
         Stream<Receipt> ofSends = work.sends.stream().flatMap(message -> message.receipts.stream());
         return Stream.concat(ofSends, work.receipts.stream().flatMap(this::successors))
@@ -192,7 +192,7 @@ final class HistoryChecker {
                 .reduce(work.confirmedStep, Math::min);
     }
 
-    /** What other sessions have received of the same group, and cannot have prefetched earlier. */
+    /** The receipts of the same group by other sessions. Only messages sent after the first receipt count, since earlier ones may have been prefetched. */
     private Stream<Receipt> successors(Receipt first) {
         SentMessage consumed = first.message();
         String source = first.reader().source();
