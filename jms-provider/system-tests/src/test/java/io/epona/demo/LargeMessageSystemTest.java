@@ -132,7 +132,7 @@ class LargeMessageSystemTest {
                 assertTrue(json.contains("\"bodyLength\":" + (LIMIT - 1_000) + ",\"body\":\"\""), json);
             }
             try (CliProcess small = CliProcess.startJvm(
-                    List.of("-XX:TieredStopAtLevel=1", "-XX:MaxDirectMemorySize=" + LIMIT * 3L / 4),
+                    List.of("-XX:TieredStopAtLevel=1", "-XX:+ExitOnOutOfMemoryError", "-Xmx" + LIMIT * 3L / 4),
                     EponaCli.class.getName(),
                     "messages",
                     "browse",
@@ -140,7 +140,7 @@ class LargeMessageSystemTest {
                     "--url",
                     uri)) {
                 assertEquals(1, small.exitCode());
-                assertTrue(small.err().toString().contains("too little direct memory"), small.err()::toString);
+                assertTrue(small.err().toString().contains("too little heap"), small.err()::toString);
             }
             succeed("backup", at("backup"), "--url", uri);
         }

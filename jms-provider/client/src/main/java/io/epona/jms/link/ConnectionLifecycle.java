@@ -41,6 +41,7 @@ final class ConnectionLifecycle implements FrameReader.Owner {
     private final FrameRoutingTable routingTable;
     private final TemporaryDestinationRegistry temporaryNames;
     private final InboundFrameRouter router;
+    private final LargeArrayAllocator allocator;
     private final Consumer<ErrorCodeAndText> onFailure;
     private final ShardListener shards;
     private final BrokerDialer dialer;
@@ -91,7 +92,7 @@ final class ConnectionLifecycle implements FrameReader.Owner {
         this.credentials = target.credentials();
         this.memory = target.memory();
         this.loop = lease.loop();
-
+        this.allocator = lease.allocator();
         this.writer = writer;
         this.routingTable = routingTable;
         this.temporaryNames = temporaryNames;
@@ -191,7 +192,7 @@ final class ConnectionLifecycle implements FrameReader.Owner {
 
     private FrameListener onConnected(FrameLink link) {
         dropUnwelcomed();
-        FrameReader connected = new FrameReader(link, this, router);
+        FrameReader connected = new FrameReader(link, this, router, allocator);
         reader = connected;
         Runnable onAuthenticated = () -> {
             if (reader == connected) {

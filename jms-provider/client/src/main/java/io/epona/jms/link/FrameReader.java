@@ -7,6 +7,7 @@ import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.transport.FrameLink;
 import io.epona.protocol.transport.FrameListener;
+import io.epona.protocol.transport.FrameStream;
 import io.epona.protocol.transport.OutgoingFrameBuffer;
 import io.epona.protocol.wire.AuthenticatedDecoder;
 import io.epona.protocol.wire.ChallengeDecoder;
@@ -21,7 +22,7 @@ import org.agrona.MutableDirectBuffer;
 /**
  * Reads the frames of one link: handles the handshake, and passes later frames to the {@link InboundFrameRouter}. Event loop only.
  */
-final class FrameReader implements FrameListener {
+final class FrameReader implements FrameListener, FragmentedFrame.Listener {
     /** Receives the link's lifecycle events. */
     interface Owner {
         void onWelcome(FrameReader reader, WelcomeDecoder welcome);
@@ -44,6 +45,7 @@ final class FrameReader implements FrameListener {
     private final FrameLink link;
     private final Owner owner;
     private final InboundFrameRouter router;
+    private final LargeArrayAllocator allocator;
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     /** Null for a connection without a user. */
     private LoginHandshake handshake;
@@ -61,7 +63,8 @@ final class FrameReader implements FrameListener {
 
     private ErrorCodeAndText reason = LOST;
 
-    FrameReader(FrameLink link, Owner owner, InboundFrameRouter router) {
+    FrameReader(FrameLink link, Owner owner, InboundFrameRouter router, LargeArrayAllocator allocator) {
+        this.allocator = allocator;
         this.link = link;
         this.owner = owner;
         this.router = router;
@@ -115,7 +118,35 @@ final class FrameReader implements FrameListener {
     }
 
     @Override
+    public FrameStream stream(int length) {
+        return new FragmentedFrame(length, allocator, this);
+    }
+
+    @Override
+    public void onReassembled(DirectBuffer buffer, int frameLength, FragmentedFrame.Message message) {
+        onFrame(buffer, 0, frameLength, message);
+        // The socket signals the end of a read only to links for which it has dispatched a whole frame.
+        router.endFrames();
+    }
+
+    /**
+     * A resumed connection gets the same frame again. Up to the default message limit the shortage may pass, but a client that is
+     * too small for a raised limit fails for good.
+     */
+    @Override
+    public void onHeapExhausted(int frameLength) {
+        isDiscarding = true;
+        ErrorCode code = frameLength > Protocol.MAX_FRAME_LENGTH ? ErrorCode.FRAME_TOO_LONG : ErrorCode.CONNECT_FAILED;
+        end(new ErrorCodeAndText(code, "too little heap for a message, raise -Xmx: length=" + frameLength));
+    }
+
+    @Override
     public void onFrame(DirectBuffer buffer, int offset, int length) {
+        onFrame(buffer, offset, length, null);
+    }
+
+    /** @param message null unless the frame's message has been reassembled apart from the buffer */
+    private void onFrame(DirectBuffer buffer, int offset, int length, FragmentedFrame.Message message) {
         if (isDiscarding) {
             return;
         }
@@ -125,7 +156,7 @@ final class FrameReader implements FrameListener {
                 onMalformed(ErrorCode.MALFORMED_FRAME, "schema is not Epona's: schema=" + header.schemaId());
             } else {
                 hasReceivedEponaFrame = true;
-                dispatch(buffer, offset, length);
+                dispatch(buffer, offset, length, message);
             }
         } catch (DamagedMessageException e) {
             isDiscarding = true;
@@ -137,7 +168,7 @@ final class FrameReader implements FrameListener {
         }
     }
 
-    private void dispatch(DirectBuffer buffer, int offset, int length) {
+    private void dispatch(DirectBuffer buffer, int offset, int length, FragmentedFrame.Message message) {
         switch (header.templateId()) {
             case WelcomeDecoder.TEMPLATE_ID -> {
                 isWelcomed = true;
@@ -152,7 +183,7 @@ final class FrameReader implements FrameListener {
             }
             default -> {
                 if (handshake == null || isWelcomed || !dispatchProof(buffer, offset)) {
-                    dispatchWelcomed(buffer, offset, length);
+                    dispatchWelcomed(buffer, offset, length, message);
                 }
             }
         }
@@ -179,8 +210,8 @@ final class FrameReader implements FrameListener {
         return true;
     }
 
-    private void dispatchWelcomed(DirectBuffer buffer, int offset, int length) {
-        if (!isWelcomed || !router.route(header, buffer, offset, length)) {
+    private void dispatchWelcomed(DirectBuffer buffer, int offset, int length, FragmentedFrame.Message message) {
+        if (!isWelcomed || !router.route(header, buffer, offset, length, message)) {
             onMalformed(
                     ErrorCode.PROTOCOL_VIOLATION,
                     "unexpected frame: template=" + header.templateId() + " welcomed=" + isWelcomed);

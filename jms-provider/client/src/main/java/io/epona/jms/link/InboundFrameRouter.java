@@ -70,8 +70,13 @@ final class InboundFrameRouter {
         this.afterResponse = afterResponse;
     }
 
-    /** Returns false if the frame is not of a type that a broker sends. */
-    boolean route(MessageHeaderDecoder header, DirectBuffer buffer, int offset, int length) {
+    /**
+     * Returns false if the frame is not of a type that a broker sends.
+     *
+     * @param large the frame's message, if the buffer lacks it; otherwise null
+     */
+    boolean route(
+            MessageHeaderDecoder header, DirectBuffer buffer, int offset, int length, FragmentedFrame.Message large) {
         int template = header.templateId();
         if (template != DeliveryDecoder.TEMPLATE_ID
                 && template != DeliveryBatchDecoder.TEMPLATE_ID
@@ -82,7 +87,7 @@ final class InboundFrameRouter {
         switch (template) {
             case DeliveryDecoder.TEMPLATE_ID, DeliveryBatchDecoder.TEMPLATE_ID -> {
                 delivery.wrap(buffer, offset + Protocol.HEADER_LENGTH, header.blockLength(), header.version());
-                onDeliveries(delivery, template == DeliveryBatchDecoder.TEMPLATE_ID ? offset + length : 0);
+                onDeliveries(delivery, template == DeliveryBatchDecoder.TEMPLATE_ID ? offset + length : 0, large);
             }
             case SendConfirmedDecoder.TEMPLATE_ID ->
                 onSendConfirmed(sendConfirmed.wrapAndApplyHeader(buffer, offset, header));
@@ -100,7 +105,7 @@ final class InboundFrameRouter {
             case PrefetchLimitDecoder.TEMPLATE_ID ->
                 onPrefetchLimit(new PrefetchLimitDecoder().wrapAndApplyHeader(buffer, offset, header));
             case BrowsedDecoder.TEMPLATE_ID ->
-                onBrowsed(new BrowsedDecoder().wrapAndApplyHeader(buffer, offset, header));
+                onBrowsed(new BrowsedDecoder().wrapAndApplyHeader(buffer, offset, header), large);
             case BrowseResponseDecoder.TEMPLATE_ID ->
                 onBrowseResponse(new BrowseResponseDecoder().wrapAndApplyHeader(buffer, offset, header));
             case DestinationsListedDecoder.TEMPLATE_ID ->
@@ -147,7 +152,7 @@ final class InboundFrameRouter {
     }
 
     /** @param batchEnd the end of the frame if it is a batch, otherwise 0 */
-    private void onDeliveries(DeliveryDecoder frame, int batchEnd) {
+    private void onDeliveries(DeliveryDecoder frame, int batchEnd, FragmentedFrame.Message large) {
         ClientConsumer consumer = routingTable.consumer(frame.consumer());
         if (consumer == null) {
             return;
@@ -164,10 +169,8 @@ final class InboundFrameRouter {
         int checksum = frame.checksum();
         batch.wrap(buffer, start + length, batchEnd);
         while (true) {
-            buffer.boundsCheck(start, length);
-            byte[] message = new byte[length];
-            buffer.getBytes(start, message);
-            verify(message, checksum, number);
+            byte[] message = large == null ? copy(buffer, start, length) : large.bytes();
+            verify(message, large, checksum, number);
             InboundDelivery received = new InboundDelivery(id++, number++, count, isPersistent, message);
             received.setGroup(isGrouped, isFirstInGroup);
             collector.add(consumer, received);
@@ -183,9 +186,17 @@ final class InboundFrameRouter {
         }
     }
 
+    private static byte[] copy(DirectBuffer buffer, int start, int length) {
+        buffer.boundsCheck(start, length);
+        byte[] message = new byte[length];
+        buffer.getBytes(start, message);
+        return message;
+    }
+
     /** Checks the copy that the application will get. */
-    private static void verify(byte[] message, int checksum, long messageNumber) {
-        if (checksum != MessageChecksum.NONE && checksum != MessageChecksum.of(message, 0, message.length)) {
+    private static void verify(byte[] message, FragmentedFrame.Message large, int checksum, long messageNumber) {
+        if (checksum != MessageChecksum.NONE
+                && checksum != (large == null ? MessageChecksum.of(message, 0, message.length) : large.checksum())) {
             throw new DamagedMessageException(messageNumber);
         }
     }
@@ -266,14 +277,12 @@ final class InboundFrameRouter {
         }
     }
 
-    private void onBrowsed(BrowsedDecoder frame) {
+    private void onBrowsed(BrowsedDecoder frame, FragmentedFrame.Message large) {
         ClientSession session = routingTable.session(frame.session());
         if (session != null) {
-            int length = frame.messageLength();
-            frame.buffer().boundsCheck(frame.limit() + BrowsedDecoder.messageHeaderLength(), length);
-            byte[] message = new byte[length];
-            frame.getMessage(message, 0, length);
-            verify(message, frame.checksum(), frame.messageNumber());
+            int start = frame.limit() + BrowsedDecoder.messageHeaderLength();
+            byte[] message = large == null ? copy(frame.buffer(), start, frame.messageLength()) : large.bytes();
+            verify(message, large, frame.checksum(), frame.messageNumber());
             InboundDelivery browsed = new InboundDelivery(
                     0,
                     frame.messageNumber(),

@@ -21,6 +21,7 @@ final class SharedClientEventLoop {
             SharedClientSocketPool sockets,
             DialLimiter dials,
             SharedDnsLookups lookups,
+            LargeArrayAllocator allocator,
             ClientPlatform platform) {}
 
     SharedClientEventLoop(ClientPlatform platform) {
@@ -35,6 +36,7 @@ final class SharedClientEventLoop {
                     new SharedClientSocketPool(),
                     new DialLimiter(loop),
                     new SharedDnsLookups(loop, platform),
+                    new LargeArrayAllocator(task -> platform.offload(task, "epona-client-allocator")),
                     platform);
         }
         return lease;

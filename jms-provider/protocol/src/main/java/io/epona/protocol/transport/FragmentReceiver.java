@@ -207,7 +207,8 @@ final class FragmentReceiver {
             assemblies.remove(assembly.key);
         }
         try {
-            if (assembly.stream == null) {
+            // A link that is closing takes no more frames, and may be closing for lack of memory.
+            if (link.isOpen() && assembly.stream == null) {
                 reassemble(assembly, content, offset, length);
             } else if (link.isOpen()) {
                 assembly.stream.write(content, offset, length);
@@ -220,8 +221,8 @@ final class FragmentReceiver {
     }
 
     private void reassemble(Assembly assembly, DirectBuffer content, int offset, int length) {
-        if (assembly.bytes == null && !allocate(assembly)) {
-            return;
+        if (assembly.bytes == null) {
+            assembly.bytes = channel.alloc().directBuffer(assembly.length, assembly.length);
         }
         ByteBuf bytes = assembly.bytes;
         ByteBuffer memory = bytes.internalNioBuffer(bytes.writerIndex(), length);
@@ -232,24 +233,6 @@ final class FragmentReceiver {
             NioBuffer frame = new NioBuffer();
             frame.wrap(memory.order(ByteOrder.LITTLE_ENDIAN), memory.position(), assembly.length);
             socket.dispatch(assembly.key.link(), frame, assembly.length);
-        }
-    }
-
-    /** A client has no budget. If it reconnected, it would get the same frame again. */
-    private boolean allocate(Assembly assembly) {
-        try {
-            assembly.bytes = channel.alloc().directBuffer(assembly.length, assembly.length);
-            return true;
-        } catch (OutOfMemoryError e) {
-            if (grants || assembly.length <= Protocol.MAX_FRAME_LENGTH) {
-                throw e;
-            }
-            reject(
-                    assembly.key.link(),
-                    ErrorCode.FRAME_TOO_LONG,
-                    "too little direct memory for a message, raise -Xmx or -XX:MaxDirectMemorySize: length="
-                            + assembly.length);
-            return false;
         }
     }
 
