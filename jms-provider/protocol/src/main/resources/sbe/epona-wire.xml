@@ -126,8 +126,8 @@
             <validValue name="STORED">1</validValue>
             <validValue name="REFUSED">2</validValue>
         </enum>
-        <!-- Locates a piece of a batch, which is an encoded BacklogBatch (the head) and then the external body of its only message, if any -->
-        <composite name="PieceHeader">
+        <!-- Locates a fragment of a batch, which is an encoded BacklogBatch (the head) and then the external body of its only message, if any -->
+        <composite name="BatchFragmentHeader">
             <type name="batch" primitiveType="int64" />
             <type name="mapVersion" primitiveType="int64" />
             <type name="source" primitiveType="uint8" />
@@ -877,14 +877,14 @@
     <sbe:message name="BacklogTaken" id="231" sinceVersion="24">
         <field name="request" id="1" type="uint32" />
         <field name="complete" id="2" type="uint8" />
-        <field name="piece" id="3" type="PieceHeader" />
+        <field name="fragment" id="3" type="BatchFragmentHeader" />
         <data name="content" id="4" type="data" />
         <data name="blocker" id="5" type="shortText" />
     </sbe:message>
     <sbe:message name="PutBacklog" id="232" sinceVersion="24">
         <field name="request" id="1" type="uint32" />
         <field name="expected" id="2" type="int64" />
-        <field name="piece" id="3" type="PieceHeader" />
+        <field name="fragment" id="3" type="BatchFragmentHeader" />
         <data name="content" id="4" type="data" />
     </sbe:message>
     <sbe:message name="BacklogPut" id="233" sinceVersion="24">

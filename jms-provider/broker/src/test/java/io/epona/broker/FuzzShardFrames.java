@@ -3,7 +3,7 @@ package io.epona.broker;
 import io.epona.buffer.NioBuffer;
 import io.epona.protocol.MessageChecksum;
 import io.epona.protocol.Protocol;
-import io.epona.protocol.shard.BacklogPiece;
+import io.epona.protocol.shard.BatchFragment;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.ShardRule;
 import io.epona.protocol.shard.ShardSets;
@@ -142,7 +142,7 @@ final class FuzzShardFrames {
                 .wrapAndApplyHeader(buffer, 0, header)
                 .request(values.number(9))
                 .expected(values.random().nextInt(1_000) - 1);
-        new BacklogPiece(
+        new BatchFragment(
                         values.number(1_000),
                         values.number(VERSIONS),
                         (short) values.near(1),
@@ -151,7 +151,7 @@ final class FuzzShardFrames {
                         MessageChecksum.of(content, 0, content.length),
                         (int) values.near(0),
                         content)
-                .encode(frame.piece());
+                .encode(frame.fragment());
         return frame.putContent(content, 0, content.length).encodedLength();
     }
 

@@ -12,6 +12,7 @@ import io.epona.broker.admin.ShardMapHandler;
 import io.epona.broker.admin.SubscriptionAdminHandler;
 import io.epona.broker.admin.SubscriptionSeekHandler;
 import io.epona.broker.admin.backup.BackupRequestHandler;
+import io.epona.broker.admin.handover.BatchStore;
 import io.epona.broker.admin.handover.HandoverSource;
 import io.epona.broker.admin.handover.HandoverTarget;
 import io.epona.broker.admin.handover.ScheduleHandover;
@@ -181,8 +182,7 @@ final class CoreComponents {
         this.resolver = resolver();
         this.gracePeriod = new ClientResumeGracePeriod(settings, loop, state, connections);
         this.scheduler = scheduler();
-        this.handover =
-                new HandoverSource(state, deliveries, catchUp, scheduleHandover(), loop, settings.wholeFrameLimit());
+        this.handover = handoverSource();
         this.sweeper = new IdleDestinationSweeper(state, deliveries, connections, access, throttle.heap(), loop);
         this.metrics = new MetricsHistorySampler(state, deliveries, journal, loop, clock);
         this.acceptor = acceptor(requests(policies));
@@ -348,7 +348,7 @@ final class CoreComponents {
                                 access,
                                 clock))
                 .with(ReportType.SHARD_DEFINITIONS, new ShardDefinitionReport(state.destinations()))
-                .with(ReportType.SHARD_BACKLOG, new ShardBacklogReport(state, shardConnections, catchUp));
+                .with(ReportType.SHARD_BACKLOG, new ShardBacklogReport(state.destinations(), state.branches(), state.schedules(), shardConnections, catchUp));
         return new AdminRequestDecoder(
                 responses,
                 new DestinationAdminHandler(
@@ -369,11 +369,20 @@ final class CoreComponents {
                         indexedJournal, policies.shards(), effects, branches.backupFence(), isDurable, loop, clock),
                 shardMaps,
                 new HandoverRequestDecoder(
-                        handover, new HandoverTarget(state, flow.throttle(), catchUp, scheduleHandover())));
+                        handover, handoverTarget()));
+    }
+
+    private HandoverSource handoverSource() {
+        return new HandoverSource(state.destinations(), effects, state.numbers(), state.bodies(), deliveries, catchUp, scheduleHandover(), loop, settings.wholeFrameLimit());
+    }
+
+    private HandoverTarget handoverTarget() {
+        BatchStore store = new BatchStore(state.destinations(), effects, state.numbers(), state.bodies(), state.references(), state.router(), flow.throttle().heap(), catchUp);
+        return new HandoverTarget(state.destinations(), effects, state.bodies(), flow.throttle(), store, scheduleHandover());
     }
 
     private ScheduleHandover scheduleHandover() {
-        return new ScheduleHandover(state, scheduler, flow.throttle());
+        return new ScheduleHandover(state.shards(), effects, state.numbers(), scheduler, flow.throttle().heap());
     }
 
     private TransactionStatusCheckSender transactionChecks() {

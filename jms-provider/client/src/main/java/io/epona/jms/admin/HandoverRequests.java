@@ -5,9 +5,9 @@ import io.epona.jms.link.MinVersion;
 import io.epona.jms.link.ShardRouting;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.shard.BacklogOffer;
-import io.epona.protocol.shard.BacklogPiece;
 import io.epona.protocol.shard.BacklogReceipt;
 import io.epona.protocol.shard.BacklogSelection;
+import io.epona.protocol.shard.BatchFragment;
 import io.epona.protocol.wire.PutBacklogEncoder;
 import io.epona.protocol.wire.TakeBacklogEncoder;
 import java.util.List;
@@ -18,7 +18,7 @@ final class HandoverRequests {
 
     private HandoverRequests() {}
 
-    /** Gives a source the receipt for its last piece, and asks for the next. */
+    /** Gives a source the receipt for its last fragment, and asks for the next. */
     static AdminRequest<BacklogOffer> take(BacklogSelection selection, BacklogReceipt receipt) {
         return new AdminRequest<>(
                 VERSION,
@@ -41,11 +41,11 @@ final class HandoverRequests {
     }
 
     /**
-     * Gives a target a piece, or asks whether it would take one.
+     * Gives a target a fragment, or asks whether it would take one.
      *
      * @param expected how many messages the next move may bring; 0 if that is not known
      */
-    static AdminRequest<BacklogReceipt> put(BacklogPiece piece, long expected) {
+    static AdminRequest<BacklogReceipt> put(BatchFragment fragment, long expected) {
         return new AdminRequest<>(
                 VERSION,
                 ShardRouting.ADDRESSED,
@@ -58,8 +58,8 @@ final class HandoverRequests {
                             .wrapAndApplyHeader(buffer, offset, header)
                             .request(request)
                             .expected(expected);
-                    piece.encode(frame.piece());
-                    return frame.putContent(piece.content(), 0, piece.content().length)
+                    fragment.encode(frame.fragment());
+                    return frame.putContent(fragment.content(), 0, fragment.content().length)
                             .encodedLength();
                 });
     }

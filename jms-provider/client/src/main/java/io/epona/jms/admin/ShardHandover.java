@@ -4,9 +4,9 @@ import io.epona.jms.destination.EponaDestination;
 import io.epona.protocol.report.ReportType;
 import io.epona.protocol.report.ScheduleRow;
 import io.epona.protocol.shard.BacklogOffer;
-import io.epona.protocol.shard.BacklogPiece;
 import io.epona.protocol.shard.BacklogReceipt;
 import io.epona.protocol.shard.BacklogSelection;
+import io.epona.protocol.shard.BatchFragment;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.ShardRule;
 import io.epona.protocol.shard.ShardSets;
@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Carries stored messages, schedules and duplicate ids from one shard to others. It only passes on a source's pieces and the targets' receipts, and the shards journal
+ * Carries stored messages, schedules and duplicate ids from one shard to others. It only passes on a source's fragments and the targets' receipts, and the shards journal
  * all progress. So it may stop at any point, and any number of clients may run it at once. For one thread; methods block.
  */
 final class ShardHandover {
@@ -54,7 +54,7 @@ final class ShardHandover {
         }
         for (int target : ShardSets.list(expected == 0 ? 0 : rule.targets())) {
             if (isSupportedBy(shards.on(target))) {
-                shards.on(target).call(HandoverRequests.put(BacklogPiece.NONE, expected));
+                shards.on(target).call(HandoverRequests.put(BatchFragment.NONE, expected));
             }
         }
     }
@@ -72,7 +72,7 @@ final class ShardHandover {
 
     private static String whyNotReady(AdminSession shard) throws JMSException {
         return isSupportedBy(shard)
-                ? shard.call(HandoverRequests.put(BacklogPiece.NONE, 0)).reason()
+                ? shard.call(HandoverRequests.put(BatchFragment.NONE, 0)).reason()
                 : "broker is too old for a handover";
     }
 
@@ -177,23 +177,23 @@ final class ShardHandover {
             BacklogOffer offer = source.call(HandoverRequests.take(selection, receipt));
             if (offer.isComplete() || !offer.blocker().isEmpty()) {
                 return selection == wanted ? offer : BacklogOffer.SEARCHING;
-            } else if (selection != wanted && offer.piece().batch() != receipt.batch()) {
+            } else if (selection != wanted && offer.fragment().batch() != receipt.batch()) {
                 // Another client has taken that batch.
                 return BacklogOffer.SEARCHING;
             }
-            receipt = offer.piece().batch() == 0 ? BacklogReceipt.NONE : put(map, offer.piece());
+            receipt = offer.fragment().batch() == 0 ? BacklogReceipt.NONE : put(map, offer.fragment());
             if (nanoTime.getAsLong() - startNs >= STEP_NS) {
                 selection = BacklogSelection.OPEN_BATCH;
             }
         }
     }
 
-    private BacklogReceipt put(ShardMap map, BacklogPiece piece) throws JMSException {
-        if (piece.mapVersion() <= map.version() && !ShardSets.contains(map.shards(), piece.target())) {
+    private BacklogReceipt put(ShardMap map, BatchFragment fragment) throws JMSException {
+        if (fragment.mapVersion() <= map.version() && !ShardSets.contains(map.shards(), fragment.target())) {
             // Only a client that is too old to settle the batch removes its target. A duplicate is then better than a
             // loss.
-            return new BacklogReceipt(piece.batch(), BatchOutcome.REFUSED, 0, "target was removed");
+            return new BacklogReceipt(fragment.batch(), BatchOutcome.REFUSED, 0, "target was removed");
         }
-        return shards.on(piece.target()).call(HandoverRequests.put(piece, 0));
+        return shards.on(fragment.target()).call(HandoverRequests.put(fragment, 0));
     }
 }

@@ -3,34 +3,34 @@ package io.epona.protocol.shard;
 import io.epona.protocol.wire.BacklogTakenDecoder;
 
 /**
- * A source's response in a handover. With neither a piece nor a blocker, it is still searching unless it is complete.
+ * A source's response in a handover. With neither a fragment nor a blocker, it is still searching unless it is complete.
  *
  * @param isComplete whether it has nothing left to hand over
  * @param blocker what it waits for or, if it is complete, has left out; empty for nothing
  */
-public record BacklogOffer(boolean isComplete, BacklogPiece piece, String blocker) {
-    public static final BacklogOffer COMPLETE = new BacklogOffer(true, BacklogPiece.NONE, "");
+public record BacklogOffer(boolean isComplete, BatchFragment fragment, String blocker) {
+    public static final BacklogOffer COMPLETE = new BacklogOffer(true, BatchFragment.NONE, "");
     public static final BacklogOffer SEARCHING = blockedBy("");
 
-    public static BacklogOffer of(BacklogPiece piece) {
-        return new BacklogOffer(false, piece, "");
+    public static BacklogOffer of(BatchFragment fragment) {
+        return new BacklogOffer(false, fragment, "");
     }
 
     public static BacklogOffer blockedBy(String blocker) {
-        return new BacklogOffer(false, BacklogPiece.NONE, blocker);
+        return new BacklogOffer(false, BatchFragment.NONE, blocker);
     }
 
     public static BacklogOffer completeWithout(String omitted) {
-        return new BacklogOffer(true, BacklogPiece.NONE, omitted);
+        return new BacklogOffer(true, BatchFragment.NONE, omitted);
     }
 
     public static BacklogOffer decode(BacklogTakenDecoder frame) {
-        BacklogPiece piece = BacklogPiece.decode(
-                frame.piece(),
+        BatchFragment fragment = BatchFragment.decode(
+                frame.fragment(),
                 frame.buffer(),
                 frame.limit() + BacklogTakenDecoder.contentHeaderLength(),
                 frame.contentLength());
         frame.skipContent();
-        return new BacklogOffer(frame.complete() != 0, piece, frame.blocker());
+        return new BacklogOffer(frame.complete() != 0, fragment, frame.blocker());
     }
 }

@@ -4,9 +4,9 @@ import io.epona.protocol.wire.BacklogPutDecoder;
 import io.epona.protocol.wire.BatchOutcome;
 
 /**
- * A target's response to a {@link BacklogPiece}, which the client passes on to the source.
+ * A target's response to a {@link BatchFragment}, which the client passes on to the source.
  *
- * @param received while the outcome is pending, the offset of the piece that the target needs next
+ * @param received while the outcome is pending, the offset of the fragment that the target needs next
  * @param reason why the target has refused the batch or, if there is none, would refuse any; otherwise empty
  */
 public record BacklogReceipt(long batch, BatchOutcome outcome, int received, String reason) {

@@ -23,9 +23,9 @@ import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.backup.BackupRange;
 import io.epona.protocol.backup.BackupSnapshot;
-import io.epona.protocol.shard.BacklogPiece;
 import io.epona.protocol.shard.BacklogReceipt;
 import io.epona.protocol.shard.BacklogSelection;
+import io.epona.protocol.shard.BatchFragment;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.text.StartPosition;
 import io.epona.protocol.wire.MessageHeaderDecoder;
@@ -121,7 +121,7 @@ class AdminRequestDefinitionsTest extends JmsTest {
                         ILLEGAL_STATE,
                         ILLEGAL_STATE),
                 repeatable(HandoverRequests.take(BacklogSelection.OPEN_BATCH, BacklogReceipt.NONE)),
-                repeatable(HandoverRequests.put(BacklogPiece.NONE, 1)),
+                repeatable(HandoverRequests.put(BatchFragment.NONE, 1)),
                 repeatable(BrokerRequests.setShardMap(
                         0, ShardMap.first(1, EponaUri.parse(uri()).address()))));
     }

@@ -8,11 +8,11 @@ import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.buffer.NioBuffer;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.MessageChecksum;
-import io.epona.protocol.shard.BacklogPiece;
+import io.epona.protocol.shard.BatchFragment;
 import java.io.ByteArrayOutputStream;
 import java.util.List;
 
-/** Puts the pieces of one batch together on its target. An external body goes to the journal as it arrives. */
+/** Puts the fragments of one batch together on its target. An external body goes to the journal as it arrives. */
 final class BatchAssembler {
     private final long batch;
     private final int headLength;
@@ -24,18 +24,18 @@ final class BatchAssembler {
 
     private ExternalBodyWriter writer;
 
-    BatchAssembler(BacklogPiece piece) {
-        this.batch = piece.batch();
-        this.headLength = piece.headLength();
-        this.headChecksum = piece.headChecksum();
+    BatchAssembler(BatchFragment fragment) {
+        this.batch = fragment.batch();
+        this.headLength = fragment.headLength();
+        this.headChecksum = fragment.headChecksum();
     }
 
     /** A batch differs after a restart of its source, which loses the non-persistent messages. */
-    boolean isFor(BacklogPiece piece) {
-        return batch == piece.batch() && headLength == piece.headLength() && headChecksum == piece.headChecksum();
+    boolean isFor(BatchFragment fragment) {
+        return batch == fragment.batch() && headLength == fragment.headLength() && headChecksum == fragment.headChecksum();
     }
 
-    /** The offset of the next piece. */
+    /** The offset of the next fragment. */
     int received() {
         return received;
     }
@@ -57,7 +57,7 @@ final class BatchAssembler {
                         : content.externalBody().length());
     }
 
-    /** Takes the next piece, which lies either in the head or in the body. */
+    /** Takes the next fragment, which lies either in the head or in the body. */
     void add(byte[] bytes, ExternalBodyStore bodies) throws RequestRejectedException {
         if (headLength > BacklogBatch.MAX_LENGTH || bytes.length == 0 || bytes.length > (long) length() - received) {
             throw damaged();

@@ -5,11 +5,11 @@ import io.epona.broker.storage.body.ExternalBodyStore;
 import io.epona.broker.storage.handover.OutgoingHandover.Batch;
 import io.epona.buffer.NioBuffer;
 import io.epona.protocol.MessageChecksum;
-import io.epona.protocol.shard.BacklogPiece;
+import io.epona.protocol.shard.BatchFragment;
 import io.epona.protocol.transport.FrameTail;
 import java.util.Arrays;
 
-/** Cuts a source's open batch into pieces. An external body is read from the journal for each. */
+/** Cuts a source's open batch into fragments. An external body is read from the journal for each. */
 final class BatchReader {
     private final Batch batch;
     private final ExternalBodyStore bodies;
@@ -25,13 +25,13 @@ final class BatchReader {
         this.body = content.externalBody();
     }
 
-    /** The piece at an offset; the first one if the batch has no such offset. */
-    BacklogPiece read(int source, int offset, int maxLength) {
+    /** The fragment at an offset; the first one if the batch has no such offset. */
+    BatchFragment read(int source, int offset, int maxLength) {
         int start = offset >= 0 && offset - head.length < (body == null ? 0 : body.length()) ? offset : 0;
         byte[] content = start < head.length
                 ? Arrays.copyOfRange(head, start, Math.min(head.length, start + maxLength))
                 : readBody(start - head.length, maxLength);
-        return new BacklogPiece(
+        return new BatchFragment(
                 batch.number(), batch.mapVersion(), source, batch.target(), head.length, headChecksum, start, content);
     }
 

@@ -4,7 +4,9 @@ import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.DurableSubscription;
 import io.epona.broker.destination.SubscriptionKey;
 import io.epona.broker.destination.backlog.BacklogIndex;
-import io.epona.broker.destination.flow.ProducerThrottle;
+import io.epona.broker.destination.delivery.MessageNumberSequence;
+import io.epona.broker.destination.delivery.SentMessageRouter;
+import io.epona.broker.destination.policy.ShardMembership;
 import io.epona.broker.history.catchup.SubscriptionCatchUpCoordinator;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.NewQueueEntry;
@@ -12,20 +14,22 @@ import io.epona.broker.message.queue.QueueEntryAttributes;
 import io.epona.broker.message.queue.QueueGapFiller;
 import io.epona.broker.message.queue.QueueName;
 import io.epona.broker.message.selector.MessageGroupReader;
-import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.runtime.ObjectSizeEstimates;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.session.ConnectionAuthorizer;
 import io.epona.broker.settings.DestinationLimits;
+import io.epona.broker.storage.body.ExternalBodyStore;
+import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.broker.storage.effect.RecordGroup;
 import io.epona.broker.storage.handover.IncomingHandover;
 import io.epona.broker.storage.memory.HeapBudget;
+import io.epona.broker.storage.memory.JournalReferenceCounts;
 import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.message.EncodedMessage;
-import io.epona.protocol.shard.BacklogPiece;
 import io.epona.protocol.shard.BacklogReceipt;
+import io.epona.protocol.shard.BatchFragment;
 import io.epona.protocol.shard.ShardRule;
 import io.epona.protocol.shard.ShardSets;
 import io.epona.shaded.org.agrona.collections.IntArrayList;
@@ -40,19 +44,37 @@ import java.util.Map;
  * Adds a batch to its queue on the target. The messages are journaled as relocations, like those of compaction, so they keep their delivery
  * counts and due times, and are not routed, counted as sent or retained again.
  */
-final class BatchStore {
-    private final BrokerState state;
+public final class BatchStore {
     private final DestinationRegistry destinations;
+    private final ShardMembership shards;
     private final IncomingHandover incoming;
-    private final ProducerThrottle throttle;
+    private final JournalEffectWriter effects;
+    private final MessageNumberSequence numbers;
+    private final ExternalBodyStore bodies;
+    private final JournalReferenceCounts references;
+    private final SentMessageRouter router;
+    private final HeapBudget heap;
     private final SubscriptionCatchUpCoordinator catchUp;
     private final MessageGroupReader groups = new MessageGroupReader();
 
-    BatchStore(BrokerState state, ProducerThrottle throttle, SubscriptionCatchUpCoordinator catchUp) {
-        this.state = state;
-        this.destinations = state.destinations();
-        this.incoming = state.shards().incoming();
-        this.throttle = throttle;
+    public BatchStore(
+            DestinationRegistry destinations,
+            JournalEffectWriter effects,
+            MessageNumberSequence numbers,
+            ExternalBodyStore bodies,
+            JournalReferenceCounts references,
+            SentMessageRouter router,
+            HeapBudget heap,
+            SubscriptionCatchUpCoordinator catchUp) {
+        this.destinations = destinations;
+        this.shards = destinations.shards();
+        this.incoming = shards.incoming();
+        this.effects = effects;
+        this.numbers = numbers;
+        this.bodies = bodies;
+        this.references = references;
+        this.router = router;
+        this.heap = heap;
         this.catchUp = catchUp;
     }
 
@@ -60,12 +82,12 @@ final class BatchStore {
     MessageQueue admit(ConnectionAuthorizer authorizer, BacklogBatch batch, long mapVersion)
             throws RequestRejectedException {
         QueueName name = batch.queue();
-        ShardRule rule = state.shards().arriving();
+        ShardRule rule = shards.arriving();
         require(!batch.entries().isEmpty(), "source has no readable message left in the batch");
         if (batch.isDraining()) {
             // A shard that has been removed has no destination, and nobody would read what it stores.
-            int placed = state.shards().map().shardsOf(name.destination(), !name.isTopic());
-            require(ShardSets.contains(placed, state.shards().shard()), "target no longer has the destination");
+            int placed = shards.map().shardsOf(name.destination(), !name.isTopic());
+            require(ShardSets.contains(placed, shards.shard()), "target no longer has the destination");
         } else {
             require(
                     rule != null
@@ -83,7 +105,7 @@ final class BatchStore {
         for (BacklogBatch.Entry entry : batch.entries()) {
             StoredMessage message = entry.message();
             // Compaction finds a message's queues by its destination.
-            require(state.router().lookup().queuesOf(message).contains(queue), "message is not for its queue");
+            require(router.lookup().queuesOf(message).contains(queue), "message is not for its queue");
             String destination = message.decode().text(EncodedMessage.MessagePart.DESTINATION);
             sizes.computeIfAbsent(destination, key -> new LongSummaryStatistics())
                     .accept(message.size());
@@ -158,20 +180,20 @@ final class BatchStore {
     }
 
     /** Stores a batch that was just {@linkplain #admit admitted} in one record group with its outcome, or changes nothing and throws. */
-    void store(BacklogPiece piece, BacklogBatch batch, MessageQueue queue) throws RequestRejectedException {
+    void store(BatchFragment fragment, BacklogBatch batch, MessageQueue queue) throws RequestRejectedException {
         int count = batch.entries().size();
-        throttle.heap().charge(HeapBudget.Use.STORAGE, (long) ObjectSizeEstimates.ENTRY * count);
+        heap.charge(HeapBudget.Use.STORAGE, (long) ObjectSizeEstimates.ENTRY * count);
         require(
                 batch.isDraining() || QueueGapFiller.openGap(queue, batch.priority(), incoming.lastFree()),
                 "a later message is in flight on the target");
-        long first = batch.isDraining() ? state.numbers().take() : incoming.lastFree() - count + 1;
-        state.numbers().resumeAfter(first + count - 1);
+        long first = batch.isDraining() ? numbers.take() : incoming.lastFree() - count + 1;
+        numbers.resumeAfter(first + count - 1);
         List<QueueGapFiller.Entry> entries = new ArrayList<>();
-        try (RecordGroup group = state.effects().openGroup()) {
+        try (RecordGroup group = effects.openGroup()) {
             for (BacklogBatch.Entry entry : batch.entries()) {
                 entries.add(record(entry, queue, first + entries.size()));
             }
-            incoming.decide(piece, true, batch.isDraining() ? 0 : count, state.effects());
+            incoming.decide(fragment, true, batch.isDraining() ? 0 : count, effects);
             group.end();
         }
         QueueGapFiller.fill(queue, batch.priority(), first, entries);
@@ -180,8 +202,8 @@ final class BatchStore {
     private QueueGapFiller.Entry record(BacklogBatch.Entry entry, MessageQueue queue, long number) {
         StoredMessage message = entry.message();
         boolean isSpilled = !message.isPersistent();
-        state.bodies().addReference(message, 0, number, false);
-        long position = state.effects()
+        bodies.addReference(message, 0, number, false);
+        long position = effects
                 .messageRelocated(
                         number,
                         isSpilled,
@@ -190,7 +212,7 @@ final class BatchStore {
                         new LongArrayList(new long[] {entry.dueMs()}, 1, -1),
                         message);
         int traits = QueueEntryAttributes.of(1, isSpilled, entry.deliveryCount());
-        state.references().retain(position, QueueEntryAttributes.share(message.size(), traits));
+        references.retain(position, QueueEntryAttributes.share(message.size(), traits));
         EncodedMessage encoded = message.decode();
         NewQueueEntry fields = new NewQueueEntry();
         fields.set(message.size(), encoded.priority(), encoded.expirationMs(), entry.dueMs(), groups.groupOf(encoded));

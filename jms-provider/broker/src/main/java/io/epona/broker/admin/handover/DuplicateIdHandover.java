@@ -2,16 +2,17 @@ package io.epona.broker.admin.handover;
 
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.Topic;
+import io.epona.broker.destination.policy.ShardMembership;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueName;
-import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.settings.DuplicateDetection;
+import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.RecordGroup;
 import io.epona.broker.storage.handover.OutgoingHandover.Batch;
 import io.epona.broker.storage.producer.DuplicateIdStore;
 import io.epona.protocol.ErrorCode;
-import io.epona.protocol.shard.BacklogPiece;
+import io.epona.protocol.shard.BatchFragment;
 import io.epona.protocol.shard.MovePhase;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.ShardRule;
@@ -35,7 +36,8 @@ final class DuplicateIdHandover {
     /** They fill half of the longest batch. */
     private static final int MAX_IDS = 500_000;
 
-    private final BrokerState state;
+    private final ShardMembership shards;
+    private final JournalEffectWriter effects;
     private final DestinationRegistry destinations;
     private final DuplicateIdStore ids;
     /** The copies that no target has stored yet. */
@@ -48,9 +50,10 @@ final class DuplicateIdHandover {
     /** @param destination the number of a queue or topic */
     record Copy(int destination, int target) {}
 
-    DuplicateIdHandover(BrokerState state) {
-        this.state = state;
-        this.destinations = state.destinations();
+    DuplicateIdHandover(DestinationRegistry destinations, JournalEffectWriter effects) {
+        this.shards = destinations.shards();
+        this.effects = effects;
+        this.destinations = destinations;
         this.ids = destinations.duplicateIds();
     }
 
@@ -96,7 +99,7 @@ final class DuplicateIdHandover {
 
     /** Each phase of a move needs all copies. */
     private void listCopies() {
-        ShardMap map = state.shards().map();
+        ShardMap map = shards.map();
         if (mapVersion != map.version()) {
             mapVersion = map.version();
             pending.clear();
@@ -126,12 +129,12 @@ final class DuplicateIdHandover {
     }
 
     /** Returns null if the destination has been deleted. */
-    Parcel parcelOf(int destination) {
+    LockedBatch lock(int destination) {
         QueueName name = nameOf(destination);
         return name == null ? null : new Window(destination, name, ids);
     }
 
-    private record Window(int destination, QueueName queue, DuplicateIdStore ids) implements Parcel {
+    private record Window(int destination, QueueName queue, DuplicateIdStore ids) implements LockedBatch {
         @Override
         public boolean isGone() {
             return ids.idCount(destination) == 0;
@@ -150,9 +153,9 @@ final class DuplicateIdHandover {
     }
 
     /** Adds ids in one record group with the batch's outcome, or changes nothing and throws. */
-    void store(BacklogPiece piece, BacklogBatch batch) throws RequestRejectedException {
+    void store(BatchFragment fragment, BacklogBatch batch) throws RequestRejectedException {
         QueueName name = batch.queue();
-        ShardRule rule = state.shards().arriving();
+        ShardRule rule = shards.arriving();
         MessageQueue queue = name.isTopic() ? null : destinations.findQueue(name.destination());
         Topic topic = name.isTopic() ? destinations.findTopic(name.destination()) : null;
         DuplicateDetection detection = destinations.policies().duplicateDetection(name.destination(), name.isTopic());
@@ -162,11 +165,11 @@ final class DuplicateIdHandover {
         int destination = queue == null ? topic.number() : queue.number();
         List<UUID> all = batch.duplicateIds();
         int count = Math.min(all.size(), quota(rule, destination, detection.window(), all));
-        try (RecordGroup group = state.effects().openGroup()) {
+        try (RecordGroup group = effects.openGroup()) {
             all.subList(all.size() - count, all.size())
-                    .forEach(id -> ids.add(destination, id, detection.window(), state.effects()));
-            ids.record(destination, state.effects());
-            state.shards().incoming().decide(piece, true, 0, state.effects());
+                    .forEach(id -> ids.add(destination, id, detection.window(), effects));
+            ids.record(destination, effects);
+            shards.incoming().decide(fragment, true, 0, effects);
             group.end();
         }
     }
@@ -176,7 +179,7 @@ final class DuplicateIdHandover {
         int room = Math.max(0, window - ids.idCount(destination));
         if (rule.phase() == MovePhase.CLOSED) {
             int sources = Integer.bitCount(rule.sources());
-            int own = ShardSets.contains(rule.initialShards(), state.shards().shard()) ? 1 : 0;
+            int own = ShardSets.contains(rule.initialShards(), shards.shard()) ? 1 : 0;
             return Math.max(1, Math.max(room / sources, window / (sources + own)));
         }
         for (int newer = 0; newer < Math.min(all.size(), window); newer++) {

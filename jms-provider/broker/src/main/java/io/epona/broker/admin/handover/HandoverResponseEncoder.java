@@ -17,7 +17,7 @@ final class HandoverResponseEncoder {
     private HandoverResponseEncoder() {}
 
     static void taken(ClientSocket socket, long request, BacklogOffer offer) {
-        byte[] content = offer.piece().content();
+        byte[] content = offer.fragment().content();
         byte[] blocker = Utf8.encode(Utf8.truncate(offer.blocker(), MAX_REASON_LENGTH));
         MutableDirectBuffer buffer = socket.begin(Protocol.HEADER_LENGTH
                 + BacklogTakenEncoder.BLOCK_LENGTH
@@ -29,7 +29,7 @@ final class HandoverResponseEncoder {
                 .wrapAndApplyHeader(buffer, socket.offset(), new MessageHeaderEncoder())
                 .request(request)
                 .complete((short) (offer.isComplete() ? 1 : 0));
-        offer.piece().encode(frame.piece());
+        offer.fragment().encode(frame.fragment());
         frame.putContent(content, 0, content.length).putBlocker(blocker, 0, blocker.length);
         socket.end(Protocol.HEADER_LENGTH + frame.encodedLength());
     }

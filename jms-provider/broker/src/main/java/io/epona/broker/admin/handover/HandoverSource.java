@@ -1,16 +1,18 @@
 package io.epona.broker.admin.handover;
 
 import io.epona.broker.admin.AdminRequest;
+import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.delivery.DeliveryScheduler;
+import io.epona.broker.destination.delivery.MessageNumberSequence;
 import io.epona.broker.destination.policy.ShardMembership;
 import io.epona.broker.destination.schedule.CronSchedule;
 import io.epona.broker.history.catchup.SubscriptionCatchUpCoordinator;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueName;
-import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.session.ConnectionAuthorizer;
+import io.epona.broker.storage.body.ExternalBodyStore;
 import io.epona.broker.storage.effect.EffectType;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.RecordGroup;
@@ -33,16 +35,18 @@ import io.epona.protocol.wire.HandoverScope;
 import java.util.List;
 
 /**
- * Gives messages, schedules and duplicate ids away. It has at most one open batch, which stays set aside, also through a restart, until a client brings the
+ * Gives messages, schedules and duplicate ids away. It has at most one open batch, which stays locked, also through a restart, until a client brings the
  * target's decision. Every client is offered that batch, so it does not matter how many there are, or when one stops.
  */
 public final class HandoverSource {
-    /** A piece is never sent in fragments. */
-    private static final int PIECE_LENGTH = 192 * 1024;
+    /** Each fits into one frame. */
+    private static final int FRAGMENT_LENGTH = 192 * 1024;
 
     private static final String NOT_ALLOWED = "user may not administer the destination";
 
-    private final BrokerState state;
+    private final DestinationRegistry destinations;
+    private final MessageNumberSequence numbers;
+    private final ExternalBodyStore bodies;
     private final ShardMembership shards;
     private final JournalEffectWriter effects;
     private final DeliveryScheduler deliveries;
@@ -50,9 +54,9 @@ public final class HandoverSource {
     private final BrokerEventLoop loop;
     private final ScheduleHandover schedules;
     private final DuplicateIdHandover duplicateIds;
-    private final int pieceLength;
-    /** That of the open batch; null if there is none, or if it was gone after a restart. */
-    private Parcel parcel;
+    private final int fragmentLength;
+    /** Null if no batch is open, or if its content was gone after a restart. */
+    private LockedBatch locked;
     /** Null until the open batch is first read. */
     private BatchReader reader;
 
@@ -62,60 +66,65 @@ public final class HandoverSource {
     /**
      * Locks the messages of a recovered batch.
      *
-     * @param frameLimit the longest frame that a broker takes in one piece
+     * @param frameLimit the longest frame that a broker takes unfragmented
      */
     public HandoverSource(
-            BrokerState state,
+            DestinationRegistry destinations,
+            JournalEffectWriter effects,
+            MessageNumberSequence numbers,
+            ExternalBodyStore bodies,
             DeliveryScheduler deliveries,
             SubscriptionCatchUpCoordinator catchUp,
             ScheduleHandover schedules,
             BrokerEventLoop loop,
             int frameLimit) {
-        this.state = state;
-        this.shards = state.shards();
-        this.effects = state.effects();
+        this.destinations = destinations;
+        this.numbers = numbers;
+        this.bodies = bodies;
+        this.shards = destinations.shards();
+        this.effects = effects;
         this.deliveries = deliveries;
         this.catchUp = catchUp;
         this.schedules = schedules;
-        this.duplicateIds = new DuplicateIdHandover(state);
+        this.duplicateIds = new DuplicateIdHandover(destinations, effects);
         this.loop = loop;
-        this.pieceLength = Math.min(PIECE_LENGTH, frameLimit / 2);
-        parcel = shards.outgoing().open() == null
+        this.fragmentLength = Math.min(FRAGMENT_LENGTH, frameLimit / 2);
+        locked = shards.outgoing().open() == null
                 ? null
-                : setAside(shards.outgoing().open());
+                : lock(shards.outgoing().open());
     }
 
-    private Parcel setAside(Batch batch) {
+    private LockedBatch lock(Batch batch) {
         if (batch.scope() == HandoverScope.SCHEDULES) {
-            return schedules.parcelOf(batch.messages().get(0).number());
+            return schedules.lock(batch.messages().get(0).number());
         } else if (batch.scope() == HandoverScope.DUPLICATE_IDS) {
-            return duplicateIds.parcelOf(batch.destination());
+            return duplicateIds.lock(batch.destination());
         }
-        MessageQueue queue = state.destinations().queueByNumber(batch.destination());
+        MessageQueue queue = destinations.queueByNumber(batch.destination());
         return queue == null ? null : new LockedMessages(batch, queue, deliveries, effects);
     }
 
-    /** Applies a target's receipt, and offers the next piece of the open batch, or of a new one. */
+    /** Applies a target's receipt, and offers the next fragment of the open batch, or of a new one. */
     public void take(AdminRequest request, BacklogSelection selection, BacklogReceipt receipt)
             throws RequestRejectedException {
         request.check(() -> request.authorizer().require(Permission.ADMINISTER, PermissionScope.BROKER));
         if (shards.outgoing().open() != null) {
             effects.require(Durability.FSYNC).run(() -> settle(request.authorizer(), receipt));
         }
-        BacklogOffer otherwise = parcel == null ? openNext(request, selection) : null;
-        BacklogOffer offer = parcel == null ? otherwise : request.get(() -> read(request.authorizer(), receipt));
+        BacklogOffer otherwise = locked == null ? openNext(request, selection) : null;
+        BacklogOffer offer = locked == null ? otherwise : request.get(() -> read(request.authorizer(), receipt));
         request.whenDurable(
                 () -> request.respond(socket -> HandoverResponseEncoder.taken(socket, request.number(), offer)));
     }
 
     private BacklogOffer read(ConnectionAuthorizer authorizer, BacklogReceipt receipt) {
-        if (!authorizer.mayAdminister(parcel.queue())) {
-            return blocked("batch destination=" + parcel.queue().uri(), NOT_ALLOWED);
+        if (!authorizer.mayAdminister(locked.queue())) {
+            return blocked("batch destination=" + locked.queue().uri(), NOT_ALLOWED);
         }
         Batch batch = shards.outgoing().open();
-        reader = reader == null ? new BatchReader(batch, parcel.read(), state.bodies()) : reader;
+        reader = reader == null ? new BatchReader(batch, locked.read(), bodies) : reader;
         return BacklogOffer.of(
-                reader.read(shards.shard(), receipt.batch() == batch.number() ? receipt.received() : 0, pieceLength));
+                reader.read(shards.shard(), receipt.batch() == batch.number() ? receipt.received() : 0, fragmentLength));
     }
 
     private static BacklogOffer blocked(String subject, String reason) {
@@ -124,23 +133,23 @@ public final class HandoverSource {
 
     private void settle(ConnectionAuthorizer authorizer, BacklogReceipt receipt) {
         Batch batch = shards.outgoing().open();
-        if (parcel == null || parcel.isGone()) {
+        if (locked == null || locked.isGone()) {
             shards.outgoing().set(null, effects);
             search = null;
         } else if (receipt.batch() == batch.number()
                 && receipt.outcome() != BatchOutcome.PENDING
-                && authorizer.mayAdminister(parcel.queue())) {
+                && authorizer.mayAdminister(locked.queue())) {
             boolean isStored = receipt.outcome() == BatchOutcome.STORED;
             try (RecordGroup group = effects.openGroup()) {
                 shards.outgoing().set(null, effects);
-                parcel.settle(isStored);
+                locked.settle(isStored);
                 group.end();
             }
             onSettled(authorizer, batch, isStored ? null : new Refusal(receipt.reason(), loop.nanoTime()));
         } else {
             return;
         }
-        parcel = null;
+        locked = null;
         reader = null;
     }
 
@@ -156,7 +165,7 @@ public final class HandoverSource {
         if (refusal == null && batch.scope() != HandoverScope.DUPLICATE_IDS) {
             String kind = batch.scope() == HandoverScope.SCHEDULES ? "schedules" : "messages";
             int count = batch.messages().size();
-            authorizer.audit("handed over", "destination", parcel.queue().uri(), "shard", batch.target(), kind, count);
+            authorizer.audit("handed over", "destination", locked.queue().uri(), "shard", batch.target(), kind, count);
         }
     }
 
@@ -175,15 +184,15 @@ public final class HandoverSource {
 
     private void open(BacklogSelection selection, int destination, int target, List<TakenMessage> messages) {
         Batch batch = new Batch(
-                state.numbers().take(), selection.mapVersion(), destination, target, selection.scope(), messages);
+                numbers.take(), selection.mapVersion(), destination, target, selection.scope(), messages);
         effects.require(Durability.FSYNC).run(() -> shards.outgoing().set(batch, effects));
-        parcel = setAside(batch);
+        locked = lock(batch);
     }
 
     private BacklogOffer openMessages(AdminRequest request, BacklogSelection selection)
             throws RequestRejectedException {
         if (search == null || !search.isFor(selection)) {
-            search = new BacklogSearch(selection, state.destinations(), deliveries.reader());
+            search = new BacklogSearch(selection, destinations, deliveries.reader());
         }
         BacklogSearch.Result found = request.get(() ->
                 search.next((queue, target) -> veto(request.authorizer(), queue, target, selection), loop.nanoTime()));
@@ -269,7 +278,7 @@ public final class HandoverSource {
 
     /** Adds the locked messages to the audit. */
     public void audit(ReferenceCountCheck check) {
-        if (parcel instanceof LockedMessages messages && !messages.isGone()) {
+        if (locked instanceof LockedMessages messages && !messages.isGone()) {
             messages.audit(check);
         }
     }

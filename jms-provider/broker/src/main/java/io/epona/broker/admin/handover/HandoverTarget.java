@@ -1,13 +1,13 @@
 package io.epona.broker.admin.handover;
 
 import io.epona.broker.admin.AdminRequest;
+import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.flow.ProducerThrottle;
 import io.epona.broker.destination.policy.ShardMembership;
-import io.epona.broker.history.catchup.SubscriptionCatchUpCoordinator;
 import io.epona.broker.message.queue.MessageQueue;
-import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.session.ConnectionAuthorizer;
+import io.epona.broker.storage.body.ExternalBodyStore;
 import io.epona.broker.storage.effect.EffectType;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.WriteDurabilityScope;
@@ -15,8 +15,8 @@ import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.Durability;
 import io.epona.protocol.ErrorCode;
-import io.epona.protocol.shard.BacklogPiece;
 import io.epona.protocol.shard.BacklogReceipt;
+import io.epona.protocol.shard.BatchFragment;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.wire.BatchOutcome;
 import io.epona.protocol.wire.HandoverScope;
@@ -24,14 +24,14 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Receives batches, and stores or refuses each for good. A refusal is journaled like a success, so that a piece which another client
+ * Receives batches, and stores or refuses each for good. A refusal is journaled like a success, so that a fragment which another client
  * brings late cannot store what the source has unlocked.
  */
 public final class HandoverTarget {
     /** Takes the message numbers ten seconds ahead of the clock. */
     private static final long MAX_EXPECTED = 1_000_000_000;
 
-    private final BrokerState state;
+    private final ExternalBodyStore bodies;
     private final ShardMembership shards;
     private final JournalEffectWriter effects;
     private final ProducerThrottle throttle;
@@ -41,30 +41,32 @@ public final class HandoverTarget {
     private final Map<Integer, BatchAssembler> bySource = new HashMap<>();
 
     public HandoverTarget(
-            BrokerState state,
+            DestinationRegistry destinations,
+            JournalEffectWriter effects,
+            ExternalBodyStore bodies,
             ProducerThrottle throttle,
-            SubscriptionCatchUpCoordinator catchUp,
+            BatchStore store,
             ScheduleHandover schedules) {
-        this.schedules = schedules;
-        this.duplicateIds = new DuplicateIdHandover(state);
-        this.state = state;
-        this.shards = state.shards();
-        this.effects = state.effects();
+        this.shards = destinations.shards();
+        this.effects = effects;
+        this.bodies = bodies;
         this.throttle = throttle;
-        this.store = new BatchStore(state, throttle, catchUp);
+        this.store = store;
+        this.schedules = schedules;
+        this.duplicateIds = new DuplicateIdHandover(destinations, effects);
     }
 
     /**
-     * Takes a piece. Without one, it says whether it would take a batch.
+     * Takes a fragment. Without one, it says whether it would take a batch.
      *
      * @param expected how many messages the next move may bring; 0 if that is not known
      */
-    public void put(AdminRequest request, long expected, BacklogPiece piece) throws RequestRejectedException {
+    public void put(AdminRequest request, long expected, BatchFragment fragment) throws RequestRejectedException {
         request.check(() -> request.authorizer().require(Permission.ADMINISTER, PermissionScope.BROKER));
         BacklogReceipt receipt;
         WriteDurabilityScope scope = effects.require(Durability.FSYNC);
         try {
-            receipt = piece.batch() == 0 ? prepare(Math.min(expected, MAX_EXPECTED)) : receive(request, piece);
+            receipt = fragment.batch() == 0 ? prepare(Math.min(expected, MAX_EXPECTED)) : receive(request, fragment);
         } finally {
             scope.close();
         }
@@ -87,47 +89,47 @@ public final class HandoverTarget {
                 : BacklogReceipt.NONE;
     }
 
-    private BacklogReceipt receive(AdminRequest request, BacklogPiece piece) throws RequestRejectedException {
+    private BacklogReceipt receive(AdminRequest request, BatchFragment fragment) throws RequestRejectedException {
         if (!isSupported()
-                || piece.target() != shards.shard()
-                || piece.source() == shards.shard()
-                || piece.source() >= ShardMap.MAX_SHARDS
-                || piece.mapVersion() > shards.map().version()) {
+                || fragment.target() != shards.shard()
+                || fragment.source() == shards.shard()
+                || fragment.source() >= ShardMap.MAX_SHARDS
+                || fragment.mapVersion() > shards.map().version()) {
             throw new RequestRejectedException(
                     ErrorCode.WRONG_SHARD,
-                    "batch is for another shard or a later map: source=" + piece.source() + " target=" + piece.target()
-                            + " mapVersion=" + piece.mapVersion());
+                    "batch is for another shard or a later map: source=" + fragment.source() + " target=" + fragment.target()
+                            + " mapVersion=" + fragment.mapVersion());
         }
-        BatchOutcome known = shards.incoming().outcomeOf(piece);
+        BatchOutcome known = shards.incoming().outcomeOf(fragment);
         if (known != BatchOutcome.PENDING) {
             return new BacklogReceipt(
-                    piece.batch(), known, 0, known == BatchOutcome.STORED ? "" : "target has refused a batch");
+                    fragment.batch(), known, 0, known == BatchOutcome.STORED ? "" : "target has refused a batch");
         }
-        BatchAssembler assembler = bySource.get(piece.source());
-        if (assembler == null || !assembler.isFor(piece)) {
-            forget(piece.source());
-            assembler = new BatchAssembler(piece);
-            bySource.put(piece.source(), assembler);
+        BatchAssembler assembler = bySource.get(fragment.source());
+        if (assembler == null || !assembler.isFor(fragment)) {
+            forget(fragment.source());
+            assembler = new BatchAssembler(fragment);
+            bySource.put(fragment.source(), assembler);
         }
         try {
-            if (piece.start() != assembler.received() || !add(request.authorizer(), piece, assembler)) {
-                return new BacklogReceipt(piece.batch(), BatchOutcome.PENDING, assembler.received(), "");
+            if (fragment.start() != assembler.received() || !add(request.authorizer(), fragment, assembler)) {
+                return new BacklogReceipt(fragment.batch(), BatchOutcome.PENDING, assembler.received(), "");
             }
-            forget(piece.source());
-            return new BacklogReceipt(piece.batch(), BatchOutcome.STORED, 0, "");
+            forget(fragment.source());
+            return new BacklogReceipt(fragment.batch(), BatchOutcome.STORED, 0, "");
         } catch (RequestRejectedException e) {
-            forget(piece.source());
-            shards.incoming().decide(piece, false, 0, effects);
-            return new BacklogReceipt(piece.batch(), BatchOutcome.REFUSED, 0, e.getMessage());
+            forget(fragment.source());
+            shards.incoming().decide(fragment, false, 0, effects);
+            return new BacklogReceipt(fragment.batch(), BatchOutcome.REFUSED, 0, e.getMessage());
         }
     }
 
     /** Returns whether the batch is now stored, and throws to refuse it. */
-    private boolean add(ConnectionAuthorizer authorizer, BacklogPiece piece, BatchAssembler assembler)
+    private boolean add(ConnectionAuthorizer authorizer, BatchFragment fragment, BatchAssembler assembler)
             throws RequestRejectedException {
-        assembler.add(piece.content(), state.bodies());
+        assembler.add(fragment.content(), bodies);
         // A batch is checked before its external body takes disk space, and again when it is complete.
-        boolean hasJustHead = assembler.received() == piece.headLength();
+        boolean hasJustHead = assembler.received() == fragment.headLength();
         if (throttle.isDiskFull() || hasJustHead && !throttle.hasRoomFor(assembler.length())) {
             throw new RequestRejectedException(ErrorCode.RESOURCES_EXHAUSTED, "target's disk is full");
         } else if (!hasJustHead && !assembler.isComplete()) {
@@ -138,13 +140,13 @@ public final class HandoverTarget {
         }
         BacklogBatch batch = assembler.content();
         if (batch.scope() == HandoverScope.SCHEDULES) {
-            schedules.store(piece, batch);
+            schedules.store(fragment, batch);
         } else if (batch.scope() == HandoverScope.DUPLICATE_IDS) {
-            duplicateIds.store(piece, batch);
+            duplicateIds.store(fragment, batch);
         } else {
-            MessageQueue queue = store.admit(authorizer, batch, piece.mapVersion());
+            MessageQueue queue = store.admit(authorizer, batch, fragment.mapVersion());
             if (assembler.isComplete()) {
-                store.store(piece, assembler.finish(), queue);
+                store.store(fragment, assembler.finish(), queue);
             }
         }
         return assembler.isComplete();

@@ -20,7 +20,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /** The messages of a source's open batch. They are in flight, so nothing delivers, expires or purges them. */
-final class LockedMessages implements Parcel {
+final class LockedMessages implements LockedBatch {
     private final Batch batch;
     private final MessageQueue queue;
     private final DeliveryScheduler deliveries;

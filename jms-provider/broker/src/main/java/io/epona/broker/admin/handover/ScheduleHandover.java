@@ -1,18 +1,19 @@
 package io.epona.broker.admin.handover;
 
 import io.epona.broker.admin.ScheduleRequestHandler;
-import io.epona.broker.destination.flow.ProducerThrottle;
+import io.epona.broker.destination.delivery.MessageNumberSequence;
 import io.epona.broker.destination.policy.DestinationNameValidator;
+import io.epona.broker.destination.policy.ShardMembership;
 import io.epona.broker.destination.schedule.CronSchedule;
 import io.epona.broker.destination.schedule.CronScheduler;
 import io.epona.broker.destination.schedule.ScheduleSizeValidator;
 import io.epona.broker.message.queue.QueueName;
-import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.RecordGroup;
 import io.epona.broker.storage.memory.HeapBudget;
 import io.epona.protocol.ErrorCode;
-import io.epona.protocol.shard.BacklogPiece;
+import io.epona.protocol.shard.BatchFragment;
 import io.epona.protocol.shard.ShardRule;
 import io.epona.protocol.shard.ShardSets;
 import io.epona.protocol.wire.HandoverScope;
@@ -23,27 +24,36 @@ import java.util.List;
  * was served, so each still yields one message.
  */
 public final class ScheduleHandover {
-    private final BrokerState state;
+    private final ShardMembership shards;
+    private final JournalEffectWriter effects;
+    private final MessageNumberSequence numbers;
     private final CronScheduler scheduler;
-    private final ProducerThrottle throttle;
+    private final HeapBudget heap;
 
-    public ScheduleHandover(BrokerState state, CronScheduler scheduler, ProducerThrottle throttle) {
-        this.state = state;
+    public ScheduleHandover(
+            ShardMembership shards,
+            JournalEffectWriter effects,
+            MessageNumberSequence numbers,
+            CronScheduler scheduler,
+            HeapBudget heap) {
+        this.shards = shards;
+        this.effects = effects;
+        this.numbers = numbers;
         this.scheduler = scheduler;
-        this.throttle = throttle;
+        this.heap = heap;
     }
 
     /** The first schedule whose destination has left this shard; null if there is none. */
     CronSchedule firstLeaving() {
         return scheduler.schedules().all().stream()
                 .filter(schedule -> !ShardSets.contains(
-                        ruleOf(schedule).finalShards(), state.shards().shard()))
+                        ruleOf(schedule).finalShards(), shards.shard()))
                 .findFirst()
                 .orElse(null);
     }
 
     ShardRule ruleOf(CronSchedule schedule) {
-        return state.shards().map().ruleFor(schedule.destination(), schedule.isForQueue());
+        return shards.map().ruleFor(schedule.destination(), schedule.isForQueue());
     }
 
     static QueueName destinationOf(CronSchedule schedule) {
@@ -51,7 +61,7 @@ public final class ScheduleHandover {
     }
 
     /** Returns null if there is no schedule with this number. */
-    Parcel parcelOf(long number) {
+    LockedBatch lock(long number) {
         return scheduler.schedules().all().stream()
                 .filter(schedule -> schedule.number() == number)
                 .findFirst()
@@ -59,7 +69,7 @@ public final class ScheduleHandover {
                 .orElse(null);
     }
 
-    private final class SuspendedSchedule implements Parcel {
+    private final class SuspendedSchedule implements LockedBatch {
         private final CronSchedule schedule;
 
         SuspendedSchedule(CronSchedule schedule) {
@@ -106,7 +116,7 @@ public final class ScheduleHandover {
     }
 
     /** Adds the schedule, unless it is here already, in one record group with the batch's outcome; or changes nothing and throws. */
-    void store(BacklogPiece piece, BacklogBatch batch) throws RequestRejectedException {
+    void store(BatchFragment fragment, BacklogBatch batch) throws RequestRejectedException {
         BacklogBatch.Schedule copy = batch.schedule();
         if (copy == null || copy.lastDueMs() <= 0) {
             throw new RequestRejectedException(ErrorCode.ILLEGAL_STATE, "batch has no valid schedule");
@@ -114,7 +124,7 @@ public final class ScheduleHandover {
         CronSchedule known = scheduler.schedules().find(copy.name());
         if (known != null && isSame(known, batch)) {
             // The source was restored from a backup that precedes an earlier handover, so its due times are stale.
-            state.shards().incoming().decide(piece, true, 0, state.effects());
+            shards.incoming().decide(fragment, true, 0, effects);
             return;
         } else if (known != null) {
             throw new RequestRejectedException(
@@ -124,17 +134,17 @@ public final class ScheduleHandover {
         DestinationNameValidator.check(batch.queue().destination());
         ScheduleSizeValidator.check(copy.properties(), copy.body());
         CronSchedule schedule = new CronSchedule(
-                state.numbers().take(),
+                numbers.take(),
                 copy.name(),
                 ScheduleRequestHandler.parse(copy.cron(), copy.zone()),
                 !batch.queue().isTopic(),
                 batch.queue().destination(),
                 copy.properties(),
                 copy.body());
-        throttle.heap().charge(HeapBudget.Use.STORAGE, schedule.heapBytes());
-        try (RecordGroup group = state.effects().openGroup()) {
+        heap.charge(HeapBudget.Use.STORAGE, schedule.heapBytes());
+        try (RecordGroup group = effects.openGroup()) {
             scheduler.add(schedule, copy.lastDueMs());
-            state.shards().incoming().decide(piece, true, 0, state.effects());
+            shards.incoming().decide(fragment, true, 0, effects);
             group.end();
         }
     }

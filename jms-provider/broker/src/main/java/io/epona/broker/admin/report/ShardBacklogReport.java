@@ -1,13 +1,14 @@
 package io.epona.broker.admin.report;
 
+import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.SendDestination;
 import io.epona.broker.destination.Topic;
+import io.epona.broker.destination.schedule.CronScheduleRegistry;
 import io.epona.broker.history.catchup.SubscriptionCatchUpCoordinator;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueIterator;
 import io.epona.broker.message.queue.QueueName;
 import io.epona.broker.message.queue.QueueScanBudget;
-import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.runtime.report.Report;
 import io.epona.broker.runtime.report.ReportPageBuilder;
@@ -16,6 +17,7 @@ import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.broker.transaction.XaBranchWork;
 import io.epona.broker.transaction.large.LargeTransaction;
 import io.epona.broker.transaction.xa.XaBranch;
+import io.epona.broker.transaction.xa.XaBranchStore;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.message.EncodedMessage;
 import io.epona.protocol.report.ShardBacklogRow;
@@ -31,12 +33,16 @@ import io.epona.protocol.shard.ShardSets;
 public final class ShardBacklogReport implements Report<ShardBacklogRow> {
     private static final long ALL = Long.MAX_VALUE - 1;
 
-    private final BrokerState state;
+    private final DestinationRegistry destinations;
+    private final XaBranchStore branches;
+    private final CronScheduleRegistry schedules;
     private final ShardConnections connections;
     private final SubscriptionCatchUpCoordinator catchUp;
 
-    public ShardBacklogReport(BrokerState state, ShardConnections connections, SubscriptionCatchUpCoordinator catchUp) {
-        this.state = state;
+    public ShardBacklogReport(DestinationRegistry destinations, XaBranchStore branches, CronScheduleRegistry schedules, ShardConnections connections, SubscriptionCatchUpCoordinator catchUp) {
+        this.destinations = destinations;
+        this.branches = branches;
+        this.schedules = schedules;
         this.connections = connections;
         this.catchUp = catchUp;
     }
@@ -56,32 +62,32 @@ public final class ShardBacklogReport implements Report<ShardBacklogRow> {
             throw new RequestRejectedException(ErrorCode.ILLEGAL_STATE, "not a message number: about=" + about);
         }
         long last = about.isEmpty() ? ALL : Long.parseLong(about);
-        ShardMap map = state.destinations().shards().map();
+        ShardMap map = destinations.shards().map();
         ShardRule moving = last == ALL || map == null ? null : map.moving();
         connections
                 .sending(sends -> sends.sendingAfter() <= last
                         && (moving == null || sends.targets().stream().anyMatch(target -> concerns(moving, target))))
                 .forEach(connection -> add(page, "transaction", connection));
-        for (XaBranch branch : state.branches().all()) {
+        for (XaBranch branch : branches.all()) {
             if (branch.work().sendingAfter() <= last && (moving == null || sendsTo(moving, branch.work()))
                     || last == ALL && branch.is(XaBranch.XaBranchState.PREPARED)) {
                 add(page, "transaction", "xid=" + branch.xid());
             }
         }
         // The rest of such a subscription's backlog is only in the journal.
-        state.destinations()
+        destinations
                 .queuesAndSubscriptions()
                 .filter(queue -> catchUp.isReadingHistory(queue) && isMoving(moving, queue))
                 .forEach(queue -> add(page, "backlog", describe(queue) + ShardBacklogRow.CATCHING_UP));
-        state.destinations()
+        destinations
                 .queuesAndSubscriptions()
                 .filter(queue -> queue.messageCount() > 0 && !page.isFull() && !catchUp.isReadingHistory(queue))
                 .filter(queue -> isMoving(moving, queue) && hasMessageUpTo(queue, last))
                 .forEach(queue -> add(page, "backlog", describe(queue)));
         if (last == ALL) {
-            state.branches().outcomes().pinned().forEach(outcome -> add(page, "transaction", "xid=" + outcome.xid()));
-            state.schedules().all().forEach(schedule -> add(page, "schedule", "name=" + schedule.name()));
-            if (map != null && state.destinations().shards().shard() != 0) {
+            branches.outcomes().pinned().forEach(outcome -> add(page, "transaction", "xid=" + outcome.xid()));
+            schedules.all().forEach(schedule -> add(page, "schedule", "name=" + schedule.name()));
+            if (map != null && destinations.shards().shard() != 0) {
                 connections.withTemporaries().forEach(connection -> add(page, "temporary", connection));
             }
         }
@@ -89,7 +95,7 @@ public final class ShardBacklogReport implements Report<ShardBacklogRow> {
 
     /** Adds the prepared transactions that a shard coordinates, and that a third shard may have committed. */
     private void addCoordinatedBy(ReportPageBuilder<ShardBacklogRow> page, int shard) {
-        for (XaBranch branch : state.branches().all()) {
+        for (XaBranch branch : branches.all()) {
             if (Integer.bitCount(branch.shards()) > 2 && ShardSets.lowest(branch.shards()) == shard) {
                 add(page, "transaction", "xid=" + branch.xid() + " shards=" + ShardSets.list(branch.shards()));
             }
@@ -129,8 +135,8 @@ public final class ShardBacklogReport implements Report<ShardBacklogRow> {
         if (part.sendDestination() != null) {
             return concerns(rule, part.sendDestination());
         }
-        MessageQueue queue = state.destinations().queueByNumber(part.destination());
-        Topic topic = state.destinations().topicByNumber(part.destination());
+        MessageQueue queue = destinations.queueByNumber(part.destination());
+        Topic topic = destinations.topicByNumber(part.destination());
         return queue != null ? rule.concerns(queue.name(), true) : topic == null || rule.concerns(topic.name(), false);
     }
 

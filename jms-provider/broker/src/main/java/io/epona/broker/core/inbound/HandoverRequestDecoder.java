@@ -4,9 +4,9 @@ import io.epona.broker.admin.AdminRequest;
 import io.epona.broker.admin.handover.HandoverSource;
 import io.epona.broker.admin.handover.HandoverTarget;
 import io.epona.broker.runtime.RequestRejectedException;
-import io.epona.protocol.shard.BacklogPiece;
 import io.epona.protocol.shard.BacklogReceipt;
 import io.epona.protocol.shard.BacklogSelection;
+import io.epona.protocol.shard.BatchFragment;
 import io.epona.protocol.wire.BatchOutcome;
 import io.epona.protocol.wire.HandoverScope;
 import io.epona.protocol.wire.PutBacklogDecoder;
@@ -28,6 +28,6 @@ public record HandoverRequestDecoder(HandoverSource source, HandoverTarget targe
         target.put(
                 request,
                 frame.expected(),
-                BacklogPiece.decode(frame.piece(), frame.buffer(), offset, frame.contentLength()));
+                BatchFragment.decode(frame.fragment(), frame.buffer(), offset, frame.contentLength()));
     }
 }

@@ -6,7 +6,7 @@ import io.epona.broker.storage.effect.HandoverRecordEncoder;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournaledState;
 import io.epona.broker.storage.effect.RewriteBudget;
-import io.epona.protocol.shard.BacklogPiece;
+import io.epona.protocol.shard.BatchFragment;
 import io.epona.protocol.wire.BatchOutcome;
 import java.util.List;
 import java.util.Map;
@@ -72,15 +72,15 @@ public final class IncomingHandover implements JournaledState {
         return lastFree;
     }
 
-    /** The outcome of a piece's batch. One that is older than the source's last has been settled, and counts as refused. */
-    public BatchOutcome outcomeOf(BacklogPiece piece) {
-        LastBatch known = bySource.get(piece.source());
+    /** The outcome of a fragment's batch. One that is older than the source's last has been settled, and counts as refused. */
+    public BatchOutcome outcomeOf(BatchFragment fragment) {
+        LastBatch known = bySource.get(fragment.source());
         if (known == null
-                || known.mapVersion() < piece.mapVersion()
-                || known.mapVersion() == piece.mapVersion() && known.number() < piece.batch()) {
+                || known.mapVersion() < fragment.mapVersion()
+                || known.mapVersion() == fragment.mapVersion() && known.number() < fragment.batch()) {
             return BatchOutcome.PENDING;
         }
-        return known.number() == piece.batch() && known.isStored() ? BatchOutcome.STORED : BatchOutcome.REFUSED;
+        return known.number() == fragment.batch() && known.isStored() ? BatchOutcome.STORED : BatchOutcome.REFUSED;
     }
 
     /**
@@ -88,8 +88,8 @@ public final class IncomingHandover implements JournaledState {
      *
      * @param usedCount how many numbers of the range they have taken
      */
-    public void decide(BacklogPiece piece, boolean isStored, int usedCount, JournalEffectWriter effects) {
-        bySource.put(piece.source(), new LastBatch(piece.mapVersion(), piece.batch(), isStored));
+    public void decide(BatchFragment fragment, boolean isStored, int usedCount, JournalEffectWriter effects) {
+        bySource.put(fragment.source(), new LastBatch(fragment.mapVersion(), fragment.batch(), isStored));
         lastFree -= usedCount;
         recordedAt = write(effects);
     }

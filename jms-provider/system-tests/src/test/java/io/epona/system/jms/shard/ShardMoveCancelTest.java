@@ -30,7 +30,7 @@ class ShardMoveCancelTest extends ShardedJmsTest {
     private static final String RULE = "queue://orders";
     private static final Queue ORDERS = new EponaQueue("orders");
 
-    /** Has the move's command run a task when it first reports a phase. */
+    /** Returns options whose progress callback runs the task once, when the move first reaches this phase. */
     private static MoveOptions at(String phase, Executable task) {
         AtomicBoolean hasRun = new AtomicBoolean();
         return new MoveOptions(Duration.ofMillis(TIMEOUT_MS), false, line -> {

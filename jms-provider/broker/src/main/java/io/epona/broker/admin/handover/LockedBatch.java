@@ -2,8 +2,8 @@ package io.epona.broker.admin.handover;
 
 import io.epona.broker.message.queue.QueueName;
 
-/** What a source has set aside for its open batch. */
-interface Parcel {
+/** The content of a source's open batch, which stays locked until the target has stored or refused it. */
+interface LockedBatch {
     /** The queue, or the destination of anything but messages. */
     QueueName queue();
 
@@ -13,6 +13,6 @@ interface Parcel {
     /** A copy of the content. */
     BacklogBatch read();
 
-    /** Gives it up, or takes it back, within the caller's record group. */
+    /** Removes the content if it is stored, and otherwise unlocks it, within the caller's record group. */
     void settle(boolean isStored);
 }

@@ -1,7 +1,7 @@
 package io.epona.protocol.shard;
 
-import io.epona.protocol.wire.PieceHeaderDecoder;
-import io.epona.protocol.wire.PieceHeaderEncoder;
+import io.epona.protocol.wire.BatchFragmentHeaderDecoder;
+import io.epona.protocol.wire.BatchFragmentHeaderEncoder;
 import org.agrona.DirectBuffer;
 
 /**
@@ -12,7 +12,7 @@ import org.agrona.DirectBuffer;
  * @param headLength the length of the batch without an external body, which follows
  * @param start the offset of the content in the batch
  */
-public record BacklogPiece(
+public record BatchFragment(
         long batch,
         long mapVersion,
         int source,
@@ -21,16 +21,16 @@ public record BacklogPiece(
         int headChecksum,
         int start,
         byte[] content) {
-    /** The piece of no batch. */
-    public static final BacklogPiece NONE = new BacklogPiece(0, 0, 0, 0, 0, 0, 0, new byte[0]);
+    /** The fragment of no batch. */
+    public static final BatchFragment NONE = new BatchFragment(0, 0, 0, 0, 0, 0, 0, new byte[0]);
 
-    /** Decodes a piece whose content is at an offset of the buffer. */
-    public static BacklogPiece decode(PieceHeaderDecoder header, DirectBuffer buffer, int offset, int length) {
+    /** Decodes a fragment whose content is at an offset of the buffer. */
+    public static BatchFragment decode(BatchFragmentHeaderDecoder header, DirectBuffer buffer, int offset, int length) {
         // Before allocating: a malformed frame may claim gigabytes.
         buffer.boundsCheck(offset, length);
         byte[] content = new byte[length];
         buffer.getBytes(offset, content);
-        return new BacklogPiece(
+        return new BatchFragment(
                 header.batch(),
                 header.mapVersion(),
                 header.source(),
@@ -42,7 +42,7 @@ public record BacklogPiece(
     }
 
     /** Encodes all but the content. */
-    public void encode(PieceHeaderEncoder header) {
+    public void encode(BatchFragmentHeaderEncoder header) {
         header.batch(batch)
                 .mapVersion(mapVersion)
                 .source((short) source)
