@@ -305,6 +305,10 @@
         <field name="backupEpoch" id="4" type="int64" sinceVersion="20" />
         <data name="text" id="2" type="shortText" />
     </sbe:message>
+    <!-- On shard 0: the drain or cancel that the deployment is to finish; empty for none. -->
+    <sbe:message name="ShardTaskSet" id="103" sinceVersion="20">
+        <data name="text" id="1" type="shortText" />
+    </sbe:message>
     <!-- The batch that this shard is handing to another; 0 for none. The scope is the wire's HandoverScope. For a schedule, the only
          message has its number; for duplicate ids, there is none. -->
     <sbe:message name="HandoverTaken" id="90" sinceVersion="19">

@@ -838,6 +838,12 @@
         <field name="shard" id="2" type="uint8" />
         <data name="text" id="3" type="shortText" />
     </sbe:message>
+    <!-- Gives shard 0 the drain or cancel that the deployment is to finish, and raises the version of its map. -->
+    <sbe:message name="SetShardTask" id="245" sinceVersion="25">
+        <field name="request" id="1" type="uint32" />
+        <field name="mapVersion" id="2" type="int64" />
+        <data name="text" id="3" type="shortText" />
+    </sbe:message>
     <!-- From one shard to another, through any client that routes -->
     <sbe:message name="ResolveBranch" id="213" sinceVersion="17">
         <field name="step" id="1" type="ResolutionStep" />

@@ -17,6 +17,7 @@ import io.epona.protocol.wire.ReconcileShardEncoder;
 import io.epona.protocol.wire.ResolutionStep;
 import io.epona.protocol.wire.ResolveBranchEncoder;
 import io.epona.protocol.wire.SetShardMapEncoder;
+import io.epona.protocol.wire.SetShardTaskEncoder;
 import io.epona.protocol.wire.ShardMapAppliedEncoder;
 import io.epona.protocol.wire.ShardMapChangedEncoder;
 import io.epona.protocol.wire.TakeBacklogEncoder;
@@ -27,6 +28,8 @@ final class FuzzShardFrames {
     private static final long MAP_ID = 7;
     private static final int VERSIONS = 6;
     private static final List<String> RULES = List.of("queue://queue1", "queue://queue2", "topic://topic.*");
+    private static final List<String> TASKS =
+            List.of("", "drain 0", "drain 1", "drain 2", "cancel 2 1 ordered queue://queue1", "cancel 3 1 ordered q");
 
     private final FuzzValues values;
     private final NioBuffer buffer = NioBuffer.growable(1024);
@@ -44,7 +47,7 @@ final class FuzzShardFrames {
     }
 
     private int encode(byte[] branchId) {
-        return switch (values.random().nextInt(17)) {
+        return switch (values.random().nextInt(18)) {
             // Only a broker may send this one.
             case 0 ->
                 new ShardMapChangedEncoder()
@@ -69,6 +72,13 @@ final class FuzzShardFrames {
                         .encodedLength();
             case 9, 10 -> takeBacklog();
             case 11, 12 -> putBacklog();
+            case 13 ->
+                new SetShardTaskEncoder()
+                        .wrapAndApplyHeader(buffer, 0, header)
+                        .request(values.number(9))
+                        .mapVersion(values.number(VERSIONS))
+                        .text(TASKS.get(values.random().nextInt(TASKS.size())))
+                        .encodedLength();
             default ->
                 new SetShardMapEncoder()
                         .wrapAndApplyHeader(buffer, 0, header)

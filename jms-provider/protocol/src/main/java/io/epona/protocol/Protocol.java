@@ -75,6 +75,9 @@ public final class Protocol {
     /** The first version in which a change of properties can depend on the destination's tombstone. */
     public static final int REPAIR_VERSION = 25;
 
+    /** The first version in which shard 0 records a drain or a cancel. */
+    public static final int SHARD_TASK_VERSION = 25;
+
     /** The maximum number of connections that share a socket. */
     public static final int MAX_LINKS = 1_000;
     /** Length of the length field in front of each frame. */

@@ -13,13 +13,18 @@ import io.epona.broker.settings.DestinationProperties;
 import io.epona.broker.storage.archive.HistoryGaps;
 import io.epona.broker.storage.effect.EffectType;
 import io.epona.broker.storage.effect.EffectsSchemaVersions;
+import io.epona.broker.storage.effect.RecordGroup;
 import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;
+import io.epona.protocol.Durability;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.shard.MovePhase;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.ShardRule;
 import io.epona.protocol.shard.ShardSets;
+import io.epona.protocol.shard.ShardTask;
+import java.util.Objects;
+import java.util.function.Supplier;
 import org.agrona.concurrent.EpochClock;
 
 /** Changes the shard map at an administrator's request. Event loop only. */
@@ -57,12 +62,45 @@ public final class ShardMapHandler {
         request.require(Permission.ADMINISTER, PermissionScope.BROKER);
         ShardMap map = request.get(() -> validate(shard, text));
         if (!map.equals(shards.map())) {
-            adopt(request, shard, map);
+            ShardTask task = shards.task().get();
+            adopt(request, shard, map, task == null || task.isEndedBy(shards.map(), map) ? null : task);
         }
         request.doneWhenDurable();
     }
 
-    private void adopt(AdminRequest request, int shard, ShardMap map) {
+    /**
+     * Replaces the task of shard 0, or accepts the last request again. It also raises the map's version, so a client that still works on
+     * the former task loses its next compare-and-set.
+     */
+    public void setTask(AdminRequest request, long mapVersion, String text) throws RequestRejectedException {
+        request.require(Permission.ADMINISTER, PermissionScope.BROKER);
+        ShardTask task = request.get(() -> parse(() -> ShardTask.parse(text)));
+        ShardMap map = shards.map();
+        if (map == null || shards.shard() != 0 || shards.isRestored()) {
+            throw new RequestRejectedException(ErrorCode.ILLEGAL_STATE, "broker does not serve as shard 0");
+        } else if (!versions.allows(EffectType.SHARD_TASK_SET)) {
+            throw new RequestRejectedException(
+                    ErrorCode.NOT_SUPPORTED, "a task is not supported by all nodes of shard 0, upgrade them first");
+        } else if (map.version() == mapVersion) {
+            if (task != null && !fits(task, map)) {
+                throw new RequestRejectedException(
+                        ErrorCode.ILLEGAL_STATE, "task does not fit the map: task=\"" + task.describe() + '"');
+            }
+            adopt(request, 0, map.withVersion(mapVersion + 1), task);
+        } else if (map.version() != mapVersion + 1 || !Objects.equals(task, shards.task().get())) {
+            throw wrongShard("map was changed meanwhile: version=" + map.version() + " expected=" + mapVersion);
+        }
+        request.doneWhenDurable();
+    }
+
+    private static boolean fits(ShardTask task, ShardMap map) {
+        return task instanceof ShardTask.Cancel
+                ? map.moving() != null && task.equals(ShardTask.Cancel.of(map.moving()))
+                : !task.isEndedBy(map, map);
+    }
+
+    /** @param task null for none */
+    private void adopt(AdminRequest request, int shard, ShardMap map, ShardTask task) {
         ShardMap previous = shards.map();
         if (previous != null && mayEndMoves(previous, map)) {
             recordHistoryGaps(previous, map, shard);
@@ -70,10 +108,17 @@ public final class ShardMapHandler {
         if (startsToHold(map, shard) && versions.allows(EffectType.HANDOVER_RECEIVED)) {
             reserveNumbers(map);
         }
-        destinations.setShardMap(shard, map);
+        state.effects().require(Durability.FSYNC).run(() -> {
+            try (RecordGroup group = state.effects().openGroup()) {
+                shards.task().set(task, state.effects());
+                destinations.setShardMap(shard, map);
+                group.end();
+            }
+        });
         changedMs = clock.time();
         request.authorizer().audit("changed shard map", "shard", shard, "version", map.version());
         request.whenDurable(() -> {
+            shards.task().onDurable(task);
             shards.onDurable(map);
             connections.announce(previous);
         });
@@ -85,7 +130,7 @@ public final class ShardMapHandler {
      */
     public void reconcile(AdminRequest request, int shard, String text, boolean isEnd) throws RequestRejectedException {
         request.require(Permission.ADMINISTER, PermissionScope.BROKER);
-        ShardMap map = request.get(() -> parse(text));
+        ShardMap map = request.get(() -> parse(() -> ShardMap.parse(text)));
         ShardMap current = shards.map();
         if (!shards.isRestored()) {
             throw new RequestRejectedException(
@@ -105,7 +150,8 @@ public final class ShardMapHandler {
             request.authorizer().audit("reconciled shard", "shard", shard, "version", map.version());
         }
         if (isEnd || !map.equals(current)) {
-            adopt(request, shard, map);
+            // The task in the backup may have ended long ago.
+            adopt(request, shard, map, null);
         }
         request.doneWhenDurable();
     }
@@ -115,9 +161,9 @@ public final class ShardMapHandler {
         return shards.map() == null || shards.map().moving() == null ? 0 : Math.max(1, clock.time() - changedMs);
     }
 
-    private static ShardMap parse(String text) throws RequestRejectedException {
+    private static <T> T parse(Supplier<T> parser) throws RequestRejectedException {
         try {
-            return ShardMap.parse(text);
+            return parser.get();
         } catch (IllegalArgumentException e) {
             throw new RequestRejectedException(ErrorCode.ILLEGAL_STATE, e.getMessage());
         }
@@ -188,7 +234,7 @@ public final class ShardMapHandler {
     }
 
     private ShardMap validate(int shard, String text) throws RequestRejectedException {
-        ShardMap map = parse(text);
+        ShardMap map = parse(() -> ShardMap.parse(text));
         ShardMap current = shards.map();
         if (!whyUnfit().isEmpty()) {
             throw new RequestRejectedException(ErrorCode.ILLEGAL_STATE, whyUnfit());

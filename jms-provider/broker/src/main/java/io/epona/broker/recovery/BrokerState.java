@@ -150,6 +150,7 @@ public record BrokerState(
                 effects.versions(),
                 destinations.shards(),
                 destinations.shards().changes(),
+                destinations.shards().task(),
                 destinations.shards().outgoing(),
                 destinations.shards().incoming(),
                 destinations.records(),

@@ -31,6 +31,7 @@ import io.epona.broker.effects.ScheduleDeletedDecoder;
 import io.epona.broker.effects.SegmentsDroppedDecoder;
 import io.epona.broker.effects.SequenceRejectedDecoder;
 import io.epona.broker.effects.ShardMapSetDecoder;
+import io.epona.broker.effects.ShardTaskSetDecoder;
 import io.epona.broker.effects.SubscriptionCreatedDecoder;
 import io.epona.broker.effects.SubscriptionDeletedDecoder;
 import io.epona.broker.effects.TransactionCommittedDecoder;
@@ -189,6 +190,11 @@ final class EffectApplier implements EffectHandler {
     @Override
     public void onDefinitionChanged(DefinitionChangedDecoder effect, long position) {
         destinations.shards().changes().restore(effect, position);
+    }
+
+    @Override
+    public void onShardTaskSet(ShardTaskSetDecoder effect, long position) {
+        destinations.shards().task().restore(effect, position);
     }
 
     @Override

@@ -65,6 +65,7 @@ class CoreSimulationTest {
             "ShardMapChanged",
             "ShardMapApplied",
             "SetShardMap",
+            "SetShardTask",
             "ReconcileShard",
             "ResolveBranch",
             "TakeBacklog",

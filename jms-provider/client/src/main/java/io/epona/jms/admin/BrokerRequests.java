@@ -6,10 +6,12 @@ import io.epona.jms.link.ShardRouting;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.shard.ShardMap;
+import io.epona.protocol.shard.ShardTask;
 import io.epona.protocol.wire.CloseConnectionEncoder;
 import io.epona.protocol.wire.ReconcileShardEncoder;
 import io.epona.protocol.wire.ReloadEncoder;
 import io.epona.protocol.wire.SetShardMapEncoder;
+import io.epona.protocol.wire.SetShardTaskEncoder;
 import io.epona.protocol.wire.StepDownEncoder;
 import java.util.List;
 
@@ -72,6 +74,23 @@ final class BrokerRequests {
                         .request(request)
                         .shard((short) shard)
                         .end(AdminRequest.flag(isEnd))
+                        .text(text)
+                        .encodedLength());
+    }
+
+    /** Gives shard 0 a task, or null for none, with the next version of the map. */
+    static AdminRequest<Void> setShardTask(long mapVersion, ShardTask task) {
+        String text = ShardTask.textOf(task);
+        return new AdminRequest<>(
+                MinVersion.of(Protocol.SHARD_TASK_VERSION),
+                ShardRouting.ADDRESSED,
+                Void.class,
+                "set shard task",
+                List.of(text),
+                (request, buffer, offset, header) -> new SetShardTaskEncoder()
+                        .wrapAndApplyHeader(buffer, offset, header)
+                        .request(request)
+                        .mapVersion(mapVersion)
                         .text(text)
                         .encodedLength());
     }

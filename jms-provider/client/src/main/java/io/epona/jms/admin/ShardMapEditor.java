@@ -2,6 +2,7 @@ package io.epona.jms.admin;
 
 import io.epona.jms.destination.EponaDestination;
 import io.epona.jms.errors.JmsExceptionFactory;
+import io.epona.jms.link.AdminRequest;
 import io.epona.jms.session.SessionLink;
 import io.epona.jms.session.SessionLock;
 import io.epona.jms.shard.ShardedConnection;
@@ -13,6 +14,7 @@ import io.epona.protocol.shard.MovePhase;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.ShardRule;
 import io.epona.protocol.shard.ShardSets;
+import io.epona.protocol.shard.ShardTask;
 import io.epona.protocol.shard.SupervisorState;
 import io.epona.protocol.wire.HandoverScope;
 import jakarta.jms.JMSException;
@@ -58,6 +60,11 @@ final class ShardMapEditor {
         List<String> find() throws JMSException;
     }
 
+    /** Gives shard 0 the successor of a map, and returns it. */
+    interface Change {
+        ShardMap apply(ShardMap map) throws JMSException;
+    }
+
     ShardMapEditor(ShardedConnection connection, ShardFanOut shards, SessionLink link, MoveOptions options) {
         this.connection = connection;
         this.shards = shards;
@@ -76,29 +83,35 @@ final class ShardMapEditor {
         }
     }
 
-    /** The map of shard 0. */
-    ShardMap current() throws JMSException {
-        ShardMap map = ShardState.read(shards.on(0)).map();
-        if (map == null) {
+    /** The state of shard 0, which has a map. */
+    ShardState first() throws JMSException {
+        ShardState state = ShardState.read(shards.on(0));
+        if (state.map() == null) {
             throw JmsExceptionFactory.of(
                     ErrorCode.ILLEGAL_STATE, "broker has no shards, add one first with epona shards add");
         }
-        return map;
+        return state;
     }
 
-    /** Gives all shards the map of shard 0, finishes its move, and returns the resulting map. Fails if the move is cancelled. */
+    /** The map of shard 0. */
+    ShardMap current() throws JMSException {
+        return first().map();
+    }
+
+    /** Gives all shards the map of shard 0, finishes its move, and returns the resulting map. Fails if the move is cancelled meanwhile. */
     ShardMap resume() throws JMSException {
-        ShardMap map = current();
+        ShardState first = first();
+        ShardMap map = first.map();
         for (int shard : ShardSets.list(map.shards() & ~map.shardsWithSlots())) {
             if (!shards.isReachable(shard)) {
                 // After an interrupted add it has no map, and rejects clients that route.
                 setDirectly(shard, map.addresses().get(shard), map);
             }
         }
-        return finishUncancelled(map);
+        return first.task() instanceof ShardTask.Cancel ? finish(map) : finishUncancelled(map);
     }
 
-    private ShardMap finishUncancelled(ShardMap start) throws JMSException {
+    ShardMap finishUncancelled(ShardMap start) throws JMSException {
         ShardRule wanted = start.moving();
         ShardMap end = finish(start);
         if (wanted != null && end.ruleOf(wanted.destinations()).finalShards() != wanted.finalShards()) {
@@ -110,12 +123,17 @@ final class ShardMapEditor {
 
     /** Gives all shards a map that shard 0 has, and finishes its move. If another client changes the map meanwhile, it goes on from there. */
     ShardMap finish(ShardMap start) throws JMSException {
+        return finish(start, null);
+    }
+
+    /** @param unrecorded a cancel that shard 0 is too old to record; null to follow the task of shard 0 */
+    ShardMap finish(ShardMap start, ShardTask unrecorded) throws JMSException {
         ShardMap map = start;
         while (true) {
             accepted = map;
             try {
                 publish(map);
-                return finishMove(map);
+                return finishMove(map, unrecorded == null && map.moving() != null ? first().task() : unrecorded);
             } catch (JMSException e) {
                 map = successorOf(accepted, e);
             } finally {
@@ -124,8 +142,20 @@ final class ShardMapEditor {
         }
     }
 
+    /** Makes a change to a map of shard 0, and returns the next one. That is another client's if it was first. */
+    ShardMap attempt(ShardMap map, Change change) throws JMSException {
+        accepted = map;
+        try {
+            return change.apply(map);
+        } catch (JMSException e) {
+            return successorOf(accepted, e);
+        } finally {
+            accepted = null;
+        }
+    }
+
     /** Returns the newer map that explains a failure, and throws that if there is none. */
-    ShardMap successorOf(ShardMap known, JMSException failure) throws JMSException {
+    private ShardMap successorOf(ShardMap known, JMSException failure) throws JMSException {
         if (Thread.currentThread().isInterrupted() || !shards.isReachable(0)) {
             throw failure;
         }
@@ -150,9 +180,21 @@ final class ShardMapEditor {
     }
 
     /** Gives only shard 0 a map. */
-    void offer(ShardMap map) throws JMSException {
+    private void offer(ShardMap map) throws JMSException {
+        offer(map, BrokerRequests.setShardMap(0, map));
+    }
+
+    /** Gives shard 0 a task, or null for none. Returns the next version of the map, which the others have yet to get. */
+    ShardMap assign(ShardMap map, ShardTask task) throws JMSException {
+        publish(map);
+        ShardMap next = map.withVersion(map.version() + 1);
+        offer(next, BrokerRequests.setShardTask(map.version(), task));
+        return next;
+    }
+
+    private void offer(ShardMap map, AdminRequest<Void> request) throws JMSException {
         try {
-            shards.on(0).call(BrokerRequests.setShardMap(0, map));
+            shards.on(0).call(request);
             hasLostRace = false;
         } catch (JMSException e) {
             hasLostRace = ErrorCode.WRONG_SHARD.label().equals(e.getErrorCode());
@@ -183,8 +225,8 @@ final class ShardMapEditor {
                 .toList();
     }
 
-    /** Changes a rule, and returns the map after its move. */
-    ShardMap move(ShardMap map, ShardRule rule) throws JMSException {
+    /** Changes a rule on shard 0, and returns the map with which its move starts. */
+    ShardMap startMove(ShardMap map, ShardRule rule) throws JMSException {
         ShardMap next = valid(() -> map.with(rule));
         if (rule.phase() != MovePhase.NONE) {
             checkSchedules(rule, rule.shards() & ~rule.finalShards());
@@ -202,7 +244,7 @@ final class ShardMapEditor {
             }
         }
         offer(next);
-        return finishUncancelled(next);
+        return next;
     }
 
     /** A schedule sends on its own shard, and leaves that only in the handover of a source. */
@@ -221,8 +263,16 @@ final class ShardMapEditor {
         }
     }
 
-    private ShardMap finishMove(ShardMap start) throws JMSException {
+    private ShardMap finishMove(ShardMap start, ShardTask task) throws JMSException {
         ShardMap map = start;
+        // Until the move is assigned, no target has a message of it, so its phases can be undone.
+        while (map.moving() != null
+                && map.moving().phase() != MovePhase.ASSIGNED
+                && task instanceof ShardTask.Cancel cancel
+                && cancel.undoes(map.moving())) {
+            map = map.with(map.moving().retreat());
+            publish(map);
+        }
         for (ShardRule rule = map.moving(); rule != null; rule = map.moving()) {
             options.progress()
                     .accept("moving " + rule.destinations() + " to shards " + ShardSets.list(rule.finalShards()) + ": "
@@ -295,13 +345,19 @@ final class ShardMapEditor {
         copyDuplicateIds(map, source);
     }
 
-    /** Hands over all that a shard without slots still has, and waits for the rest to end. */
-    void awaitEmpty(ShardMap map, AdminSession shard) throws JMSException {
+    /** Hands over all that a shard without slots still has, waits for the rest to end, and returns the map without it. */
+    ShardMap remove(ShardMap map, int number) throws JMSException {
+        AdminSession shard = shards.on(number);
         await("shard " + shard.shard() + " is not empty", () -> {
             List<String> lines = new ArrayList<>(handover.step(map, shard, HandoverScope.SCHEDULES, 0));
             lines.addAll(handover.step(map, shard, HandoverScope.ALL, 0));
             return lines.isEmpty() ? ShardState.backlog(shard, "") : lines;
         });
+        ShardMap next = map.withoutShard(number);
+        publish(next);
+        // It then sends the clients that still name it to the others.
+        setDirectly(number, map.addresses().get(number), next);
+        return next;
     }
 
     private List<String> behind() throws JMSException {
@@ -316,11 +372,11 @@ final class ShardMapEditor {
         return lines;
     }
 
-    /** What a move would wait for if it were resumed now. */
+    /** What a move, or else a drain, would wait for if it were resumed now. */
     List<String> blockers(ShardMap map) throws JMSException {
         ShardRule rule = map.moving();
         if (rule == null) {
-            return List.of();
+            return drainBlockers(map);
         }
         List<String> lines = new ArrayList<>(unreachable(map));
         for (int source : ShardSets.list(rule.phase() == MovePhase.ASSIGNED ? rule.sources() : 0)) {
@@ -331,6 +387,20 @@ final class ShardMapEditor {
             }
         }
         return lines;
+    }
+
+    private List<String> drainBlockers(ShardMap map) throws JMSException {
+        ShardTask task = shards.isReachable(0) ? ShardState.read(shards.on(0)).task() : null;
+        if (!(task instanceof ShardTask.Drain drain) || !map.addresses().containsKey(drain.shard())) {
+            return List.of();
+        } else if (!unreachable(map).isEmpty()) {
+            return unreachable(map);
+        } else if (ShardSets.contains(map.shardsWithSlots(), drain.shard())) {
+            return behind();
+        }
+        return ShardState.backlog(shards.on(drain.shard()), "").stream()
+                .map(line -> "shard=" + drain.shard() + " " + line)
+                .toList();
     }
 
     /** Like {@link #await}, but goes on after the time that a link needs to reconnect. */

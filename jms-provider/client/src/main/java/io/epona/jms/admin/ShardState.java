@@ -7,6 +7,7 @@ import io.epona.protocol.Protocol;
 import io.epona.protocol.report.ReportType;
 import io.epona.protocol.report.ShardRow;
 import io.epona.protocol.shard.ShardMap;
+import io.epona.protocol.shard.ShardTask;
 import io.epona.protocol.shard.SupervisorState;
 import jakarta.jms.JMSException;
 import java.util.List;
@@ -15,6 +16,7 @@ import java.util.List;
  * A broker's own report of itself as a shard.
  *
  * @param map null if it is no shard
+ * @param task null unless it is shard 0, and has one
  * @param whyUnfit why it cannot become one; empty if it can
  * @param lastMessage the number of its last message
  * @param restoredFromMs the time of the backup while it {@link #isRestored}
@@ -26,6 +28,7 @@ import java.util.List;
 record ShardState(
         int shard,
         ShardMap map,
+        ShardTask task,
         String whyUnfit,
         long lastMessage,
         long messages,
@@ -43,6 +46,7 @@ record ShardState(
         return new ShardState(
                 row.shard(),
                 map.isEmpty() ? null : ShardMap.parse(map),
+                ShardTask.parse(row.task()),
                 row.unfit(),
                 row.lastMessage(),
                 row.messages(),

@@ -6,7 +6,7 @@ import java.util.List;
  * The state of a deployment's shards.
  *
  * @param version that of the shard map; 0 for a broker without shards, which is then the only shard
- * @param blockers what the move in progress is waiting for, one line each
+ * @param blockers what the move or drain in progress is waiting for, one line each
  */
 public record ShardStatus(long version, List<Shard> shards, List<Rule> rules, List<String> blockers) {
     /**

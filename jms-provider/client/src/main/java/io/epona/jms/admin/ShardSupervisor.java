@@ -17,7 +17,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Does a shard's part of the deployment's work, on an ordinary connection to all shards. While that is open, it relays the messages that
- * settle cross-shard commits. The supervisor of shard 0 also finishes a move whose command has ended, and repairs definitions.
+ * settle cross-shard commits. The supervisor of shard 0 also finishes a move, drain or cancel whose command has ended, and
+ * repairs definitions.
  *
  * <p>{@code epona run} has one while its broker serves. It has no thread of its own: one thread calls {@link #step} and then {@link #close}.
  */
@@ -208,9 +209,8 @@ public final class ShardSupervisor implements AutoCloseable {
 
     private void finishChange() throws JMSException {
         MoveOptions options = new MoveOptions(Duration.ZERO, false, this::onProgress);
-        publishedVersion = new ShardMapEditor(admin.connection(), admin.fanOut(), admin.link(), options)
-                .finish(local.map())
-                .version();
+        ShardMapEditor editor = new ShardMapEditor(admin.connection(), admin.fanOut(), admin.link(), options);
+        publishedVersion = new ShardTaskRunner(editor, options.progress()).finish(local.map()).version();
     }
 
     private void onProgress(String line) {

@@ -27,7 +27,7 @@ import java.util.function.Consumer;
 /**
  * Adds and drains the shards of a deployment, and places destinations on them. A change needs all shards and the permission to administer
  * the broker. It blocks until it is complete, and first finishes a move that was interrupted. If it fails, nothing is lost, and repeating
- * it continues where it stopped, except for {@link #cancel}. Thread-safe, like {@link EponaAdmin}.
+ * it continues where it stopped. Thread-safe, like {@link EponaAdmin}.
  */
 public final class Shards {
     private final ShardedConnection connection;
@@ -236,7 +236,7 @@ public final class Shards {
     public void move(String destinations, Collection<Integer> targets, boolean isUnordered, MoveOptions options)
             throws JMSException {
         ShardMapEditor editor = new ShardMapEditor(connection, shards, session.link(), options);
-        ShardMap map = editor.resume();
+        ShardMap map = new ShardTaskRunner(editor, options.progress()).prepareMove(destinations);
         if (targets.isEmpty() || !map.addresses().keySet().containsAll(targets)) {
             throw JmsExceptionFactory.of(
                     ErrorCode.ILLEGAL_STATE,
@@ -244,20 +244,21 @@ public final class Shards {
                             + map.addresses().keySet());
         }
         ShardRule rule = ShardMapEditor.valid(() -> map.ruleOf(destinations));
-        editor.move(map, rule.moveTo(ShardSets.of(targets), isUnordered));
+        editor.finishUncancelled(editor.startMove(map, rule.moveTo(ShardSets.of(targets), isUnordered)));
     }
 
     /**
      * Cancels the move in progress, so that its destinations are on the shards that had them. A move that is already assigned is first
-     * finished and then reversed, which keeps each group in order. If this call fails before the reversal has begun, the move stands.
-     * If it fails later, continue with {@link #resume}: a second call would cancel the reversal.
+     * finished and then reversed, which keeps each group in order. It also ends a {@link #drain}. If this call fails, the supervisor of
+     * shard 0 goes on, and so does a second call. Only a shard 0 of an older release needs {@link #resume} instead, as the error says.
      *
-     * @return the rule of the move's destinations, with the shards that have them now
-     * @throws jakarta.jms.IllegalStateException if no move is in progress
+     * @return the rule of the move's destinations, with the shards that have them now; for a drain without a move in progress, one with
+     *     empty destinations and the shard that stays
+     * @throws jakarta.jms.IllegalStateException if neither a move nor a drain is in progress
      */
     public ShardStatus.Rule cancel(MoveOptions options) throws JMSException {
         ShardMapEditor editor = new ShardMapEditor(connection, shards, session.link(), options);
-        return new MoveCanceller(editor, options.progress()).cancel();
+        return new ShardTaskRunner(editor, options.progress()).cancel();
     }
 
     /**
@@ -267,7 +268,7 @@ public final class Shards {
     public void resume(MoveOptions options) throws JMSException {
         ShardMapEditor editor = new ShardMapEditor(connection, shards, session.link(), options);
         new ShardReconciler(connection, options.isForced(), options.progress()).runForCommand(shards, editor);
-        editor.resume();
+        new ShardTaskRunner(editor, options.progress()).runTasks(editor.resume(), task -> true);
     }
 
     /**
@@ -287,28 +288,12 @@ public final class Shards {
 
     /**
      * Moves a shard's slots to the other shards of each rule, or to shard 0, hands over its dead letters, and removes it once it is
-     * empty. It can then be stopped. Not even a forced drain removes a shard that has messages.
+     * empty. It can then be stopped. Not even a forced drain removes a shard that has messages. If this call fails, the
+     * drain goes on, until it is {@linkplain #cancel cancelled} or slots are moved to the shard.
      */
     public void drain(int shard, MoveOptions options) throws JMSException {
         ShardMapEditor editor = new ShardMapEditor(connection, shards, session.link(), options);
-        ShardMap map = editor.resume();
-        if (shard == 0 || !map.addresses().containsKey(shard)) {
-            throw JmsExceptionFactory.of(
-                    ErrorCode.ILLEGAL_STATE,
-                    (shard == 0 ? "shard 0 cannot be removed" : "no such shard") + ": shard=" + shard + " shards="
-                            + map.addresses().keySet());
-        }
-        for (ShardRule rule : map.rules()) {
-            if (ShardSets.contains(rule.shards(), shard)) {
-                int others = rule.shards() & ~ShardSets.of(shard);
-                map = editor.move(map, rule.moveTo(others == 0 ? ShardSets.of(0) : others, rule.isUnordered()));
-            }
-        }
-        editor.awaitEmpty(map, shards.on(shard));
-        ShardMap next = map.withoutShard(shard);
-        editor.publish(next);
-        // It then sends the clients that still name it to the others.
-        editor.setDirectly(shard, map.addresses().get(shard), next);
+        new ShardTaskRunner(editor, options.progress()).drain(shard);
         options.progress().accept("shard " + shard + " is removed");
     }
 }

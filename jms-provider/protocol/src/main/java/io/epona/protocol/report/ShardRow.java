@@ -7,6 +7,7 @@ import io.epona.protocol.row.Row;
  * A broker's state as a shard.
  *
  * @param map the text of the durable shard map; empty if the broker is no shard
+ * @param task on shard 0, the text of its {@link io.epona.protocol.shard.ShardTask}; empty for none
  * @param unfit why it cannot become one; empty if it can
  * @param lastMessage the number of its last message
  * @param behind how many connections have yet to apply the map
@@ -18,6 +19,7 @@ import io.epona.protocol.row.Row;
 public record ShardRow(
         int shard,
         String map,
+        String task,
         String unfit,
         long lastMessage,
         long messages,

@@ -6,6 +6,7 @@ import io.epona.protocol.report.ReportType;
 import io.epona.protocol.report.ShardRow;
 import io.epona.protocol.row.Column;
 import io.epona.protocol.row.Row;
+import io.epona.protocol.shard.ShardTask;
 import io.epona.server.shell.BrokerReports;
 import jakarta.jms.JMSException;
 import java.util.List;
@@ -15,10 +16,11 @@ import java.util.TreeMap;
 /**
  * The state of a deployment's shards, for the command line and the console.
  *
+ * @param task describes the drain or cancel in progress; empty for none
  * @param findings the shards that are unreachable or have another map or other users, and the subscriptions that miss messages
  * @param warnings the other problems, which do not affect exit codes
  */
-public record ShardOverview(ShardStatus status, List<HealthFinding> findings, List<HealthFinding> warnings) {
+public record ShardOverview(ShardStatus status, String task, List<HealthFinding> findings, List<HealthFinding> warnings) {
     /** Reads it from the reachable shards. Blocks. */
     public static ShardOverview of(EponaAdmin admin) throws JMSException {
         ShardStatus status = admin.shards().status();
@@ -31,7 +33,8 @@ public record ShardOverview(ShardStatus status, List<HealthFinding> findings, Li
         }
         ShardHealthFindings health =
                 new ShardHealthFindings(status, reports, admin.shards().definitionDifferences());
-        return new ShardOverview(status, health.findings(), health.warnings());
+        ShardTask task = ShardTask.parse(reports.containsKey(0) ? reports.get(0).task() : "");
+        return new ShardOverview(status, task == null ? "" : task.describe(), health.findings(), health.warnings());
     }
 
     /** Returns its JSON form. */
@@ -42,6 +45,7 @@ public record ShardOverview(ShardStatus status, List<HealthFinding> findings, Li
                 status.rules().stream()
                         .map(rule -> new RuleRow(rule.destinations(), rule.shards(), rule.isUnordered(), rule.move()))
                         .toList(),
+                task,
                 status.blockers(),
                 findings,
                 warnings);
@@ -51,6 +55,7 @@ public record ShardOverview(ShardStatus status, List<HealthFinding> findings, Li
             long version,
             List<ShardSummaryRow> shards,
             List<RuleRow> rules,
+            @Column(omit = Column.Omit.IF_EMPTY) String task,
             List<String> blockers,
             List<HealthFinding> findings,
             List<HealthFinding> warnings)

@@ -20,7 +20,7 @@ import picocli.CommandLine.Mixin;
         description = {
             "Cancel the move in progress, and return its destinations to the shards that had them.",
             "A move that is already assigned is first finished, which keeps each group in order.",
-            "If the move back is interrupted, continue with resume: a second cancel would undo it."
+            "It also ends a drain. If it is interrupted, it continues by itself, and may be repeated."
         })
 final class ShardsCancelCommand implements Callable<Integer> {
     @Mixin
@@ -34,11 +34,11 @@ final class ShardsCancelCommand implements Callable<Integer> {
         MoveOptions waiting = change.moveOptions(options.err());
         try (EponaAdmin admin = options.connect()) {
             ShardStatus.Rule rule = admin.shards().cancel(waiting);
-            options.print(new CancelledRow(rule.destinations(), rule.shards()));
+            options.print(new CancelledRow(rule.destinations().isEmpty() ? "drain" : rule.destinations(), rule.shards()));
         }
         return CliExitCode.OK;
     }
 
-    /** @param shards those that have the destinations now */
+    /** @param shards those that have the destinations now, or the one that is no longer drained */
     private record CancelledRow(String cancelled, List<Integer> shards) implements Row {}
 }

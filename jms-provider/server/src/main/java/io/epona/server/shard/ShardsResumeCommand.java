@@ -15,7 +15,7 @@ import picocli.CommandLine.Mixin;
 /** {@code epona shards resume}: finishes an interrupted change. */
 @Command(
         name = "resume",
-        description = "Finish a move that was interrupted, and give all shards the current shard map.")
+        description = "Finish a move, drain or cancel that was interrupted, and give all shards the current shard map.")
 final class ShardsResumeCommand implements Callable<Integer> {
 
     @Mixin

@@ -59,6 +59,9 @@ final class ShardsStatusCommand implements Callable<Integer> {
                         .anyMatch(rule -> !rule.move().isEmpty())) {
                     out.println("a move is unfinished; unless its command is still running, run epona shards resume");
                 }
+                if (!overview.task().isEmpty()) {
+                    out.println("in progress: " + overview.task());
+                }
                 overview.status().blockers().forEach(blocker -> out.println("move waits for: " + blocker));
                 overview.findings().forEach(finding -> out.println(finding.line()));
                 overview.warnings().forEach(warning -> options.err().println(warning.line()));

@@ -38,6 +38,7 @@ export function shards() {
             table(shardColumns, map.shards),
             h("h2", {}, "Placement rules"),
             table(ruleColumns, [...map.rules, { destinations: "all others", shards: [0] }]),
+            map.task ? h("p", {}, `In progress: ${map.task}.`) : null,
             map.blockers.length === 0 ? null : h("h2", {}, "The move waits for"),
             map.blockers.length === 0 ? null : h("ul", {}, map.blockers.map((blocker) => h("li", {}, blocker))),
             h("p", { class: "faint" }, "Budgets, charts, users, journal and cluster are those of the shard that serves this console."));

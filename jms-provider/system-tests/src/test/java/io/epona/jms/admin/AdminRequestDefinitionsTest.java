@@ -120,6 +120,7 @@ class AdminRequestDefinitionsTest extends JmsTest {
                         BrokerRequests.reconcileShard(0, ShardMap.first(1, "epona://a"), false),
                         ILLEGAL_STATE,
                         ILLEGAL_STATE),
+                new Sample(BrokerRequests.setShardTask(1, null), ILLEGAL_STATE, ILLEGAL_STATE),
                 repeatable(HandoverRequests.take(BacklogSelection.OPEN_BATCH, BacklogReceipt.NONE)),
                 repeatable(HandoverRequests.put(BatchFragment.NONE, 1)),
                 repeatable(BrokerRequests.setShardMap(

@@ -15,6 +15,7 @@ import io.epona.broker.core.inbound.ClientSocketHandler;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.MoveOptions;
+import io.epona.jms.admin.Shards;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.report.ShardRow;
 import io.epona.protocol.shard.ShardMap;
@@ -71,8 +72,16 @@ class ShardSupervisorTest {
         return map.moving() == null && !map.rules().isEmpty();
     }
 
-    /** Starts a move, whose command dies in a phase. */
+    private interface Command {
+        void run(Shards admin, MoveOptions options) throws JMSException;
+    }
+
     private void abandonMove(String phase) throws JMSException {
+        abandon(phase, (admin, dying) -> admin.move("queue://orders", List.of(1), false, dying));
+    }
+
+    /** Starts a command that dies when a move reaches a phase. */
+    private void abandon(String phase, Command command) throws JMSException {
         MoveOptions dying = new MoveOptions(Duration.ZERO, false, line -> {
             if (line.endsWith(phase)) {
                 throw new CancellationException();
@@ -80,8 +89,54 @@ class ShardSupervisorTest {
         });
         try (EponaAdmin admin = EponaAdmin.connect(shards.uri(0), Login.OPERATOR.user(), Login.PASSWORD)) {
             assertThrows(
-                    CancellationException.class, () -> admin.shards().move("queue://orders", List.of(1), false, dying));
+                    CancellationException.class, () -> command.run(admin.shards(), dying));
         }
+    }
+
+    /** A moving rule's consumer that has not committed keeps the move in its last phase. */
+    private static void receiveWithoutCommit(Connection connection) throws JMSException {
+        connection.start();
+        Session session = connection.createSession(Session.SESSION_TRANSACTED);
+        assertNotNull(session.createConsumer(session.createQueue("orders")).receive(30_000));
+    }
+
+    @Test
+    void shouldFinishAWholeDrainWhoseCommandHasDied() throws Exception {
+        shards = new SupervisedShards(directory, false);
+        shards.startTwo();
+        for (String queue : List.of("queue://orders", "queue://other")) {
+            shards.run(0, "shards move " + queue + " --to 1");
+            shards.run(0, "send " + queue + " --count 3");
+        }
+
+        try (Connection connection = connect(shards.uri(0))) {
+            receiveWithoutCommit(connection);
+            abandon("assigned", (admin, dying) -> admin.drain(1, dying));
+            assertLine(shards.run(0, "shards status").out(), "in progress: drain of shard 1");
+            assertLine(shards.run(0, "shards status --json").out(), "\"task\":\"drain of shard 1\"");
+        }
+
+        await("shard is removed", () -> shards.broker(1).supervisedShard().map().addresses().size() == 1);
+        assertEquals(6, shards.report(0).messages());
+        assertEquals("", shards.report(0).task());
+    }
+
+    @Test
+    @Extended
+    void shouldFinishACancelWhoseCommandHasDied() throws Exception {
+        shards = new SupervisedShards(directory, false);
+        shards.startTwo();
+        shards.run(0, "send queue://orders --count 3");
+
+        try (Connection connection = connect(shards.uri(0))) {
+            receiveWithoutCommit(connection);
+            abandonMove("assigned");
+            abandon("assigned", Shards::cancel);
+            assertLine(shards.run(0, "shards status").out(), "in progress: cancel of the move of queue://orders");
+        }
+
+        await("move is undone", () -> shards.broker(1).supervisedShard().map().rules().isEmpty());
+        assertEquals(3, shards.report(0).messages());
     }
 
     @Test

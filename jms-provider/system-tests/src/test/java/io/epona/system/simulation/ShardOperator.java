@@ -53,6 +53,10 @@ final class ShardOperator {
         void run(Shards shards) throws JMSException;
     }
 
+    private interface Command {
+        void run(Shards shards, MoveOptions options) throws JMSException;
+    }
+
     ShardOperator(Workload workload, ClientMachine machine, boolean isSupervised) {
         this.isSupervised = isSupervised;
         this.workload = workload;
@@ -167,6 +171,9 @@ final class ShardOperator {
                 }
             }
             if (workload.random.nextBoolean()) {
+                if (workload.random.nextBoolean()) {
+                    abandonDrain();
+                }
                 repeat("shard drained", shards -> {
                     shards.resume(options());
                     if (shards.addresses().containsKey(THIRD)) {
@@ -177,8 +184,8 @@ final class ShardOperator {
         });
     }
 
-    /** Starts a move whose command dies in any phase, unless nothing has to move. */
-    private void startMove(String queue, List<Integer> targets) {
+    /** Starts a command that dies in any phase of a move, unless nothing has to move. */
+    private void startDying(String outcome, Command command) {
         String phase = Scenario.oneOf(workload.random, List.of("fenced", "closed", "assigned"));
         MoveOptions dying = new MoveOptions(Duration.ofSeconds(20), false, line -> {
             workload.observer.trace(line);
@@ -186,11 +193,34 @@ final class ShardOperator {
                 throw new CancellationException();
             }
         });
-        repeat("move started", shards -> {
+        repeat(outcome, shards -> {
             try {
-                shards.move(queue, targets, false, dying);
+                command.run(shards, dying);
             } catch (CancellationException e) {
                 workload.observer.count("command died", phase);
+            }
+        });
+    }
+
+    private void startMove(String queue, List<Integer> targets) {
+        startDying("move started", (shards, dying) -> shards.move(queue, targets, false, dying));
+    }
+
+    /** No second drain follows, so only the recorded task can remove the shard. */
+    private void abandonDrain() {
+        startDying("drain started", (shards, dying) -> {
+            if (shards.addresses().containsKey(THIRD)) {
+                shards.drain(THIRD, dying);
+            }
+        });
+        repeat("drain ended without its command", shards -> {
+            while (shards.addresses().containsKey(THIRD)) {
+                if (!isSupervised) {
+                    shards.resume(options());
+                }
+                Coroutine.delay(VirtualScheduler.ms(500));
+                // Throws if the connection has failed, and would never get the new map.
+                shards.status();
             }
         });
     }
@@ -214,13 +244,25 @@ final class ShardOperator {
                         .anyMatch(shard -> shard.isReachable() && shard.version() != status.version());
     }
 
-    /** The cancel may race with the supervisor, and come too late. */
+    /** The cancel may race with the supervisor, and come too late. However often it is interrupted, it must not undo itself. */
     private void cancelMove(String queue, List<Integer> targets) {
+        List<List<Integer>> before = new ArrayList<>();
+        repeat("placement read", shards -> {
+            shards.resume(options());
+            before.add(shards.status().rules().stream()
+                    .filter(rule -> rule.destinations().equals(queue))
+                    .map(ShardStatus.Rule::shards)
+                    .findFirst()
+                    .orElse(List.of(0)));
+        });
         startMove(queue, targets);
         Coroutine.delay(VirtualScheduler.ms(Scenario.oneOf(workload.random, List.of(0, 0, 1_000, 6_000))));
         repeat("cancel ended", shards -> {
             try {
-                shards.cancel(options());
+                List<Integer> after = shards.cancel(options()).shards();
+                if (!after.equals(before.get(0))) {
+                    workload.observer.fail("cancel has left other shards: before=" + before + " after=" + after, null);
+                }
                 workload.observer.count("move cancelled", "");
             } catch (JMSException e) {
                 if (!e.getMessage().contains("no move is in progress")) {

@@ -23,6 +23,7 @@ import io.epona.broker.effects.ScheduleDeletedDecoder;
 import io.epona.broker.effects.SegmentsDroppedDecoder;
 import io.epona.broker.effects.SequenceRejectedDecoder;
 import io.epona.broker.effects.ShardMapSetDecoder;
+import io.epona.broker.effects.ShardTaskSetDecoder;
 import io.epona.broker.effects.SubscriptionCreatedDecoder;
 import io.epona.broker.effects.SubscriptionDeletedDecoder;
 import io.epona.broker.effects.TransactionCommittedDecoder;
@@ -210,6 +211,11 @@ final class EffectFieldDescriber implements EffectHandler {
     public void onDefinitionChanged(DefinitionChangedDecoder effect, long position) {
         rows.accept(new EffectRows.DefinitionChanged(
                 effect.timeUs(), effect.subject(), effect.change(), effect.clientId(), effect.name()));
+    }
+
+    @Override
+    public void onShardTaskSet(ShardTaskSetDecoder effect, long position) {
+        rows.accept(new EffectRows.ShardTaskSet(effect.text()));
     }
 
     @Override

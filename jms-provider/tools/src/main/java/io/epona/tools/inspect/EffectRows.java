@@ -63,6 +63,8 @@ final class EffectRows {
     record DefinitionChanged(long timeUs, long subject, long change, String clientId, String name)
             implements EffectRow {}
 
+    record ShardTaskSet(String task) implements EffectRow {}
+
     record HandoverTaken(long batch, long destination, long target, long count) implements EffectRow {}
 
     record HandoverReceived(long mapVersion, long after, long lastFree, long last) implements EffectRow {}

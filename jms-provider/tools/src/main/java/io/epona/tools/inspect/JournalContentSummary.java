@@ -127,6 +127,7 @@ public final class JournalContentSummary implements AutoCloseable {
                     SCHEDULE_DELETED,
                     SHARD_MAP_SET,
                     DEFINITION_CHANGED,
+                    SHARD_TASK_SET,
                     HANDOVER_TAKEN,
                     HANDOVER_RECEIVED,
                     DUPLICATE_IDS_ADDED,

@@ -17,6 +17,7 @@ import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.report.ShardHealthRow;
 import io.epona.protocol.report.ShardRow;
+import io.epona.protocol.shard.ShardTask;
 import io.epona.protocol.shard.SupervisedShard;
 import io.epona.protocol.shard.SupervisorState;
 import java.util.List;
@@ -60,6 +61,7 @@ public final class ShardReport implements Report<ShardRow> {
         page.add(new ShardRow(
                 shards.shard(),
                 shards.durableMap() == null ? "" : shards.durableMap().toString(),
+                ShardTask.textOf(shards.isRestored() ? null : shards.task().durable()),
                 maps.whyUnfit(),
                 numbers.last(),
                 destinations

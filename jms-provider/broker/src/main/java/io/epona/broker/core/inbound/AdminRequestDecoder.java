@@ -52,6 +52,7 @@ import io.epona.protocol.wire.RescheduleMessagesDecoder;
 import io.epona.protocol.wire.SeekSubscriptionDecoder;
 import io.epona.protocol.wire.SetPropertiesDecoder;
 import io.epona.protocol.wire.SetShardMapDecoder;
+import io.epona.protocol.wire.SetShardTaskDecoder;
 import io.epona.protocol.wire.StepDownDecoder;
 import io.epona.protocol.wire.TakeBacklogDecoder;
 import java.nio.charset.StandardCharsets;
@@ -174,6 +175,8 @@ public final class AdminRequestDecoder {
             }
             case SetShardMapDecoder.TEMPLATE_ID ->
                 decode(connection, new SetShardMapDecoder().wrapAndApplyHeader(buffer, offset, header));
+            case SetShardTaskDecoder.TEMPLATE_ID ->
+                decode(connection, new SetShardTaskDecoder().wrapAndApplyHeader(buffer, offset, header));
             case ReconcileShardDecoder.TEMPLATE_ID ->
                 decode(connection, new ReconcileShardDecoder().wrapAndApplyHeader(buffer, offset, header));
             case CreateSubscriptionDecoder.TEMPLATE_ID ->
@@ -378,6 +381,10 @@ public final class AdminRequestDecoder {
 
     private void decode(BrokerConnection connection, SetShardMapDecoder frame) {
         run(connection, frame.request(), request -> shardMaps.set(request, frame.shard(), frame.text()));
+    }
+
+    private void decode(BrokerConnection connection, SetShardTaskDecoder frame) {
+        run(connection, frame.request(), request -> shardMaps.setTask(request, frame.mapVersion(), frame.text()));
     }
 
     private void decode(BrokerConnection connection, ReconcileShardDecoder frame) {

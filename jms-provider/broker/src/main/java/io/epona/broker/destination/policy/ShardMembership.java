@@ -9,6 +9,7 @@ import io.epona.broker.storage.effect.RewriteBudget;
 import io.epona.broker.storage.effect.ShardMapRecordEncoder;
 import io.epona.broker.storage.handover.IncomingHandover;
 import io.epona.broker.storage.handover.OutgoingHandover;
+import io.epona.broker.storage.handover.PendingShardTask;
 import io.epona.protocol.Durability;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.ShardRule;
@@ -32,6 +33,7 @@ public final class ShardMembership implements JournaledState {
 
     private final SupervisedShard supervised = new SupervisedShard();
     private final DefinitionChangeLog changes = new DefinitionChangeLog();
+    private final PendingShardTask task = new PendingShardTask();
     private final OutgoingHandover outgoing = new OutgoingHandover();
     private final IncomingHandover incoming = new IncomingHandover();
 
@@ -142,6 +144,10 @@ public final class ShardMembership implements JournaledState {
     /** The state that the broker shares with its supervisor. Any thread. */
     public SupervisedShard supervised() {
         return supervised;
+    }
+
+    public PendingShardTask task() {
+        return task;
     }
 
     public OutgoingHandover outgoing() {

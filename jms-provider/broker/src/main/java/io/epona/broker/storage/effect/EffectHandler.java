@@ -42,6 +42,7 @@ import io.epona.broker.effects.ScheduleDeletedDecoder;
 import io.epona.broker.effects.SegmentsDroppedDecoder;
 import io.epona.broker.effects.SequenceRejectedDecoder;
 import io.epona.broker.effects.ShardMapSetDecoder;
+import io.epona.broker.effects.ShardTaskSetDecoder;
 import io.epona.broker.effects.SubscriptionCreatedDecoder;
 import io.epona.broker.effects.SubscriptionDeletedDecoder;
 import io.epona.broker.effects.TransactionCommittedDecoder;
@@ -95,6 +96,8 @@ public interface EffectHandler {
     void onShardMapSet(ShardMapSetDecoder effect, long position);
 
     void onDefinitionChanged(DefinitionChangedDecoder effect, long position);
+
+    void onShardTaskSet(ShardTaskSetDecoder effect, long position);
 
     void onHandoverTaken(HandoverTakenDecoder effect, long position);
 

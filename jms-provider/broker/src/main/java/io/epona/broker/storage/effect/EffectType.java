@@ -47,6 +47,7 @@ import io.epona.broker.effects.ScheduleDeletedDecoder;
 import io.epona.broker.effects.SegmentsDroppedDecoder;
 import io.epona.broker.effects.SequenceRejectedDecoder;
 import io.epona.broker.effects.ShardMapSetDecoder;
+import io.epona.broker.effects.ShardTaskSetDecoder;
 import io.epona.broker.effects.SubscriptionCreatedDecoder;
 import io.epona.broker.effects.SubscriptionDeletedDecoder;
 import io.epona.broker.effects.TransactionCommittedDecoder;
@@ -294,6 +295,11 @@ public enum EffectType {
             MessageRole.NONE,
             Store.CHECKPOINT,
             handler -> decode(new BodyIndexedDecoder()::wrapAndApplyHeader, handler.bodies()::onBodyIndexed)),
+    SHARD_TASK_SET(
+            ShardTaskSetDecoder.TEMPLATE_ID,
+            20,
+            MessageRole.NONE,
+            handler -> decode(new ShardTaskSetDecoder()::wrapAndApplyHeader, handler::onShardTaskSet)),
     HANDOVER_TAKEN(
             HandoverTakenDecoder.TEMPLATE_ID,
             19,

@@ -3,6 +3,7 @@ package io.epona.broker.storage.effect;
 import io.epona.broker.effects.DefinitionChangedEncoder;
 import io.epona.broker.effects.MessageHeaderEncoder;
 import io.epona.broker.effects.ShardMapSetEncoder;
+import io.epona.broker.effects.ShardTaskSetEncoder;
 import io.epona.protocol.shard.DefinitionChange;
 import io.epona.protocol.shard.DefinitionKey;
 import io.epona.protocol.shard.ShardMap;
@@ -35,6 +36,18 @@ public final class ShardMapRecordEncoder {
                 .backupEpoch(backupEpoch)
                 .putText(text, 0, text.length);
         effects.commit();
+    }
+
+    /** Records the text of shard 0's task, and returns the record's position. */
+    public static long writeTask(JournalEffectWriter effects, String task) {
+        byte[] text = Utf8.encode(task);
+        MutableDirectBuffer buffer = effects.claim(
+                EffectType.SHARD_TASK_SET,
+                MessageHeaderEncoder.ENCODED_LENGTH + ShardTaskSetEncoder.textHeaderLength() + text.length);
+        new ShardTaskSetEncoder()
+                .wrapAndApplyHeader(buffer, effects.claimOffset(), new MessageHeaderEncoder())
+                .putText(text, 0, text.length);
+        return effects.commit();
     }
 
     /** Records a tombstone, and ends the group. */

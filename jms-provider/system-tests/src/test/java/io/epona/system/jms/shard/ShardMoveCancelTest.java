@@ -3,7 +3,6 @@ package io.epona.system.jms.shard;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.MoveOptions;
@@ -16,8 +15,8 @@ import jakarta.jms.MessageConsumer;
 import jakarta.jms.Queue;
 import jakarta.jms.Session;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
@@ -47,9 +46,7 @@ class ShardMoveCancelTest extends ShardedJmsTest {
     }
 
     private void abandonMove(String phase, Integer... targets) {
-        MoveOptions dying = at(phase, () -> {
-            throw new CancellationException();
-        });
+        MoveOptions dying = dyingAt(phase);
         assertThrows(CancellationException.class, () -> admin.shards().move(RULE, List.of(targets), false, dying));
     }
 
@@ -101,34 +98,110 @@ class ShardMoveCancelTest extends ShardedJmsTest {
                 () -> admin.shards().cancel(BOUNDED));
     }
 
+    private static MoveOptions dyingAt(String phase) {
+        return at(phase, () -> {
+            throw new CancellationException();
+        });
+    }
+
+    private List<ShardStatus.Rule> rules() throws JMSException {
+        return admin.shards().status().rules();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"[0]: assigned", "[1]: fenced", "[1]: closed", "[1]: assigned"})
+    void shouldContinueAnInterruptedCancelWhenItIsRepeated(String phase) throws Exception {
+        place(RULE, 1);
+        send(connect(uri(0)).createSession(), ORDERS, "key", "before");
+        abandonMove("assigned", 0);
+        assertThrows(CancellationException.class, () -> admin.shards().cancel(dyingAt(phase)));
+
+        assertEquals(List.of(1), admin.shards().cancel(BOUNDED).shards());
+
+        assertEquals(List.of(new ShardStatus.Rule(RULE, List.of(1), false, "")), rules());
+        assertEquals(List.of(0L, 1L), backlogs());
+    }
+
     @Test
-    void shouldSayHowToContinueAnInterruptedReversal() throws Exception {
+    void shouldResumeACancelAfterARestartOfShard0() throws Exception {
         place(RULE, 1);
         abandonMove("assigned", 0);
-        List<String> lines = new ArrayList<>();
-        MoveOptions interrupted = new MoveOptions(Duration.ofMillis(TIMEOUT_MS), false, line -> {
-            lines.add(line);
-            if (line.endsWith("[1]: closed")) {
-                Thread.currentThread().interrupt();
-            }
-        });
+        assertThrows(CancellationException.class, () -> admin.shards().cancel(dyingAt("[0]: assigned")));
+        stop(0);
+        restart(0);
 
-        JMSException failure;
-        try (EponaAdmin second = secondAdmin()) {
-            try {
-                failure = assertThrows(JMSException.class, () -> second.shards().cancel(interrupted));
-            } finally {
-                Thread.interrupted();
-            }
-        }
-
-        String advice = "do not repeat cancel, which would undo the move back; continue with epona shards resume";
-        assertTrue(failure.getMessage().contains(advice), failure::toString);
-        assertTrue(lines.stream().anyMatch(line -> line.contains(advice)), lines::toString);
         admin.shards().resume(BOUNDED);
-        assertEquals(
-                List.of(new ShardStatus.Rule(RULE, List.of(1), false, "")),
-                admin.shards().status().rules());
+
+        assertEquals(List.of(new ShardStatus.Rule(RULE, List.of(1), false, "")), rules());
+    }
+
+    @Test
+    void shouldLetALaterMoveOfTheSameDestinationsReplaceACancel() throws Exception {
+        abandonMove("assigned", 1);
+        assertThrows(CancellationException.class, () -> admin.shards().cancel(dyingAt("[1]: assigned")));
+
+        place(RULE, 1);
+        admin.shards().resume(BOUNDED);
+
+        assertEquals(List.of(new ShardStatus.Rule(RULE, List.of(1), false, "")), rules());
+    }
+
+    /** Leaves shard 1 with two rules, the first of which is moving. */
+    private void abandonDrain(String phase) throws JMSException {
+        place(RULE, 1);
+        place("queue://other", 1);
+        assertThrows(CancellationException.class, () -> admin.shards().drain(1, dyingAt(phase)));
+    }
+
+    @Test
+    void shouldResumeAWholeDrain() throws Exception {
+        abandonDrain("closed");
+
+        admin.shards().resume(BOUNDED);
+
+        assertEquals(Set.of(0), admin.shards().addresses().keySet());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"closed", "assigned"})
+    void shouldEndADrainWithItsCancelledMove(String phase) throws Exception {
+        abandonDrain(phase);
+
+        admin.shards().cancel(BOUNDED);
+        admin.shards().resume(BOUNDED);
+
+        assertEquals(List.of(List.of(1), List.of(1)), rules().stream().map(ShardStatus.Rule::shards).toList());
+    }
+
+    @Test
+    void shouldEndADrainByAMoveToItsShard() throws Exception {
+        abandonDrain("closed");
+
+        place(RULE, 1);
+        admin.shards().resume(BOUNDED);
+
+        assertEquals(List.of(List.of(1), List.of(1)), rules().stream().map(ShardStatus.Rule::shards).toList());
+    }
+
+    @Test
+    void shouldFailTheCommandOfADrainThatIsCancelledBetweenItsMoves() throws Exception {
+        place(RULE, 1);
+        send(connect(uri(0)).createSession(), ORDERS, null, "in flight");
+        Session slow = connect(uri(0)).createSession(Session.SESSION_TRANSACTED);
+        receive(slow.createConsumer(ORDERS), 1);
+        admin.shards().move(RULE, List.of(0), false, new MoveOptions(BOUNDED.timeout(), true, line -> {}));
+        try (EponaAdmin second = secondAdmin()) {
+            BackgroundCall drain = new BackgroundCall(() -> assertFails(
+                    ErrorCode.ILLEGAL_STATE, "drain was cancelled", () -> second.shards().drain(1, BOUNDED)));
+            await(() -> admin.shards().status().blockers().toString().contains("shard=1 backlog"), "drain waits");
+
+            assertEquals(List.of(1), admin.shards().cancel(BOUNDED).shards());
+
+            drain.join();
+        }
+        slow.commit();
+        admin.shards().resume(BOUNDED);
+        assertEquals(Set.of(0, 1), admin.shards().addresses().keySet());
     }
 
     @Test

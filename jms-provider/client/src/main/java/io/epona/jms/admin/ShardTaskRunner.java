@@ -1,0 +1,203 @@
+package io.epona.jms.admin;
+
+import io.epona.jms.errors.JmsExceptionFactory;
+import io.epona.protocol.ErrorCode;
+import io.epona.protocol.shard.MovePhase;
+import io.epona.protocol.shard.ShardMap;
+import io.epona.protocol.shard.ShardRule;
+import io.epona.protocol.shard.ShardSets;
+import io.epona.protocol.shard.ShardTask;
+import jakarta.jms.JMSException;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Starts and finishes the {@linkplain ShardTask tasks} of a deployment. Each next step follows from the map and the task, so any number of
+ * clients may run one at once. If shard 0 is too old to record a task, only its command knows it. For one thread; methods block.
+ *
+ * <p>Once a move is assigned, a key's older messages may be on the source and its newer ones on the target. They must first be on one shard
+ * again, so a cancel finishes that move and then reverses it.
+ */
+final class ShardTaskRunner {
+    private final ShardMapEditor editor;
+    private final Consumer<String> progress;
+
+    ShardTaskRunner(ShardMapEditor editor, Consumer<String> progress) {
+        this.editor = editor;
+        this.progress = progress;
+    }
+
+    /** Finishes the move of a map that shard 0 has, and then its task. Returns the resulting map. */
+    ShardMap finish(ShardMap start) throws JMSException {
+        return finish(start, task -> true);
+    }
+
+    private ShardMap finish(ShardMap start, Predicate<ShardTask> isWanted) throws JMSException {
+        return runTasks(editor.finish(start), isWanted);
+    }
+
+    /** Finishes the task of shard 0, after a move has ended with this map. */
+    ShardMap runTasks(ShardMap start, Predicate<ShardTask> isWanted) throws JMSException {
+        ShardMap map = start;
+        while (true) {
+            ShardState first = editor.first();
+            if (first.task() == null || !isWanted.test(first.task())) {
+                return first.map().version() == map.version() ? map : editor.finish(first.map());
+            }
+            map = editor.finish(
+                    first.map().version() == map.version()
+                            ? editor.attempt(map, current -> step(current, first.task()))
+                            : first.map());
+        }
+    }
+
+    /** Starts the next move of a task, or removes the shard that has none left. */
+    private ShardMap step(ShardMap map, ShardTask task) throws JMSException {
+        if (task instanceof ShardTask.Cancel cancel) {
+            return editor.startMove(
+                    map, map.ruleOf(cancel.destinations()).moveTo(cancel.initialShards(), cancel.isUnordered()));
+        }
+        int shard = ((ShardTask.Drain) task).shard();
+        for (ShardRule rule : map.rules()) {
+            if (ShardSets.contains(rule.shards(), shard)) {
+                int others = rule.shards() & ~ShardSets.of(shard);
+                return editor.startMove(map, rule.moveTo(others == 0 ? ShardSets.of(0) : others, rule.isUnordered()));
+            }
+        }
+        return editor.remove(map, shard);
+    }
+
+    /**
+     * Finishes the move and the cancel that precede a new move, and returns the resulting map. A cancel of the same destinations is
+     * withdrawn instead of moving them back first.
+     */
+    ShardMap prepareMove(String destinations) throws JMSException {
+        ShardMap map = editor.resume();
+        while (editor.first().task() instanceof ShardTask.Cancel cancel) {
+            map = cancel.destinations().equals(destinations)
+                    ? editor.finish(editor.attempt(map, current -> editor.assign(current, null)))
+                    : finish(map, cancel::equals);
+        }
+        return map;
+    }
+
+    /** Finishes an earlier task first. */
+    void drain(int shard) throws JMSException {
+        ShardTask drain = new ShardTask.Drain(shard);
+        ShardMap map = editor.current();
+        if (shard == 0 || !map.addresses().containsKey(shard)) {
+            throw JmsExceptionFactory.of(
+                    ErrorCode.ILLEGAL_STATE,
+                    (shard == 0 ? "shard 0 cannot be removed" : "no such shard") + ": shard=" + shard + " shards="
+                            + map.addresses().keySet());
+        }
+        map = editor.resume();
+        while (map.addresses().containsKey(shard) && !drain.equals(editor.first().task())) {
+            map = finish(map, task -> !drain.equals(task));
+            ShardMap next = map.addresses().containsKey(shard) ? record(map, drain) : map;
+            map = next == null ? drainUnrecorded(map, drain, shard) : next;
+        }
+        if (map.addresses().containsKey(shard) && finish(map, drain::equals).addresses().containsKey(shard)) {
+            throw JmsExceptionFactory.of(ErrorCode.ILLEGAL_STATE, "drain was cancelled: shard=" + shard);
+        }
+    }
+
+    private ShardMap drainUnrecorded(ShardMap start, ShardTask drain, int shard) throws JMSException {
+        progress.accept("warning: shard 0 is too old to finish the drain, so repeat this command if it is interrupted");
+        ShardMap map = start;
+        while (map.addresses().containsKey(shard)) {
+            map = step(map, drain);
+            map = map.moving() == null ? map : editor.finishUncancelled(map);
+        }
+        return map;
+    }
+
+    /** Returns the next map, which is another client's if that was first; null if shard 0 is too old. */
+    private ShardMap record(ShardMap map, ShardTask task) throws JMSException {
+        try {
+            return editor.attempt(map, current -> editor.assign(current, task));
+        } catch (JMSException e) {
+            if (!ErrorCode.NOT_SUPPORTED.label().equals(e.getErrorCode())) {
+                throw e;
+            }
+            return null;
+        }
+    }
+
+    /** See {@link Shards#cancel}. */
+    ShardStatus.Rule cancel() throws JMSException {
+        while (true) {
+            ShardState first = editor.first();
+            ShardMap map = first.map();
+            ShardRule move = map.moving();
+            if (first.task() instanceof ShardTask.Cancel cancel) {
+                return resultOf(cancel, finish(map, cancel::equals));
+            } else if (move != null) {
+                ShardTask.Cancel cancel = ShardTask.Cancel.of(move);
+                if (move.phase() != MovePhase.ASSIGNED) {
+                    editor.checkSchedules(move, move.shards() & ~move.initialShards());
+                }
+                ShardMap next = record(map, cancel);
+                if (next == null) {
+                    return resultOf(cancel, cancelUnrecorded(map, cancel));
+                } else if (isCancelled(cancel, editor.first())) {
+                    return resultOf(cancel, finish(next, cancel::equals));
+                }
+            } else if (!(first.task() instanceof ShardTask.Drain drain)) {
+                // An interrupted cancel may have reached only shard 0.
+                editor.finish(map);
+                throw JmsExceptionFactory.of(ErrorCode.ILLEGAL_STATE, "no move is in progress");
+            } else if (withdraw(map, drain)) {
+                return new ShardStatus.Rule("", List.of(drain.shard()), false, "");
+            }
+        }
+    }
+
+    /** Another client may have finished the cancel as soon as it was recorded. */
+    private static boolean isCancelled(ShardTask.Cancel cancel, ShardState first) {
+        return cancel.equals(first.task()) || cancel.isEndedBy(first.map(), first.map());
+    }
+
+    /** Returns false if the drain has gone on meanwhile. */
+    private boolean withdraw(ShardMap map, ShardTask.Drain drain) throws JMSException {
+        ShardMap next = editor.attempt(map, current -> editor.assign(current, null));
+        if (drain.equals(editor.first().task()) || !next.addresses().containsKey(drain.shard())) {
+            return false;
+        }
+        editor.finish(next);
+        return true;
+    }
+
+    private static ShardStatus.Rule resultOf(ShardTask.Cancel cancel, ShardMap map) {
+        ShardRule rule = map.ruleOf(cancel.destinations());
+        return new ShardStatus.Rule(rule.destinations(), ShardSets.list(rule.finalShards()), cancel.isUnordered(), "");
+    }
+
+    /** The map alone does not tell a reversal from any other move, so a second cancel would undo it. */
+    private ShardMap cancelUnrecorded(ShardMap start, ShardTask.Cancel cancel) throws JMSException {
+        ShardMap map = editor.finish(start, cancel);
+        if (!cancel.undoes(map.ruleOf(cancel.destinations()))) {
+            return map;
+        }
+        String targets = ShardSets.list(cancel.initialShards()).stream()
+                .map(String::valueOf)
+                .collect(Collectors.joining(","));
+        String advice = "do not repeat cancel, which would undo the move back; continue with epona shards resume, or"
+                + " if that move has not begun, with epona shards move '" + cancel.destinations() + "' --to " + targets
+                + (cancel.isUnordered() ? " --unordered" : "");
+        progress.accept("moving back; if this is interrupted, " + advice);
+        try {
+            return editor.finishUncancelled(step(map, cancel));
+        } catch (JMSException e) {
+            ErrorCode code = Stream.of(ErrorCode.values())
+                    .filter(each -> each.label().equals(e.getErrorCode()))
+                    .findFirst()
+                    .orElse(ErrorCode.ILLEGAL_STATE);
+            String reason = e.getMessage().replace(code.label() + " ", "").replace(ShardMapEditor.REPEAT, "");
+            throw JmsExceptionFactory.of(code, reason + "; " + advice, e);
+        }
+    }
+}
