@@ -43,7 +43,7 @@ final class DefinitionCopier {
         }
     }
 
-    private static List<DurableSubscriptionInfo> subscriptionsOf(AdminSession shard) throws JMSException {
+    static List<DurableSubscriptionInfo> subscriptionsOf(AdminSession shard) throws JMSException {
         List<DurableSubscriptionInfo> infos = new ArrayList<>();
         shard.report(
                 ReportType.SUBSCRIPTIONS.name(),
@@ -52,7 +52,7 @@ final class DefinitionCopier {
         return infos;
     }
 
-    private static List<Object> keyOf(DurableSubscriptionInfo info) {
+    static List<Object> keyOf(DurableSubscriptionInfo info) {
         return List.of(info.clientId(), info.name());
     }
 

@@ -27,6 +27,9 @@ final class ShardHandover {
     /** How long a step goes on starting new batches. */
     private static final long STEP_NS = TimeUnit.SECONDS.toNanos(1);
 
+    /** Starts the first line of a step that has run out of time, and waits for nothing. */
+    static final String IN_PROGRESS = "handover messages=";
+
     private final ShardFanOut shards;
     private final LongSupplier nanoTime;
     private final Consumer<String> progress;
@@ -98,16 +101,20 @@ final class ShardHandover {
                 ? map.shardsWithSlots()
                 : map.moving().finalShards();
         int ready = 0;
+        boolean isAnyFull = false;
         for (int target : ShardSets.list(targets)) {
             String problem = whyNotReady(shards.on(target));
             if (problem.isEmpty()) {
                 ready |= ShardSets.of(target);
             } else {
                 lines.add("shard=" + target + " reason=\"" + problem + '"');
+                isAnyFull |= problem.equals(BacklogReceipt.DISK_FULL)
+                        && (map.moving() == null || ShardSets.contains(map.moving().targets(), target));
             }
         }
         BacklogOffer last = carry(map, source, new BacklogSelection(scope, ready, map.version(), lastMessage));
-        if (last.isComplete()) {
+        // Duplicate ids are left out only for a shard that is too old, since waiting would not help.
+        if (last.isComplete() && (last.blocker().isEmpty() || !isAnyFull)) {
             if (!last.blocker().isEmpty()) {
                 progress.accept("warning: shard " + source.shard() + " has not handed over " + last.blocker());
             }
@@ -116,7 +123,7 @@ final class ShardHandover {
         lines.add(
                 0,
                 last.blocker().isEmpty()
-                        ? "handover messages=" + ShardState.read(source).messages()
+                        ? IN_PROGRESS + ShardState.read(source).messages()
                         : last.blocker());
         return lines;
     }

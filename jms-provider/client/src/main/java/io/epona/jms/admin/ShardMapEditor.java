@@ -282,6 +282,7 @@ final class ShardMapEditor {
                 await(
                         "connections may still be sending",
                         () -> lock.nowNs() - startNs > FENCE_NS ? List.of() : behind());
+                copySubscriptions(rule);
                 handover.announce(rule);
             } else {
                 for (int source : ShardSets.list(rule.sources())) {
@@ -299,6 +300,15 @@ final class ShardMapEditor {
         return map;
     }
 
+    /** Until the fence, a client that cannot route may create a subscription on a source alone. It would miss what the targets accept. */
+    private void copySubscriptions(ShardRule rule) throws JMSException {
+        for (int source : ShardSets.list(rule.isForQueues() ? 0 : rule.sources())) {
+            await(
+                    "shard " + source + " has new subscriptions",
+                    new MissingDefinitionCopier(shards, rule, shards.on(source), lock::nowNs)::copySubscriptions);
+        }
+    }
+
     /** The targets need the duplicate ids before senders reach them, and the schedules must stop before the backlog is taken. */
     private void handOver(ShardMap map, AdminSession source) throws JMSException {
         if (map.moving().phase() == MovePhase.CLOSED) {
@@ -313,10 +323,17 @@ final class ShardMapEditor {
         }
     }
 
+    /** A target without the ids would accept a resend, so only a forced move goes on without them. */
     private void copyDuplicateIds(ShardMap map, AdminSession source) throws JMSException {
-        await(
-                "shard " + source.shard() + " has duplicate ids",
-                () -> handover.step(map, source, HandoverScope.DUPLICATE_IDS, 0));
+        MissingDefinitionCopier definitions = new MissingDefinitionCopier(shards, map.moving(), source, lock::nowNs);
+        await("shard " + source.shard() + " has duplicate ids", () -> {
+            List<String> lines = handover.step(map, source, HandoverScope.DUPLICATE_IDS, 0);
+            if (options.isForced() && !lines.isEmpty() && !lines.get(0).startsWith(ShardHandover.IN_PROGRESS)) {
+                options.progress().accept("warning: shard " + source.shard() + " has not handed over " + lines.get(0));
+                return List.of();
+            }
+            return definitions.repair(lines);
+        });
     }
 
     /**
@@ -333,16 +350,12 @@ final class ShardMapEditor {
                         .toList());
         copyDuplicateIds(map, source);
         long committedAt = ShardState.read(source).lastMessage();
-        MissingQueueCopier queues = new MissingQueueCopier(shards, map.moving(), source);
-        await(what, () -> {
-            List<String> lines = ShardHandover.isSupportedBy(source)
-                    ? handover.step(map, source, HandoverScope.MOVING_KEYS, committedAt)
-                    : ShardState.backlog(source, Long.toString(committedAt));
-            queues.onBlocked(lines.isEmpty() ? "" : lines.get(0), lock.nowNs());
-            return lines;
-        });
-        // A target that has taken the backlog may now take the ids that it has refused.
-        copyDuplicateIds(map, source);
+        MissingDefinitionCopier definitions = new MissingDefinitionCopier(shards, map.moving(), source, lock::nowNs);
+        await(
+                what,
+                () -> ShardHandover.isSupportedBy(source)
+                        ? definitions.repair(handover.step(map, source, HandoverScope.MOVING_KEYS, committedAt))
+                        : ShardState.backlog(source, Long.toString(committedAt)));
     }
 
     /** Hands over all that a shard without slots still has, waits for the rest to end, and returns the map without it. */

@@ -10,8 +10,17 @@ import io.epona.protocol.wire.BatchOutcome;
  * @param reason why the target has refused the batch or, if there is none, would refuse any; otherwise empty
  */
 public record BacklogReceipt(long batch, BatchOutcome outcome, int received, String reason) {
-    /** The reason for refusing the backlog of a queue that the target lacks. */
+    /** The reason for refusing the backlog or the duplicate ids of a queue that the target lacks. */
     public static final String NO_SUCH_QUEUE = "target has no such queue";
+
+    /** The reason for refusing the duplicate ids of a topic that the target lacks. */
+    public static final String NO_SUCH_TOPIC = "target has no such topic";
+
+    /** The reason for refusing the backlog of a durable subscription that the target lacks. */
+    public static final String NO_SUCH_SUBSCRIPTION = "target has no such subscription";
+
+    /** The reason why a target is not ready, unless it is too old. */
+    public static final String DISK_FULL = "disk is full";
 
     /** The receipt for no batch. */
     public static final BacklogReceipt NONE = new BacklogReceipt(0, BatchOutcome.PENDING, 0, "");

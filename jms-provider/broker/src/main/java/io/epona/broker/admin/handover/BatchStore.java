@@ -137,7 +137,7 @@ public final class BatchStore {
                 destinations.subscription(new SubscriptionKey(name.clientId(), name.subscription()));
         require(
                 subscription != null && subscription.queue().fullName().equals(name),
-                "target has no such subscription");
+                BacklogReceipt.NO_SUCH_SUBSCRIPTION);
         return subscription.queue();
     }
 

@@ -12,6 +12,7 @@ import io.epona.broker.storage.effect.RecordGroup;
 import io.epona.broker.storage.handover.OutgoingHandover.Batch;
 import io.epona.broker.storage.producer.DuplicateIdStore;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.shard.BacklogReceipt;
 import io.epona.protocol.shard.BatchFragment;
 import io.epona.protocol.shard.MovePhase;
 import io.epona.protocol.shard.ShardMap;
@@ -25,7 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
-import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -42,8 +43,8 @@ final class DuplicateIdHandover {
     private final DuplicateIdStore ids;
     /** The copies that no target has stored yet. */
     private final Set<Copy> pending = new LinkedHashSet<>();
-    /** The reasons of the targets that have refused a copy in this pass over the pending ones. */
-    private final Map<Copy, String> refusals = new HashMap<>();
+    /** The last refusal of each pending copy. */
+    private final Map<Copy, Refusal> refusals = new HashMap<>();
     /** The version of the map for which {@link #pending} was listed. */
     private long mapVersion;
 
@@ -58,33 +59,47 @@ final class DuplicateIdHandover {
     }
 
     /**
-     * The next copy of a pass, or else its end.
+     * The next copy, or else what is left.
      *
-     * @param copy null at the end
-     * @param omitted at the end, describes the copies that stay pending; empty if there is none
+     * @param copy null if none can be made now
+     * @param blocker describes a copy that has to wait; empty if there is none
+     * @param omitted describes the copies for other targets than those asked for; empty if there is none
      */
-    record Step(Copy copy, String omitted) {}
+    record Step(Copy copy, String blocker, String omitted) {}
 
-    /** @param vetoes says why a destination's ids may not be taken for a target now; null if they may */
-    Step next(BiFunction<QueueName, Integer, String> vetoes) {
+    /**
+     * @param targets the set of those that can get a batch
+     * @param vetoes says why a destination's ids may not be taken now; null if they may
+     */
+    Step next(int targets, Function<QueueName, String> vetoes, long nowNs) {
         listCopies();
-        String first = "";
+        String blocker = "";
+        String omitted = "";
         for (Iterator<Copy> each = pending.iterator(); each.hasNext(); ) {
             Copy copy = each.next();
             QueueName name = nameOf(copy.destination());
-            if (name == null || ids.idCount(copy.destination()) == 0) {
+            Refusal refusal = refusals.get(copy);
+            if (name == null || ids.idCount(copy.destination()) == 0 || !detectionOf(name).isOn()) {
                 each.remove();
-                continue;
-            }
-            String reason = refusals.containsKey(copy) ? refusals.get(copy) : vetoes.apply(name, copy.target());
-            if (reason == null) {
-                return new Step(copy, "");
-            } else if (first.isEmpty()) {
-                first = "destination=" + name.uri() + " shard=" + copy.target() + " reason=\"" + reason + '"';
+            } else if (!ShardSets.contains(targets, copy.target())) {
+                omitted = omitted.isEmpty() ? describe(name, copy, "a shard is not ready, or has a node that is too old") : omitted;
+            } else {
+                String reason = refusal != null && refusal.isRecent(nowNs) ? refusal.reason() : vetoes.apply(name);
+                if (reason == null) {
+                    return new Step(copy, "", "");
+                }
+                blocker = blocker.isEmpty() ? describe(name, copy, reason) : blocker;
             }
         }
-        refusals.clear();
-        return new Step(null, first.isEmpty() ? "" : "duplicate ids: windows=" + pending.size() + " first: " + first);
+        return new Step(null, blocker, omitted);
+    }
+
+    private static String describe(QueueName name, Copy copy, String reason) {
+        return "duplicate ids destination=" + name.uri() + " shard=" + copy.target() + " reason=\"" + reason + '"';
+    }
+
+    private DuplicateDetection detectionOf(QueueName name) {
+        return destinations.policies().duplicateDetection(name.destination(), name.isTopic());
     }
 
     /** @param refusal null if the target has stored the batch */
@@ -93,7 +108,7 @@ final class DuplicateIdHandover {
         if (batch.mapVersion() == mapVersion && refusal == null) {
             pending.remove(copy);
         } else if (batch.mapVersion() == mapVersion) {
-            refusals.put(copy, refusal.reason());
+            refusals.put(copy, refusal);
         }
     }
 
@@ -158,9 +173,13 @@ final class DuplicateIdHandover {
         ShardRule rule = shards.arriving();
         MessageQueue queue = name.isTopic() ? null : destinations.findQueue(name.destination());
         Topic topic = name.isTopic() ? destinations.findTopic(name.destination()) : null;
-        DuplicateDetection detection = destinations.policies().duplicateDetection(name.destination(), name.isTopic());
-        if (rule == null || !isConcerned(rule, name) || queue == null && topic == null || !detection.isOn()) {
-            throw new RequestRejectedException(ErrorCode.ILLEGAL_STATE, "target does not expect these ids");
+        DuplicateDetection detection = detectionOf(name);
+        if (rule == null || !isConcerned(rule, name)) {
+            throw refusal("target does not expect these ids");
+        } else if (queue == null && topic == null) {
+            throw refusal(name.isTopic() ? BacklogReceipt.NO_SUCH_TOPIC : BacklogReceipt.NO_SUCH_QUEUE);
+        } else if (!detection.isOn()) {
+            throw refusal("destination has no duplicateIdKey on the target");
         }
         int destination = queue == null ? topic.number() : queue.number();
         List<UUID> all = batch.duplicateIds();
@@ -172,6 +191,10 @@ final class DuplicateIdHandover {
             shards.incoming().decide(fragment, true, 0, effects);
             group.end();
         }
+    }
+
+    private static RequestRejectedException refusal(String reason) {
+        return new RequestRejectedException(ErrorCode.ILLEGAL_STATE, reason);
     }
 
     /** How many of the source's latest ids are added. Each may displace one of the target's own or of another source, so all get a share. */

@@ -221,11 +221,16 @@ public final class HandoverSource {
         return BacklogOffer.SEARCHING;
     }
 
-    /** Senders wait meanwhile, so a window that cannot be copied at once is reported, and left for the next request. */
+    /** The client knows why a target is not ready, and so whether to wait for the ids that are omitted. */
     private BacklogOffer openDuplicateIds(ConnectionAuthorizer authorizer, BacklogSelection selection) {
-        DuplicateIdHandover.Step step = duplicateIds.next((name, target) -> veto(authorizer, name, target, selection));
+        DuplicateIdHandover.Step step = duplicateIds.next(
+                effects.versions().allows(EffectType.HANDOVER_TAKEN) ? selection.targets() : 0,
+                name -> authorizer.mayAdminister(name) ? null : NOT_ALLOWED,
+                loop.nanoTime());
         if (step.copy() == null) {
-            return BacklogOffer.completeWithout(step.omitted());
+            return step.blocker().isEmpty()
+                    ? BacklogOffer.completeWithout(step.omitted())
+                    : BacklogOffer.blockedBy(step.blocker());
         }
         open(selection, step.copy().destination(), step.copy().target(), List.of());
         return BacklogOffer.SEARCHING;

@@ -85,7 +85,7 @@ public final class HandoverTarget {
             shards.incoming().expect(expected, effects);
         }
         return throttle.isDiskFull()
-                ? new BacklogReceipt(0, BatchOutcome.REFUSED, 0, "disk is full")
+                ? new BacklogReceipt(0, BatchOutcome.REFUSED, 0, BacklogReceipt.DISK_FULL)
                 : BacklogReceipt.NONE;
     }
 

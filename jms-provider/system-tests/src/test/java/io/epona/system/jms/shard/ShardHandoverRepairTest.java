@@ -18,12 +18,16 @@ import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.Queue;
 import jakarta.jms.Session;
+import jakarta.jms.Topic;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CancellationException;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Schedules, duplicate ids and queues that do not reach their new shard at the first attempt. */
 class ShardHandoverRepairTest extends ShardedJmsTest {
@@ -151,12 +155,77 @@ class ShardHandoverRepairTest extends ShardedJmsTest {
                         .getMessage()
                         .contains("may not administer"),
                 "move waits for another user");
-        assertTrue(progress.toString().contains("has not handed over duplicate ids"), progress.toString());
+        assertEquals("closed", admin.shards().status().rules().get(0).move());
 
         admin.shards().resume(BOUNDED);
         sendItems(session, "g", 0, 1);
 
         assertEquals(List.of(0L, 1L), backlogs());
+    }
+
+    private EponaAdmin directAdmin(int shard) throws JMSException {
+        return EponaAdmin.connect(uri(shard) + "?shardRouting=0", Login.OPERATOR.user(), Login.PASSWORD);
+    }
+
+    /** Gives the queue duplicate detection on shard 0 alone, and one id. */
+    private void detectDuplicatesOnlyOnShard0(Session session) throws JMSException {
+        admin.setQueueProperties("orders", true, Map.of("maxDeliveries", "5"));
+        try (EponaAdmin direct = directAdmin(0)) {
+            direct.setQueueProperties("orders", true, Map.of("duplicateIdKey", "item"));
+        }
+        sendItems(session, "g", 0, 1);
+    }
+
+    @Test
+    void shouldWaitForATargetThatRefusesTheDuplicateIds() throws Exception {
+        Session session = connect(uri(0)).createSession();
+        detectDuplicatesOnlyOnShard0(session);
+        await(
+                () -> assertThrows(JMSException.class, () -> moveUntilAssigned("queue://orders"))
+                        .getMessage()
+                        .contains("no duplicateIdKey on the target"),
+                "move waits for the target");
+
+        admin.setQueueProperties("orders", true, Map.of("duplicateIdKey", "item"));
+        admin.shards().resume(BOUNDED);
+        sendItems(session, "g", 0, 1);
+
+        assertEquals(List.of(0L, 1L), backlogs());
+    }
+
+    @Test
+    @Extended
+    void shouldOnlyWarnOfRefusedDuplicateIdsIfForced() throws Exception {
+        detectDuplicatesOnlyOnShard0(connect(uri(0)).createSession());
+
+        admin.shards().move("queue://orders", List.of(1), false, forced);
+
+        assertTrue(progress.toString().contains("has not handed over duplicate ids"), progress.toString());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"fenced, 0", "assigned, 2"})
+    void shouldCopyASubscriptionThatIsMissingOnTheTarget(String phase, int backlog) throws Exception {
+        Session session = connect(uri(0)).createSession();
+        Topic prices = session.createTopic("prices");
+        session.createSharedDurableConsumer(prices, "billing").close();
+        for (int i = 0; i < backlog; i++) {
+            send(session, prices, null, "before");
+        }
+        MoveOptions dying = new MoveOptions(BOUNDED.timeout(), false, line -> {
+            if (line.endsWith(phase)) {
+                throw new CancellationException();
+            }
+        });
+        assertThrows(CancellationException.class, () -> admin.shards().move("topic://prices", List.of(1), false, dying));
+        try (EponaAdmin direct = directAdmin(1)) {
+            direct.durableSubscriptions().delete("", "billing", false);
+        }
+
+        admin.shards().resume(BOUNDED);
+        send(session, prices, null, "after");
+
+        assertEquals(List.of(0L, backlog + 1L), backlogs());
     }
 
     @Test

@@ -1,0 +1,95 @@
+package io.epona.jms.admin;
+
+import io.epona.protocol.shard.BacklogReceipt;
+import io.epona.protocol.shard.ShardRule;
+import io.epona.protocol.shard.ShardSets;
+import jakarta.jms.JMSException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+
+/** Gives the targets of a move the destinations and durable subscriptions that a source has, although the move's first copy lacks them. */
+final class MissingDefinitionCopier {
+    /** A definition that is being deleted is also missing on some shards, but only briefly. */
+    private static final long DELAY_NS = TimeUnit.SECONDS.toNanos(1);
+
+    private final ShardFanOut shards;
+    private final ShardRule rule;
+    private final AdminSession source;
+    private final LongSupplier nanoTime;
+    private List<String> lastMissing = List.of();
+    private long sinceNs;
+
+    private record Missing(int target, DurableSubscriptionInfo subscription) {
+        String describe() {
+            return "subscription=" + subscription.name() + " clientId=" + subscription.clientId() + " missingOn=" + target;
+        }
+    }
+
+    MissingDefinitionCopier(ShardFanOut shards, ShardRule rule, AdminSession source, LongSupplier nanoTime) {
+        this.shards = shards;
+        this.rule = rule;
+        this.source = source;
+        this.nanoTime = nanoTime;
+    }
+
+    /** Copies a definition for whose lack a target refuses a batch. Returns the blockers of the handover's step that it was given. */
+    List<String> repair(List<String> blockers) throws JMSException {
+        String blocker = blockers.isEmpty() ? "" : blockers.get(0);
+        boolean isQueue = blocker.contains(BacklogReceipt.NO_SUCH_QUEUE);
+        if (blocker.contains(BacklogReceipt.NO_SUCH_SUBSCRIPTION)) {
+            copySubscriptions();
+        } else if ((isQueue || blocker.contains(BacklogReceipt.NO_SUCH_TOPIC)) && hasLasted(List.of(blocker))) {
+            List<AdminSession> targets = new ArrayList<>();
+            for (int target : ShardSets.list(rule.targets())) {
+                targets.add(shards.on(target));
+            }
+            new DefinitionCopier(
+                            List.of(source),
+                            (name, isOfQueue) ->
+                                    isOfQueue == isQueue && rule.concerns(name, isQueue) && blocker.contains(name + " "))
+                    .copyTo(targets);
+        }
+        return blockers;
+    }
+
+    /** Copies the rule's subscriptions that a target has lacked for a while, and describes those that are still missing. */
+    List<String> copySubscriptions() throws JMSException {
+        List<DurableSubscriptionInfo> wanted = DefinitionCopier.subscriptionsOf(source).stream()
+                .filter(info -> rule.concerns(info.topic(), false))
+                .toList();
+        List<Missing> missing = new ArrayList<>();
+        for (int target : ShardSets.list(wanted.isEmpty() ? 0 : rule.targets())) {
+            Set<List<Object>> known = DefinitionCopier.subscriptionsOf(shards.on(target)).stream()
+                    .map(DefinitionCopier::keyOf)
+                    .collect(Collectors.toSet());
+            wanted.stream()
+                    .filter(info -> !known.contains(DefinitionCopier.keyOf(info)))
+                    .forEach(info -> missing.add(new Missing(target, info)));
+        }
+        List<String> lines = missing.stream().map(Missing::describe).toList();
+        if (!hasLasted(lines)) {
+            return lines;
+        }
+        for (Missing each : missing) {
+            shards.on(each.target()).call(SubscriptionRequests.create(each.subscription()));
+        }
+        return List.of();
+    }
+
+    /** Whether the same definitions have been missing throughout the delay. If so, that starts again. */
+    private boolean hasLasted(List<String> missing) {
+        if (!missing.equals(lastMissing)) {
+            lastMissing = missing;
+            sinceNs = nanoTime.getAsLong();
+            return false;
+        } else if (nanoTime.getAsLong() - sinceNs < DELAY_NS) {
+            return false;
+        }
+        lastMissing = List.of();
+        return true;
+    }
+}
