@@ -25,6 +25,7 @@ import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.broker.storage.effect.RecordGroup;
 import io.epona.broker.storage.effect.RequeueRecordEncoder;
 import io.epona.broker.storage.effect.RequeuedMessages;
+import io.epona.broker.storage.handover.OutgoingHandover;
 import io.epona.broker.storage.reserve.ReservePause;
 import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;
@@ -34,6 +35,7 @@ import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Purges, moves or reschedules the messages of a queue or durable subscription. Event loop only.
@@ -42,7 +44,8 @@ import java.util.List;
  * the client continues. A long queue therefore blocks no other client, and no state is kept between requests.
  *
  * <p>In-flight messages, including those locked by XA branches, are skipped and counted. Expired messages are left to
- * {@link ExpiredMessageHandler}, which may have to dead-letter them.
+ * {@link ExpiredMessageHandler}, which may have to dead-letter them. A request waits for a handover's open batch, whose messages the client
+ * then finds here or on their target.
  */
 public final class BulkMessageOperations {
     /** The maximum number of pending requests, across all clients. */
@@ -53,10 +56,14 @@ public final class BulkMessageOperations {
 
     private static final long MAX_MOVED_BYTES = 1024 * 1024;
 
-    /** The polling interval while a queue awaits its consumers from before a restart. */
+    /** The polling interval while a queue awaits its consumers from before a restart, or the outcome of a batch. */
     private static final long HOLDER_CHECK_MS = 20;
 
+    /** Longer than a supervisor needs to take over a handover whose command has died. The batch then counts as in flight. */
+    private static final long BATCH_WAIT_NS = TimeUnit.SECONDS.toNanos(10);
+
     private final BrokerState state;
+    private final OutgoingHandover handover;
     private final DeliveryScheduler deliveries;
     private final ProducerThrottle throttle;
     private final BrokerEventLoop loop;
@@ -71,10 +78,15 @@ public final class BulkMessageOperations {
     private int waitingCount;
     private long skippedCount;
     private boolean isScheduled;
+    /** The last batch that a request has waited for, and when that began. */
+    private long awaitedBatch;
+
+    private long awaitedSinceNs;
 
     public BulkMessageOperations(
             BrokerState state, DeliveryScheduler deliveries, ProducerThrottle throttle, BrokerEventLoop loop) {
         this.state = state;
+        this.handover = state.shards().outgoing();
         this.deliveries = deliveries;
         this.throttle = throttle;
         this.loop = loop;
@@ -111,7 +123,9 @@ public final class BulkMessageOperations {
                 bulkRequest.cursor().priority(),
                 bulkRequest.cursor().afterMessage());
         request.whenDurable(() -> {
+            handover.pause(queue.number());
             enqueue(queue, bulkRequest.isForced(), () -> {
+                handover.resume(queue.number());
                 if (request.isAwaited()) {
                     step(request, bulkRequest, queue, iterator, selector, last);
                 }
@@ -121,7 +135,7 @@ public final class BulkMessageOperations {
 
     /** After a restart, a client that has not resumed yet may hold a message, and moving it would duplicate it. */
     private void enqueue(MessageQueue queue, boolean isForced, Runnable work) {
-        if (!isForced && !queue.awaitedHolders().isEmpty() && !queue.isDiscarded()) {
+        if (!isForced && (!queue.awaitedHolders().isEmpty() || awaitsBatch(queue)) && !queue.isDiscarded()) {
             waitingCount++;
             loop.schedule(HOLDER_CHECK_MS, () -> {
                 waitingCount--;
@@ -131,6 +145,15 @@ public final class BulkMessageOperations {
             pending.add(work);
             schedule();
         }
+    }
+
+    private boolean awaitsBatch(MessageQueue queue) {
+        long batch = handover.batchOf(queue.number());
+        if (batch != 0 && batch != awaitedBatch) {
+            awaitedBatch = batch;
+            awaitedSinceNs = loop.nanoTime();
+        }
+        return batch != 0 && loop.nanoTime() - awaitedSinceNs < BATCH_WAIT_NS;
     }
 
     private void schedule() {

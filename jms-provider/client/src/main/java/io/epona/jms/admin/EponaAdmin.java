@@ -409,7 +409,7 @@ public final class EponaAdmin implements AutoCloseable {
         if (all.size() > 1) {
             checkMove(all, queue, target, selector);
         }
-        return ShardFanOut.bulk(all, request, limit, progress);
+        return shards.bulk(all, request, limit, progress);
     }
 
     /** Messages stay on their shard, so the target must belong on each one that has any that match. */

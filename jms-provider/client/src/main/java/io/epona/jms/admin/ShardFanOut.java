@@ -19,6 +19,7 @@ import io.epona.protocol.shard.ShardSets;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Enumeration;
 import java.util.List;
 import java.util.function.Consumer;
@@ -201,8 +202,34 @@ final class ShardFanOut {
         return bulk(select(request.routing()), request, limit, progress);
     }
 
-    /** The same, on shards that are already selected. */
-    static MessagesHandled bulk(List<AdminSession> shards, BulkRequest request, long limit, LongConsumer progress)
+    /**
+     * The same, on shards that are already selected. The sources of a handover come first, so that no message can pass from a shard that
+     * is still to come to one that is done. If a move has begun meanwhile, that order was wrong, and the shards get another pass.
+     */
+    MessagesHandled bulk(List<AdminSession> shards, BulkRequest request, long limit, LongConsumer progress)
+            throws JMSException {
+        ShardMap map = map();
+        List<AdminSession> order = shards.stream()
+                .sorted(Comparator.comparingInt(shard -> handoverRank(map, shard.shard())))
+                .toList();
+        MessagesHandled first = pass(order, request, limit, progress);
+        if (map == null || map().version() == map.version() || first.count() == limit) {
+            return first;
+        }
+        long left = limit == Long.MAX_VALUE ? limit : limit - first.count();
+        MessagesHandled rest = bulk(request, left, done -> progress.accept(first.count() + done));
+        return new MessagesHandled(first.count() + rest.count(), rest.leftInFlight());
+    }
+
+    /** Messages are only handed to shards of a higher rank. */
+    private static int handoverRank(ShardMap map, int shard) {
+        if (map == null || !ShardSets.contains(map.shardsWithSlots(), shard)) {
+            return 0;
+        }
+        return map.moving() != null && ShardSets.contains(map.moving().sources(), shard) ? 1 : 2;
+    }
+
+    private static MessagesHandled pass(List<AdminSession> shards, BulkRequest request, long limit, LongConsumer progress)
             throws JMSException {
         long[] count = {0};
         List<MessagesHandled> results = wherePresent(shards, request.routing(), shard -> {

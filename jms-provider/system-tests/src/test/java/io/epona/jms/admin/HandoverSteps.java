@@ -1,11 +1,18 @@
 package io.epona.jms.admin;
 
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.epona.protocol.shard.BacklogOffer;
 import io.epona.protocol.shard.BacklogReceipt;
 import io.epona.protocol.shard.BacklogSelection;
 import io.epona.protocol.shard.BatchFragment;
+import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.ShardSets;
 import io.epona.protocol.wire.HandoverScope;
 import jakarta.jms.JMSException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CancellationException;
 
 /** Sends single requests of a handover, as a client does that stops or stalls between them. */
 public final class HandoverSteps {
@@ -19,6 +26,27 @@ public final class HandoverSteps {
                 .on(source)
                 .call(HandoverRequests.take(selection, BacklogReceipt.NONE))
                 .fragment();
+    }
+
+    /** Returns a fragment of the open batch of an assigned move's source, or of a new one, after applying a receipt. */
+    public static BatchFragment takeMoving(EponaAdmin admin, int source, BacklogReceipt receipt) throws JMSException {
+        ShardMap map = ShardState.read(admin.fanOut().on(source)).map();
+        BacklogSelection selection =
+                new BacklogSelection(HandoverScope.MOVING_KEYS, map.moving().targets(), map.version(), Long.MAX_VALUE - 1);
+        BacklogOffer offer = admin.fanOut().on(source).call(HandoverRequests.take(selection, receipt));
+        return offer.fragment().batch() == 0 && !offer.isComplete() && offer.blocker().isEmpty()
+                ? takeMoving(admin, source, BacklogReceipt.NONE)
+                : offer.fragment();
+    }
+
+    /** Starts a move whose command dies once it is assigned, before the first batch. */
+    public static void assign(EponaAdmin admin, String destinations, int target) {
+        MoveOptions dying = new MoveOptions(Duration.ofMinutes(1), false, line -> {
+            if (line.endsWith("assigned")) {
+                throw new CancellationException();
+            }
+        });
+        assertThrows(CancellationException.class, () -> admin.shards().move(destinations, List.of(target), false, dying));
     }
 
     /** Gives a fragment to a shard, as if it had been taken for that one. */

@@ -277,6 +277,8 @@ public final class HandoverSource {
             return "subscription is catching up or seeking";
         } else if (!queue.awaitedHolders().isEmpty()) {
             return "consumers from before a restart have yet to resume";
+        } else if (shards.outgoing().isPaused(queue.number())) {
+            return "messages are being purged, moved or rescheduled";
         }
         return veto(authorizer, queue.fullName(), target, selection);
     }

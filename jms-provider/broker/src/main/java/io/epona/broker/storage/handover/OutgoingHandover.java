@@ -8,7 +8,9 @@ import io.epona.broker.storage.effect.JournaledState;
 import io.epona.broker.storage.effect.RewriteBudget;
 import io.epona.protocol.wire.HandoverScope;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 
 /** The batch that this shard has taken for another, until it learns whether that has stored it. Event loop only. */
@@ -17,6 +19,8 @@ public final class OutgoingHandover implements JournaledState {
 
     private Batch open = NONE;
     private long recordedAt;
+    /** By queue, how many purges and similar requests are pending. Not journaled. */
+    private final Map<Integer, Integer> pauses = new HashMap<>();
 
     /**
      * @param number greater than that of any earlier batch
@@ -42,6 +46,25 @@ public final class OutgoingHandover implements JournaledState {
     /** Whether the open batch is the schedule with this number, which therefore must not send. */
     public boolean hasSchedule(long number) {
         return open.scope() == HandoverScope.SCHEDULES && open.messages().get(0).number() == number;
+    }
+
+    /** The number of the open batch if it has messages of this queue; otherwise 0. */
+    public long batchOf(int queue) {
+        boolean hasMessages = open.scope() == HandoverScope.MOVING_KEYS || open.scope() == HandoverScope.ALL;
+        return hasMessages && open.destination() == queue ? open.number() : 0;
+    }
+
+    /** Opens no further batch of a queue until {@link #resume} has been called as often. */
+    public void pause(int queue) {
+        pauses.merge(queue, 1, Integer::sum);
+    }
+
+    public void resume(int queue) {
+        pauses.computeIfPresent(queue, (key, count) -> count == 1 ? null : count - 1);
+    }
+
+    public boolean isPaused(int queue) {
+        return pauses.containsKey(queue);
     }
 
     /** @param batch null once it is settled */

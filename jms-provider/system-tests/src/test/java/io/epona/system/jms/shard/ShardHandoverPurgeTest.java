@@ -1,0 +1,92 @@
+package io.epona.system.jms.shard;
+
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.epona.jms.admin.EponaAdmin;
+import io.epona.jms.admin.HandoverSteps;
+import io.epona.jms.admin.MessagesHandled;
+import io.epona.jms.destination.EponaQueue;
+import io.epona.protocol.shard.BacklogReceipt;
+import io.epona.protocol.shard.BatchFragment;
+import io.epona.testing.Extended;
+import io.epona.testing.production.Login;
+import jakarta.jms.JMSException;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A purge finds the messages of a queue wherever its handover has them. The target is the shard with the lower number. */
+class ShardHandoverPurgeTest extends ShardedJmsTest {
+    private static final String RULE = "queue://orders";
+
+    @BeforeEach
+    void fillShard1() throws JMSException {
+        place(RULE, 1);
+        sendToGroups(connect(uri(0)).createSession(), new EponaQueue("orders"), "m");
+    }
+
+    private EponaAdmin secondAdmin() throws JMSException {
+        return EponaAdmin.connect(uri(0), Login.OPERATOR.user(), Login.PASSWORD);
+    }
+
+    /** Purges, and runs a task when the first shard is done. */
+    private MessagesHandled purge(BackgroundCall.Action afterFirstShard) throws JMSException {
+        AtomicBoolean hasRun = new AtomicBoolean();
+        return admin.purge("orders", "", EponaAdmin.NO_LIMIT, count -> {
+            if (!hasRun.getAndSet(true)) {
+                assertDoesNotThrow(afterFirstShard::run);
+            }
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldPurgeTheBatchInTransit(boolean isStored) throws Exception {
+        HandoverSteps.assign(admin, RULE, 0);
+        BatchFragment fragment = HandoverSteps.takeMoving(admin, 1, BacklogReceipt.NONE);
+        if (isStored) {
+            HandoverSteps.put(admin, 0, fragment);
+        }
+        try (EponaAdmin second = secondAdmin()) {
+            BackgroundCall purge = new BackgroundCall(() -> assertEquals(
+                    new MessagesHandled(GROUPS, 0), second.purge("orders", "", EponaAdmin.NO_LIMIT, count -> {})));
+            purge.awaitBlockedOrDone();
+            // A round trip on the purge's socket, so that shard 1 has its request.
+            second.shards().status();
+
+            admin.shards().resume(BOUNDED);
+
+            purge.join();
+        }
+        assertEquals(List.of(0L, 0L), backlogs());
+    }
+
+    @Test
+    void shouldPurgeWhatIsHandedOverBetweenTwoShards() throws Exception {
+        HandoverSteps.assign(admin, RULE, 0);
+
+        assertEquals(new MessagesHandled(GROUPS, 0), purge(() -> admin.shards().resume(BOUNDED)));
+
+        assertEquals(List.of(0L, 0L), backlogs());
+    }
+
+    @Test
+    void shouldPurgeWhatAMoveHandsOverThatBeginsMeanwhile() throws Exception {
+        assertEquals(new MessagesHandled(GROUPS, 0), purge(() -> place(RULE, 0)));
+
+        assertEquals(List.of(0L, 0L), backlogs());
+    }
+
+    @Test
+    @Extended
+    void shouldReportABatchThatNobodyCarriesAsInFlight() throws Exception {
+        HandoverSteps.assign(admin, RULE, 0);
+        HandoverSteps.takeMoving(admin, 1, BacklogReceipt.NONE);
+
+        assertEquals(new MessagesHandled(0, GROUPS), purge(() -> {}));
+    }
+}
