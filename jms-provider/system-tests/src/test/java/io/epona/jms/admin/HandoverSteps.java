@@ -8,6 +8,7 @@ import io.epona.protocol.shard.BacklogSelection;
 import io.epona.protocol.shard.BatchFragment;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.ShardSets;
+import io.epona.protocol.wire.BatchOutcome;
 import io.epona.protocol.wire.HandoverScope;
 import jakarta.jms.JMSException;
 import java.time.Duration;
@@ -37,6 +38,15 @@ public final class HandoverSteps {
         return offer.fragment().batch() == 0 && !offer.isComplete() && offer.blocker().isEmpty()
                 ? takeMoving(admin, source, BacklogReceipt.NONE)
                 : offer.fragment();
+    }
+
+    /** Carries the open batch, or a new one, until the target has decided. The source does not learn that. */
+    public static BacklogReceipt carry(EponaAdmin admin, int source, int target, BacklogReceipt previous) throws JMSException {
+        BacklogReceipt receipt = previous;
+        do {
+            receipt = put(admin, target, takeMoving(admin, source, receipt));
+        } while (receipt.outcome() == BatchOutcome.PENDING && receipt.batch() != 0);
+        return receipt;
     }
 
     /** Starts a move whose command dies once it is assigned, before the first batch. */

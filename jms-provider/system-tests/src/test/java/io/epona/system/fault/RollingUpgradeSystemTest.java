@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Timeout;
 /** Upgrades a cluster of an earlier release node by node, while clients of both releases are at work. */
 @Extended
 class RollingUpgradeSystemTest {
-    private static final String RELEASE = System.getProperty("epona.upgradeFrom", "");
+    static final String RELEASE = System.getProperty("epona.upgradeFrom", "");
 
     /** The default is that of the release that {@code .ci/build-release} builds. */
     private static final long OLD_EFFECTS_VERSION = Long.getLong("epona.upgradeFromEffects", 16);
@@ -74,7 +74,7 @@ class RollingUpgradeSystemTest {
     }
 
     /** The property names the directory of the server's jar, with the others beside it or in {@code lib}. */
-    private static List<Path> releasedJars() throws IOException {
+    static List<Path> releasedJars() throws IOException {
         try (Stream<Path> files = Files.walk(Path.of(RELEASE).toAbsolutePath(), 2)) {
             List<Path> jars =
                     files.filter(file -> file.toString().endsWith(".jar")).toList();

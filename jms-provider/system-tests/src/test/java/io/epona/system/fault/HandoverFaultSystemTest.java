@@ -1,0 +1,230 @@
+package io.epona.system.fault;
+
+import static io.epona.jms.admin.NumberedBacklog.RULE;
+import static io.epona.jms.admin.NumberedBacklog.counts;
+import static io.epona.jms.admin.NumberedBacklog.range;
+import static io.epona.jms.admin.NumberedBacklog.receive;
+import static io.epona.jms.admin.NumberedBacklog.send;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
+
+import io.epona.broker.EponaBroker;
+import io.epona.demo.ConditionPoller;
+import io.epona.jms.EponaConnectionFactory;
+import io.epona.jms.admin.EponaAdmin;
+import io.epona.jms.admin.HandoverSteps;
+import io.epona.jms.admin.MoveOptions;
+import io.epona.jms.admin.ShardStatus;
+import io.epona.protocol.EponaUri;
+import io.epona.protocol.shard.BacklogReceipt;
+import io.epona.protocol.wire.BatchOutcome;
+import io.epona.server.cli.CliProcess;
+import io.epona.server.cli.EponaCli;
+import io.epona.testing.Extended;
+import io.epona.testing.production.SmallDisk;
+import jakarta.jms.JMSContext;
+import jakarta.jms.JMSException;
+import jakarta.jms.ResourceAllocationRuntimeException;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Hands a backlog between an embedded shard 0 and a shard 1 of real processes, which is full, fails over, or has an older release. */
+@Extended
+class HandoverFaultSystemTest {
+    private static final MoveOptions PATIENT = new MoveOptions(Duration.ofSeconds(90), false, line -> {});
+    private static final MoveOptions IMPATIENT = new MoveOptions(Duration.ofMillis(200), false, line -> {});
+
+    /** A batch then has 64 messages, and three fragments. */
+    private static final int LENGTH = 8 * 1024;
+
+    private static final int COUNT = 300;
+
+    @TempDir
+    private Path directory;
+
+    private EponaBroker first;
+    private EponaAdmin admin;
+
+    @BeforeEach
+    void startShard0() throws Exception {
+        first = EponaBroker.builder()
+                .dataDirectory(directory.resolve("shard0"))
+                .journal(journal -> journal.segmentLength(1 << 20))
+                .port(0)
+                .start();
+        admin = EponaAdmin.connect(first.uri());
+    }
+
+    @AfterEach
+    void stopShard0() {
+        admin.close();
+        first.close();
+    }
+
+    private String[] runArguments() {
+        return new String[] {"run", "--data", directory.resolve("shard1").toString(), "--port", "0", "--http-port", "-1", "--segment-length", "4194304"};
+    }
+
+    private static void awaitBlocked(String reason, Executable change) throws InterruptedException {
+        ConditionPoller.expect(
+                "change waits for: " + reason,
+                () -> assertThrows(JMSException.class, change).getMessage().contains(reason),
+                PATIENT.timeout().toMillis());
+    }
+
+    private void fillShard1() {
+        try (JMSContext context = new EponaConnectionFactory(first.uri()).createContext()) {
+            assertThrows(ResourceAllocationRuntimeException.class, () -> {
+                for (int i = 0; i < 2_000; i++) {
+                    context.createProducer().send(context.createQueue("filler"), new byte[64 * 1024]);
+                }
+            });
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldWaitForRoomOnTheTarget(boolean isMidBatch) throws Exception {
+        try (SmallDisk disk = SmallDisk.mount(directory.resolve("shard1"), 48 << 20);
+                CliProcess second = CliProcess.startOn(disk, runArguments())) {
+            assumeFalse(disk.commandPrefix().isEmpty(), "a small disk can be made by root only");
+            admin.shards().add(second.awaitReady(), PATIENT);
+            admin.shards().move("queue://filler", List.of(1), false, PATIENT);
+            admin.setQueueProperties("orders", true, Map.of("duplicateIdKey", "item"));
+            send(first.uri(), 0, COUNT, LENGTH);
+            // The supervisor of shard 1 leaves the move to shard 0, which has none.
+            if (isMidBatch) {
+                HandoverSteps.assign(admin, RULE, 1);
+                BacklogReceipt stored = HandoverSteps.carry(admin, 0, 1, BacklogReceipt.NONE);
+                HandoverSteps.put(admin, 1, HandoverSteps.takeMoving(admin, 0, stored));
+            }
+            fillShard1();
+
+            awaitBlocked("duplicate ids", () -> admin.shards().move(RULE, List.of(1), false, IMPATIENT));
+            assertEquals(List.of(isMidBatch ? "assigned" : "closed"), phases());
+            assertEquals(COUNT, admin.queue("orders").messages());
+            admin.purge("filler", "", EponaAdmin.NO_LIMIT, count -> {});
+            admin.shards().resume(PATIENT);
+            send(first.uri(), COUNT - 1, COUNT + 1, LENGTH);
+
+            assertEquals(List.of(0L, COUNT + 1L), counts(admin));
+            assertEquals(range(0, COUNT + 1), receive(first.uri(), COUNT + 1));
+        }
+    }
+
+    private List<String> phases() throws JMSException {
+        return admin.shards().status().rules().stream()
+                .map(ShardStatus.Rule::move)
+                .filter(phase -> !phase.isEmpty())
+                .toList();
+    }
+
+    @Test
+    void shouldHandEachMessageOverOnceIfARaftShardFailsOverWithinABatch() throws Exception {
+        try (ProcessCluster cluster = new ProcessCluster(Files.createDirectory(directory.resolve("shard1")), false)) {
+            cluster.start(FaultSettings.ofSystem().heartbeatTimeoutMs(), false);
+            cluster.awaitRejoin();
+            admin.shards().add(EponaUri.parse(cluster.uri()).address(), PATIENT);
+            send(first.uri(), 0, COUNT, LENGTH);
+
+            for (int target : List.of(1, 0)) {
+                moveThroughFailovers(cluster, 1 - target, target);
+                assertEquals(0, counts(admin).get(1 - target));
+                assertEquals(COUNT, counts(admin).get(target));
+            }
+
+            assertEquals(range(0, COUNT), receive(first.uri(), COUNT));
+            cluster.checkLogs();
+        }
+    }
+
+    /** The leader dies between two fragments of a batch, and again when only the target knows that it has stored that. */
+    private void moveThroughFailovers(ProcessCluster cluster, int source, int target) throws Exception {
+        HandoverSteps.assign(admin, RULE, target);
+        BacklogReceipt partial =
+                HandoverSteps.put(admin, target, HandoverSteps.takeMoving(admin, source, BacklogReceipt.NONE));
+        assertEquals(BatchOutcome.PENDING, partial.outcome());
+        failOver(cluster);
+
+        BacklogReceipt stored = HandoverSteps.carry(admin, source, target, partial);
+        assertEquals(new BacklogReceipt(partial.batch(), BatchOutcome.STORED, 0, ""), stored);
+        failOver(cluster);
+
+        admin.shards().resume(PATIENT);
+    }
+
+    private void failOver(ProcessCluster cluster) throws Exception {
+        ClusterNodeProcess leader = cluster.leader();
+        leader.kill();
+        leader.start();
+        cluster.awaitRejoin();
+        cluster.await("shard 1 is reachable", () -> admin.shards().isReachable(1));
+    }
+
+    private CliProcess startOldRelease() throws IOException {
+        assumeFalse(RollingUpgradeSystemTest.RELEASE.isEmpty(), "needs -Depona.upgradeFrom");
+        String classPath = RollingUpgradeSystemTest.releasedJars().stream()
+                .map(Path::toString)
+                .collect(Collectors.joining(File.pathSeparator));
+        return CliProcess.startJvm(
+                List.of("-XX:TieredStopAtLevel=1", "-Xmx256m", "-cp", classPath), EponaCli.class.getName(), runArguments());
+    }
+
+    @Test
+    void shouldMoveToAndFromAShardOfTheEarlierRelease() throws Exception {
+        try (CliProcess old = startOldRelease()) {
+            admin.shards().add(old.awaitReady(), PATIENT);
+            admin.setQueueProperties("orders", true, Map.of("duplicateIdKey", "item"));
+            int sent = 0;
+            for (int target : List.of(1, 0)) {
+                send(first.uri(), sent, sent + COUNT, 1);
+                awaitBlocked("has earlier messages", () -> admin.shards().move(RULE, List.of(target), false, IMPATIENT));
+                send(first.uri(), sent + COUNT, sent + 2 * COUNT, 1);
+                assertEquals(List.of((long) COUNT, (long) COUNT), counts(admin));
+
+                assertEquals(range(sent, sent + COUNT), receive(first.uri(), COUNT));
+                admin.shards().resume(PATIENT);
+
+                assertEquals(range(sent + COUNT, sent + 2 * COUNT), receive(first.uri(), COUNT));
+                sent += 2 * COUNT;
+            }
+            admin.shards().drain(1, PATIENT);
+            assertEquals(List.of(0L), counts(admin));
+        }
+    }
+
+    @Test
+    void shouldCancelAndDrainIfShard0HasTheEarlierRelease() throws Exception {
+        List<String> lines = new ArrayList<>();
+        MoveOptions reporting = new MoveOptions(PATIENT.timeout(), false, lines::add);
+        try (CliProcess old = startOldRelease();
+                EponaAdmin viaOld = EponaAdmin.connect(old.awaitReady())) {
+            viaOld.shards().add(first.uri(), PATIENT);
+            HandoverSteps.assign(viaOld, RULE, 1);
+
+            assertEquals(List.of(0), viaOld.shards().cancel(reporting).shards());
+            viaOld.shards().move(RULE, List.of(1), false, PATIENT);
+            viaOld.shards().drain(1, reporting);
+
+            assertEquals(List.of(0L), counts(viaOld));
+            assertTrue(lines.toString().contains("do not repeat cancel"), lines::toString);
+            assertTrue(lines.toString().contains("too old to finish the drain"), lines::toString);
+        }
+    }
+}
