@@ -79,10 +79,14 @@ final class DuplicateIdHandover {
             Copy copy = each.next();
             QueueName name = nameOf(copy.destination());
             Refusal refusal = refusals.get(copy);
-            if (name == null || ids.idCount(copy.destination()) == 0 || !detectionOf(name).isOn()) {
+            if (name == null
+                    || ids.idCount(copy.destination()) == 0
+                    || !detectionOf(name).isOn()) {
                 each.remove();
             } else if (!ShardSets.contains(targets, copy.target())) {
-                omitted = omitted.isEmpty() ? describe(name, copy, "a shard is not ready, or has a node that is too old") : omitted;
+                omitted = omitted.isEmpty()
+                        ? describe(name, copy, "a shard is not ready, or has a node that is too old")
+                        : omitted;
             } else {
                 String reason = refusal != null && refusal.isRecent(nowNs) ? refusal.reason() : vetoes.apply(name);
                 if (reason == null) {
@@ -179,14 +183,19 @@ final class DuplicateIdHandover {
         } else if (queue == null && topic == null) {
             throw refusal(name.isTopic() ? BacklogReceipt.NO_SUCH_TOPIC : BacklogReceipt.NO_SUCH_QUEUE);
         } else if (!detection.isOn()) {
-            throw refusal("destination has no duplicateIdKey on the target");
+            throw refusal("duplicate detection is off on the target");
         }
         int destination = queue == null ? topic.number() : queue.number();
-        List<UUID> all = batch.duplicateIds();
-        int count = Math.min(all.size(), quota(rule, destination, detection.window(), all));
+        DuplicateIdShare share = new DuplicateIdShare(
+                detection.window(),
+                Math.max(0, detection.window() - ids.idCount(destination)),
+                Integer.bitCount(rule.sources()),
+                ShardSets.contains(rule.initialShards(), shards.shard()));
+        List<UUID> added = rule.phase() == MovePhase.CLOSED
+                ? share.ofFirstCopy(batch.duplicateIds())
+                : share.ofSecondCopy(batch.duplicateIds(), id -> ids.contains(destination, id));
         try (RecordGroup group = effects.openGroup()) {
-            all.subList(all.size() - count, all.size())
-                    .forEach(id -> ids.add(destination, id, detection.window(), effects));
+            added.forEach(id -> ids.add(destination, id, detection.window(), effects));
             ids.record(destination, effects);
             shards.incoming().decide(fragment, true, 0, effects);
             group.end();
@@ -195,21 +204,5 @@ final class DuplicateIdHandover {
 
     private static RequestRejectedException refusal(String reason) {
         return new RequestRejectedException(ErrorCode.ILLEGAL_STATE, reason);
-    }
-
-    /** How many of the source's latest ids are added. Each may displace one of the target's own or of another source, so all get a share. */
-    private int quota(ShardRule rule, int destination, int window, List<UUID> all) {
-        int room = Math.max(0, window - ids.idCount(destination));
-        if (rule.phase() == MovePhase.CLOSED) {
-            int sources = Integer.bitCount(rule.sources());
-            int own = ShardSets.contains(rule.initialShards(), shards.shard()) ? 1 : 0;
-            return Math.max(1, Math.max(room / sources, window / (sources + own)));
-        }
-        for (int newer = 0; newer < Math.min(all.size(), window); newer++) {
-            if (ids.contains(destination, all.get(all.size() - 1 - newer))) {
-                return newer;
-            }
-        }
-        return room;
     }
 }
