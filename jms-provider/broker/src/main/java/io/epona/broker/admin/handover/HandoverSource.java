@@ -89,9 +89,8 @@ public final class HandoverSource {
         this.duplicateIds = new DuplicateIdHandover(destinations, effects);
         this.loop = loop;
         this.fragmentLength = Math.min(FRAGMENT_LENGTH, frameLimit / 2);
-        locked = shards.outgoing().open() == null
-                ? null
-                : lock(shards.outgoing().open());
+        locked =
+                shards.outgoing().open() == null ? null : lock(shards.outgoing().open());
     }
 
     private LockedBatch lock(Batch batch) {
@@ -123,8 +122,8 @@ public final class HandoverSource {
         }
         Batch batch = shards.outgoing().open();
         reader = reader == null ? new BatchReader(batch, locked.read(), bodies) : reader;
-        return BacklogOffer.of(
-                reader.read(shards.shard(), receipt.batch() == batch.number() ? receipt.received() : 0, fragmentLength));
+        return BacklogOffer.of(reader.read(
+                shards.shard(), receipt.batch() == batch.number() ? receipt.received() : 0, fragmentLength));
     }
 
     private static BacklogOffer blocked(String subject, String reason) {
@@ -145,7 +144,14 @@ public final class HandoverSource {
                 locked.settle(isStored);
                 group.end();
             }
-            onSettled(authorizer, batch, isStored ? null : new Refusal(receipt.reason(), loop.nanoTime()));
+            Refusal refusal = isStored
+                    ? null
+                    : Refusal.of(
+                            receipt.reason(),
+                            batch.messages().size(),
+                            effects.reserve().isInUse(),
+                            loop.nanoTime());
+            onSettled(authorizer, batch, refusal);
         } else {
             return;
         }
@@ -183,8 +189,8 @@ public final class HandoverSource {
     }
 
     private void open(BacklogSelection selection, int destination, int target, List<TakenMessage> messages) {
-        Batch batch = new Batch(
-                numbers.take(), selection.mapVersion(), destination, target, selection.scope(), messages);
+        Batch batch =
+                new Batch(numbers.take(), selection.mapVersion(), destination, target, selection.scope(), messages);
         effects.require(Durability.FSYNC).run(() -> shards.outgoing().set(batch, effects));
         locked = lock(batch);
     }
