@@ -51,6 +51,7 @@ public final class DelayedMessages {
 
     private MessagesHandled reschedule(String selector, long dueMs, long limit, LongConsumer progress)
             throws JMSException {
-        return shards.bulk(MessageRequests.reschedule(queue, selector, dueMs), limit, progress);
+        BulkRequest request = MessageRequests.reschedule(queue, selector, dueMs);
+        return dueMs > 0 ? shards.bulkInPlace(request, limit, progress) : shards.bulk(request, limit, progress);
     }
 }

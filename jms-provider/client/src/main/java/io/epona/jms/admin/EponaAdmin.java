@@ -405,15 +405,14 @@ public final class EponaAdmin implements AutoCloseable {
     public MessagesHandled move(String queue, String target, String selector, long limit, LongConsumer progress)
             throws JMSException {
         BulkRequest request = MessageRequests.move(queue, target, selector);
-        List<AdminSession> all = shards.select(request.routing());
-        if (all.size() > 1) {
-            checkMove(all, queue, target, selector);
-        }
-        return shards.bulk(all, request, limit, progress);
+        return shards.bulk(request, all -> checkMove(all, queue, target, selector), limit, progress);
     }
 
     /** Messages stay on their shard, so the target must belong on each one that has any that match. */
     private void checkMove(List<AdminSession> all, String queue, String target, String selector) throws JMSException {
+        if (all.size() <= 1) {
+            return;
+        }
         List<DestinationRow> targets = new ArrayList<>();
         listings.forEach(ReportType.DESTINATIONS, "queue://" + target, targets::add);
         boolean isEverywhere = targets.stream().anyMatch(DestinationRow::isDeadLetterQueue);

@@ -197,28 +197,41 @@ final class ShardFanOut {
         return call(request).stream().mapToLong(BulkStepResult::count).sum();
     }
 
-    /** Runs a bulk operation on one shard after the other, within one limit. */
-    MessagesHandled bulk(BulkRequest request, long limit, LongConsumer progress) throws JMSException {
-        return bulk(select(request.routing()), request, limit, progress);
+    /** Rejects a bulk operation on these shards, or prepares it. */
+    interface BulkCheck {
+        void run(List<AdminSession> shards) throws JMSException;
     }
 
-    /**
-     * The same, on shards that are already selected. The sources of a handover come first, so that no message can pass from a shard that
-     * is still to come to one that is done. If a move has begun meanwhile, that order was wrong, and the shards get another pass.
-     */
-    MessagesHandled bulk(List<AdminSession> shards, BulkRequest request, long limit, LongConsumer progress)
-            throws JMSException {
+    /** Runs a bulk operation on one shard after the other, within one limit. A message that it has handled must no longer match. */
+    MessagesHandled bulk(BulkRequest request, long limit, LongConsumer progress) throws JMSException {
+        return bulk(request, shards -> {}, limit, progress);
+    }
+
+    /** The same, with a check before each {@linkplain #pass pass}. */
+    MessagesHandled bulk(BulkRequest request, BulkCheck check, long limit, LongConsumer progress) throws JMSException {
         ShardMap map = map();
-        List<AdminSession> order = shards.stream()
-                .sorted(Comparator.comparingInt(shard -> handoverRank(map, shard.shard())))
-                .toList();
-        MessagesHandled first = pass(order, request, limit, progress);
-        if (map == null || map().version() == map.version() || first.count() == limit) {
+        MessagesHandled first = pass(request, check, limit, progress);
+        if (!hasChangedSince(map) || first.count() == limit) {
             return first;
         }
         long left = limit == Long.MAX_VALUE ? limit : limit - first.count();
-        MessagesHandled rest = bulk(request, left, done -> progress.accept(first.count() + done));
+        MessagesHandled rest = bulk(request, check, left, done -> progress.accept(first.count() + done));
         return new MessagesHandled(first.count() + rest.count(), rest.leftInFlight());
+    }
+
+    /** Like {@link #bulk}, for an operation after which the messages still match. Another pass finds them again, so only the last counts. */
+    MessagesHandled bulkInPlace(BulkRequest request, long limit, LongConsumer progress) throws JMSException {
+        while (true) {
+            ShardMap map = map();
+            MessagesHandled handled = pass(request, shards -> {}, limit, progress);
+            if (!hasChangedSince(map) || handled.count() == limit) {
+                return handled;
+            }
+        }
+    }
+
+    private boolean hasChangedSince(ShardMap map) {
+        return map != null && map().version() != map.version();
     }
 
     /** Messages are only handed to shards of a higher rank. */
@@ -229,8 +242,17 @@ final class ShardFanOut {
         return map.moving() != null && ShardSets.contains(map.moving().sources(), shard) ? 1 : 2;
     }
 
-    private static MessagesHandled pass(List<AdminSession> shards, BulkRequest request, long limit, LongConsumer progress)
+    /**
+     * The sources of a handover come first, so that no message can pass from a shard that is still to come to one that is done. If a move
+     * begins meanwhile, that order may be wrong, and the shards need another pass.
+     */
+    private MessagesHandled pass(BulkRequest request, BulkCheck check, long limit, LongConsumer progress)
             throws JMSException {
+        ShardMap map = map();
+        List<AdminSession> shards = select(request.routing()).stream()
+                .sorted(Comparator.comparingInt(shard -> handoverRank(map, shard.shard())))
+                .toList();
+        check.run(shards);
         long[] count = {0};
         List<MessagesHandled> results = wherePresent(shards, request.routing(), shard -> {
             long before = count[0];

@@ -7,13 +7,19 @@ import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.HandoverSteps;
 import io.epona.jms.admin.MessagesHandled;
 import io.epona.jms.destination.EponaQueue;
+import io.epona.protocol.ErrorCode;
 import io.epona.protocol.shard.BacklogReceipt;
 import io.epona.protocol.shard.BatchFragment;
 import io.epona.testing.Extended;
 import io.epona.testing.production.Login;
 import jakarta.jms.JMSException;
+import jakarta.jms.MessageProducer;
+import jakarta.jms.Session;
+import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongConsumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,6 +31,7 @@ class ShardHandoverPurgeTest extends ShardedJmsTest {
 
     @BeforeEach
     void fillShard1() throws JMSException {
+        admin.createQueue("orders");
         place(RULE, 1);
         sendToGroups(connect(uri(0)).createSession(), new EponaQueue("orders"), "m");
     }
@@ -33,14 +40,18 @@ class ShardHandoverPurgeTest extends ShardedJmsTest {
         return EponaAdmin.connect(uri(0), Login.OPERATOR.user(), Login.PASSWORD);
     }
 
-    /** Purges, and runs a task when the first shard is done. */
-    private MessagesHandled purge(BackgroundCall.Action afterFirstShard) throws JMSException {
+    /** Runs a task when the first shard is done. */
+    private static LongConsumer afterFirstShard(BackgroundCall.Action task) {
         AtomicBoolean hasRun = new AtomicBoolean();
-        return admin.purge("orders", "", EponaAdmin.NO_LIMIT, count -> {
+        return count -> {
             if (!hasRun.getAndSet(true)) {
-                assertDoesNotThrow(afterFirstShard::run);
+                assertDoesNotThrow(task::run);
             }
-        });
+        };
+    }
+
+    private MessagesHandled purge(BackgroundCall.Action task) throws JMSException {
+        return admin.purge("orders", "", EponaAdmin.NO_LIMIT, afterFirstShard(task));
     }
 
     @ParameterizedTest
@@ -79,6 +90,33 @@ class ShardHandoverPurgeTest extends ShardedJmsTest {
         assertEquals(new MessagesHandled(GROUPS, 0), purge(() -> place(RULE, 0)));
 
         assertEquals(List.of(0L, 0L), backlogs());
+    }
+
+    @Test
+    void shouldNotMoveMessagesToAQueueOfAnotherShardAfterTheirHandover() throws Exception {
+        place("queue://parked", 1);
+        admin.createQueue("parked");
+
+        assertFails(
+                ErrorCode.NOT_SUPPORTED,
+                "messages cannot move to another shard",
+                () -> admin.move("orders", "parked", "", EponaAdmin.NO_LIMIT, afterFirstShard(() -> place(RULE, 0))));
+
+        assertEquals(GROUPS, admin.queue("orders").messages());
+    }
+
+    @Test
+    void shouldCountARescheduledMessageOnceIfTheMapChangesMeanwhile() throws Exception {
+        Session session = connect(uri(0)).createSession();
+        MessageProducer producer = session.createProducer(new EponaQueue("orders"));
+        producer.setDeliveryDelay(TimeUnit.HOURS.toMillis(1));
+        producer.send(session.createMessage());
+        LongConsumer progress = afterFirstShard(() -> place("queue://other", 1));
+
+        MessagesHandled handled = admin.delayed("orders")
+                .reschedule("", Instant.parse("2200-01-01T00:00:00Z"), EponaAdmin.NO_LIMIT, progress);
+
+        assertEquals(new MessagesHandled(1, 0), handled);
     }
 
     @Test
