@@ -86,8 +86,14 @@ public final class ShardMapHandler {
                 throw new RequestRejectedException(
                         ErrorCode.ILLEGAL_STATE, "task does not fit the map: task=\"" + task.describe() + '"');
             }
+            if (task instanceof ShardTask.Cancel && map.moving().phase() != MovePhase.ASSIGNED) {
+                // All clients would repeat a retreat that is rejected, while the senders stay fenced.
+                ShardRule fenced = isFenced(map) ? map.moving() : map.moving().retreat();
+                request.check(() -> checkPartitionable(map.with(fenced.retreat())));
+            }
             adopt(request, 0, map.withVersion(mapVersion + 1), task);
-        } else if (map.version() != mapVersion + 1 || !Objects.equals(task, shards.task().get())) {
+        } else if (map.version() != mapVersion + 1
+                || !Objects.equals(task, shards.task().get())) {
             throw wrongShard("map was changed meanwhile: version=" + map.version() + " expected=" + mapVersion);
         }
         request.doneWhenDurable();

@@ -7,6 +7,7 @@ import io.epona.protocol.shard.BacklogOffer;
 import io.epona.protocol.shard.BacklogReceipt;
 import io.epona.protocol.shard.BacklogSelection;
 import io.epona.protocol.shard.BatchFragment;
+import io.epona.protocol.shard.MovePhase;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.ShardRule;
 import io.epona.protocol.shard.ShardSets;
@@ -101,20 +102,23 @@ final class ShardHandover {
                 ? map.shardsWithSlots()
                 : map.moving().finalShards();
         int ready = 0;
-        boolean isAnyFull = false;
+        boolean isClosed = map.moving() != null && map.moving().phase() == MovePhase.CLOSED;
+        boolean awaitsRoom = false;
         for (int target : ShardSets.list(targets)) {
             String problem = whyNotReady(shards.on(target));
             if (problem.isEmpty()) {
                 ready |= ShardSets.of(target);
             } else {
                 lines.add("shard=" + target + " reason=\"" + problem + '"');
-                isAnyFull |= problem.equals(BacklogReceipt.DISK_FULL)
-                        && (map.moving() == null || ShardSets.contains(map.moving().targets(), target));
+                awaitsRoom |= isClosed
+                        && problem.equals(BacklogReceipt.DISK_FULL)
+                        && ShardSets.contains(map.moving().targets(), target);
             }
         }
         BacklogOffer last = carry(map, source, new BacklogSelection(scope, ready, map.version(), lastMessage));
-        // Duplicate ids are left out only for a shard that is too old, since waiting would not help.
-        if (last.isComplete() && (last.blocker().isEmpty() || !isAnyFull)) {
+        // Duplicate ids are left out only if waiting would not help: a shard is too old, or may be full of
+        // messages that it holds until the move ends.
+        if (last.isComplete() && (last.blocker().isEmpty() || !awaitsRoom)) {
             if (!last.blocker().isEmpty()) {
                 progress.accept("warning: shard " + source.shard() + " has not handed over " + last.blocker());
             }
@@ -122,9 +126,7 @@ final class ShardHandover {
         }
         lines.add(
                 0,
-                last.blocker().isEmpty()
-                        ? IN_PROGRESS + ShardState.read(source).messages()
-                        : last.blocker());
+                last.blocker().isEmpty() ? IN_PROGRESS + ShardState.read(source).messages() : last.blocker());
         return lines;
     }
 

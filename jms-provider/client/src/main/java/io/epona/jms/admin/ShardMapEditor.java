@@ -285,9 +285,7 @@ final class ShardMapEditor {
                 copySubscriptions(rule);
                 handover.announce(rule);
             } else {
-                for (int source : ShardSets.list(rule.sources())) {
-                    handOver(map, shards.on(source));
-                }
+                handOver(map);
             }
             map = map.with(rule.advance());
             publish(map);
@@ -309,17 +307,29 @@ final class ShardMapEditor {
         }
     }
 
-    /** The targets need the duplicate ids before senders reach them, and the schedules must stop before the backlog is taken. */
-    private void handOver(ShardMap map, AdminSession source) throws JMSException {
-        if (map.moving().phase() == MovePhase.CLOSED) {
-            copyDuplicateIds(map, source);
-        } else if (options.isForced()) {
-            handover.step(map, source, HandoverScope.SCHEDULES, 0).forEach(options.progress());
-        } else {
-            await(
-                    "shard " + source.shard() + " has schedules",
-                    () -> handover.step(map, source, HandoverScope.SCHEDULES, 0));
-            awaitDrained(map, source);
+    /**
+     * The targets need the duplicate ids before senders reach them. The schedules must stop before their source's backlog is taken, and
+     * precede any backlog, which could fill the target's disk with held messages.
+     */
+    private void handOver(ShardMap map) throws JMSException {
+        boolean isClosed = map.moving().phase() == MovePhase.CLOSED;
+        List<Integer> sources = ShardSets.list(map.moving().sources());
+        for (int number : sources) {
+            AdminSession source = shards.on(number);
+            if (isClosed) {
+                copyDuplicateIds(map, source);
+            } else if (options.isForced()) {
+                handover.step(map, source, HandoverScope.SCHEDULES, 0).forEach(options.progress());
+            } else {
+                await(
+                        "shard " + number + " has schedules",
+                        () -> handover.step(map, source, HandoverScope.SCHEDULES, 0));
+            }
+        }
+        if (!isClosed && !options.isForced()) {
+            for (int number : sources) {
+                awaitDrained(map, shards.on(number));
+            }
         }
     }
 
@@ -356,6 +366,8 @@ final class ShardMapEditor {
                 () -> ShardHandover.isSupportedBy(source)
                         ? definitions.repair(handover.step(map, source, HandoverScope.MOVING_KEYS, committedAt))
                         : ShardState.backlog(source, Long.toString(committedAt)));
+        // A target whose disk was full may have room by now.
+        copyDuplicateIds(map, source);
     }
 
     /** Hands over all that a shard without slots still has, waits for the rest to end, and returns the map without it. */

@@ -39,6 +39,34 @@ final class ShardTaskRunner {
         return runTasks(editor.finish(start), isWanted);
     }
 
+    /**
+     * Finishes the task of a command, unless one of its steps is rejected. Such a task would block all other changes, or a fenced move's
+     * senders, and would go on by surprise once the cause is gone.
+     */
+    private ShardMap finishOrWithdraw(ShardMap start, ShardTask task) throws JMSException {
+        try {
+            return finish(start, task::equals);
+        } catch (JMSException e) {
+            if (isRejection(e)) {
+                try {
+                    ShardState first = editor.first();
+                    if (task.equals(first.task())) {
+                        editor.publish(editor.assign(first.map(), null));
+                    }
+                } catch (JMSException failure) {
+                    e.addSuppressed(failure);
+                }
+            }
+            throw e;
+        }
+    }
+
+    private static boolean isRejection(JMSException e) {
+        return ErrorCode.NOT_SUPPORTED.label().equals(e.getErrorCode())
+                || ErrorCode.ILLEGAL_STATE.label().equals(e.getErrorCode())
+                        && !e.getMessage().contains(ShardMapEditor.REPEAT);
+    }
+
     /** Finishes the task of shard 0, after a move has ended with this map. */
     ShardMap runTasks(ShardMap start, Predicate<ShardTask> isWanted) throws JMSException {
         ShardMap map = start;
@@ -95,12 +123,14 @@ final class ShardTaskRunner {
                             + map.addresses().keySet());
         }
         map = editor.resume();
-        while (map.addresses().containsKey(shard) && !drain.equals(editor.first().task())) {
+        while (map.addresses().containsKey(shard)
+                && !drain.equals(editor.first().task())) {
             map = finish(map, task -> !drain.equals(task));
             ShardMap next = map.addresses().containsKey(shard) ? record(map, drain) : map;
             map = next == null ? drainUnrecorded(map, drain, shard) : next;
         }
-        if (map.addresses().containsKey(shard) && finish(map, drain::equals).addresses().containsKey(shard)) {
+        if (map.addresses().containsKey(shard)
+                && finishOrWithdraw(map, drain).addresses().containsKey(shard)) {
             throw JmsExceptionFactory.of(ErrorCode.ILLEGAL_STATE, "drain was cancelled: shard=" + shard);
         }
     }
@@ -134,7 +164,7 @@ final class ShardTaskRunner {
             ShardMap map = first.map();
             ShardRule move = map.moving();
             if (first.task() instanceof ShardTask.Cancel cancel) {
-                return resultOf(cancel, finish(map, cancel::equals));
+                return resultOf(cancel, finishOrWithdraw(map, cancel));
             } else if (move != null) {
                 ShardTask.Cancel cancel = ShardTask.Cancel.of(move);
                 if (move.phase() != MovePhase.ASSIGNED) {
@@ -144,7 +174,7 @@ final class ShardTaskRunner {
                 if (next == null) {
                     return resultOf(cancel, cancelUnrecorded(map, cancel));
                 } else if (isCancelled(cancel, editor.first())) {
-                    return resultOf(cancel, finish(next, cancel::equals));
+                    return resultOf(cancel, finishOrWithdraw(next, cancel));
                 }
             } else if (!(first.task() instanceof ShardTask.Drain drain)) {
                 // An interrupted cancel may have reached only shard 0.

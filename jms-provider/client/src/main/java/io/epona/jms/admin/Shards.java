@@ -289,7 +289,7 @@ public final class Shards {
     /**
      * Moves a shard's slots to the other shards of each rule, or to shard 0, hands over its dead letters, and removes it once it is
      * empty. It can then be stopped. Not even a forced drain removes a shard that has messages. If this call fails, the
-     * drain goes on, until it is {@linkplain #cancel cancelled} or slots are moved to the shard.
+     * drain goes on, unless one of its moves was rejected, until it is {@linkplain #cancel cancelled} or slots are moved to the shard.
      */
     public void drain(int shard, MoveOptions options) throws JMSException {
         ShardMapEditor editor = new ShardMapEditor(connection, shards, session.link(), options);

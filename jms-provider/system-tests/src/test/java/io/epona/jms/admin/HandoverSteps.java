@@ -32,16 +32,19 @@ public final class HandoverSteps {
     /** Returns a fragment of the open batch of an assigned move's source, or of a new one, after applying a receipt. */
     public static BatchFragment takeMoving(EponaAdmin admin, int source, BacklogReceipt receipt) throws JMSException {
         ShardMap map = ShardState.read(admin.fanOut().on(source)).map();
-        BacklogSelection selection =
-                new BacklogSelection(HandoverScope.MOVING_KEYS, map.moving().targets(), map.version(), Long.MAX_VALUE - 1);
+        BacklogSelection selection = new BacklogSelection(
+                HandoverScope.MOVING_KEYS, map.moving().targets(), map.version(), Long.MAX_VALUE - 1);
         BacklogOffer offer = admin.fanOut().on(source).call(HandoverRequests.take(selection, receipt));
-        return offer.fragment().batch() == 0 && !offer.isComplete() && offer.blocker().isEmpty()
+        return offer.fragment().batch() == 0
+                        && !offer.isComplete()
+                        && offer.blocker().isEmpty()
                 ? takeMoving(admin, source, BacklogReceipt.NONE)
                 : offer.fragment();
     }
 
     /** Carries the open batch, or a new one, until the target has decided. The source does not learn that. */
-    public static BacklogReceipt carry(EponaAdmin admin, int source, int target, BacklogReceipt previous) throws JMSException {
+    public static BacklogReceipt carry(EponaAdmin admin, int source, int target, BacklogReceipt previous)
+            throws JMSException {
         BacklogReceipt receipt = previous;
         do {
             receipt = put(admin, target, takeMoving(admin, source, receipt));
@@ -56,7 +59,13 @@ public final class HandoverSteps {
                 throw new CancellationException();
             }
         });
-        assertThrows(CancellationException.class, () -> admin.shards().move(destinations, List.of(target), false, dying));
+        assertThrows(
+                CancellationException.class, () -> admin.shards().move(destinations, List.of(target), false, dying));
+    }
+
+    /** Deletes a subscription without a client id on one shard, as a client does that dies before the next. */
+    public static void deleteSubscription(EponaAdmin admin, int shard, String name) throws JMSException {
+        admin.fanOut().on(shard).call(SubscriptionRequests.delete("", name, false));
     }
 
     /** Gives a fragment to a shard, as if it had been taken for that one. */

@@ -78,7 +78,17 @@ class HandoverFaultSystemTest {
     }
 
     private String[] runArguments() {
-        return new String[] {"run", "--data", directory.resolve("shard1").toString(), "--port", "0", "--http-port", "-1", "--segment-length", "4194304"};
+        return new String[] {
+            "run",
+            "--data",
+            directory.resolve("shard1").toString(),
+            "--port",
+            "0",
+            "--http-port",
+            "-1",
+            "--segment-length",
+            "4194304"
+        };
     }
 
     private static void awaitBlocked(String reason, Executable change) throws InterruptedException {
@@ -88,11 +98,11 @@ class HandoverFaultSystemTest {
                 PATIENT.timeout().toMillis());
     }
 
-    private void fillShard1() {
+    private void fill(String queue) {
         try (JMSContext context = new EponaConnectionFactory(first.uri()).createContext()) {
             assertThrows(ResourceAllocationRuntimeException.class, () -> {
                 for (int i = 0; i < 2_000; i++) {
-                    context.createProducer().send(context.createQueue("filler"), new byte[64 * 1024]);
+                    context.createProducer().send(context.createQueue(queue), new byte[64 * 1024]);
                 }
             });
         }
@@ -114,9 +124,9 @@ class HandoverFaultSystemTest {
                 BacklogReceipt stored = HandoverSteps.carry(admin, 0, 1, BacklogReceipt.NONE);
                 HandoverSteps.put(admin, 1, HandoverSteps.takeMoving(admin, 0, stored));
             }
-            fillShard1();
+            fill("filler");
 
-            awaitBlocked("duplicate ids", () -> admin.shards().move(RULE, List.of(1), false, IMPATIENT));
+            awaitBlocked("disk is full", () -> admin.shards().move(RULE, List.of(1), false, IMPATIENT));
             assertEquals(List.of(isMidBatch ? "assigned" : "closed"), phases());
             assertEquals(COUNT, admin.queue("orders").messages());
             admin.purge("filler", "", EponaAdmin.NO_LIMIT, count -> {});
@@ -125,6 +135,25 @@ class HandoverFaultSystemTest {
 
             assertEquals(List.of(0L, COUNT + 1L), counts(admin));
             assertEquals(range(0, COUNT + 1), receive(first.uri(), COUNT + 1));
+        }
+    }
+
+    /** The held messages may be what fills the target, so the end of the move must not need room there. */
+    @Test
+    void shouldEndAMoveToAFullTargetOnceTheBacklogIsConsumed() throws Exception {
+        try (SmallDisk disk = SmallDisk.mount(directory.resolve("shard1"), 48 << 20);
+                CliProcess second = CliProcess.startOn(disk, runArguments())) {
+            assumeFalse(disk.commandPrefix().isEmpty(), "a small disk can be made by root only");
+            admin.shards().add(second.awaitReady(), PATIENT);
+            admin.setQueueProperties("orders", true, Map.of("duplicateIdKey", "item"));
+            send(first.uri(), 0, COUNT, 1);
+            HandoverSteps.assign(admin, RULE, 1);
+            fill("orders");
+
+            assertEquals(range(0, COUNT), receive(first.uri(), COUNT));
+            admin.shards().resume(PATIENT);
+
+            assertEquals(List.of(), phases());
         }
     }
 
@@ -183,7 +212,9 @@ class HandoverFaultSystemTest {
                 .map(Path::toString)
                 .collect(Collectors.joining(File.pathSeparator));
         return CliProcess.startJvm(
-                List.of("-XX:TieredStopAtLevel=1", "-Xmx256m", "-cp", classPath), EponaCli.class.getName(), runArguments());
+                List.of("-XX:TieredStopAtLevel=1", "-Xmx256m", "-cp", classPath),
+                EponaCli.class.getName(),
+                runArguments());
     }
 
     @Test
@@ -194,7 +225,8 @@ class HandoverFaultSystemTest {
             int sent = 0;
             for (int target : List.of(1, 0)) {
                 send(first.uri(), sent, sent + COUNT, 1);
-                awaitBlocked("has earlier messages", () -> admin.shards().move(RULE, List.of(target), false, IMPATIENT));
+                awaitBlocked(
+                        "has earlier messages", () -> admin.shards().move(RULE, List.of(target), false, IMPATIENT));
                 send(first.uri(), sent + COUNT, sent + 2 * COUNT, 1);
                 assertEquals(List.of((long) COUNT, (long) COUNT), counts(admin));
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.jms.admin.EponaAdmin;
+import io.epona.jms.admin.HandoverSteps;
 import io.epona.jms.admin.MoveOptions;
 import io.epona.jms.admin.Schedule;
 import io.epona.jms.destination.EponaQueue;
@@ -16,6 +17,7 @@ import io.epona.testing.Extended;
 import io.epona.testing.production.Login;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
+import jakarta.jms.MessageConsumer;
 import jakarta.jms.Queue;
 import jakarta.jms.Session;
 import jakarta.jms.Topic;
@@ -108,6 +110,68 @@ class ShardHandoverRepairTest extends ShardedJmsTest {
         assertTrue(progress.toString().contains("shard 2 has it too"), progress.toString());
     }
 
+    /** Puts the queue's schedule on shard 1, and one of the same name on shard 0. */
+    private void keepScheduleFromReturning() throws JMSException {
+        admin.createSchedule(YEARLY);
+        admin.createQueue("other");
+        try (EponaAdmin first = directAdmin(0)) {
+            first.createSchedule(new Schedule(YEARLY.name(), "0 9 1 1 *", ZoneOffset.UTC, "queue://other", ""));
+        }
+    }
+
+    @Test
+    void shouldEndADrainWhoseMoveIsRejected() throws Exception {
+        place("queue://orders", 1);
+        keepScheduleFromReturning();
+
+        assertFails(
+                ErrorCode.ILLEGAL_STATE,
+                "a schedule cannot move",
+                () -> admin.shards().drain(1, BOUNDED));
+
+        admin.shards().resume(BOUNDED);
+        assertEquals(List.of(1, 1), scheduleCounts());
+    }
+
+    @Test
+    void shouldEndACancelWhoseMoveBackIsRejected() throws Exception {
+        HandoverSteps.assign(admin, "queue://orders", 1);
+        keepScheduleFromReturning();
+
+        assertFails(
+                ErrorCode.ILLEGAL_STATE,
+                "a schedule cannot move",
+                () -> admin.shards().cancel(BOUNDED));
+
+        place("queue://third", 1);
+        assertEquals(List.of(1, 1), scheduleCounts());
+    }
+
+    @Test
+    void shouldEndAHoldThatSplitsAConsumersBatchIfForced() throws Exception {
+        Session session = connect(uri(0) + "?prefetchMessages=0").createSession(Session.SESSION_TRANSACTED);
+        List<String> batch = List.of("first", "second", "third");
+        for (String text : batch) {
+            send(session, ORDERS, "g", text);
+        }
+        session.commit();
+        MessageConsumer consumer = session.createConsumer(ORDERS);
+        List<String> received = new ArrayList<>(receive(consumer, 1));
+        await(
+                () -> assertThrows(JMSException.class, () -> moveUntilAssigned("queue://orders"))
+                        .getMessage()
+                        .contains("a message is in flight"),
+                "move waits for the consumer");
+        assertEquals(List.of(1L, 2L), backlogs());
+
+        admin.shards().resume(forced);
+        received.addAll(receive(consumer, 2));
+        session.commit();
+
+        assertEquals(batch, received);
+        assertEquals(List.of(0L, 0L), backlogs());
+    }
+
     private static String groupOn(int shard) {
         ShardRule rule = ShardRule.onFirstShard("queue://orders").moveTo(ShardSets.of(List.of(0, 1)), false);
         return IntStream.range(0, ShardRule.SLOTS)
@@ -169,9 +233,9 @@ class ShardHandoverRepairTest extends ShardedJmsTest {
 
     /** Gives the queue duplicate detection on shard 0 alone, and one id. */
     private void detectDuplicatesOnlyOnShard0(Session session) throws JMSException {
-        admin.setQueueProperties("orders", true, Map.of("maxDeliveries", "5"));
+        admin.setQueueProperties("orders", true, Map.of("duplicateWindow", "0"));
         try (EponaAdmin direct = directAdmin(0)) {
-            direct.setQueueProperties("orders", true, Map.of("duplicateIdKey", "item"));
+            direct.setQueueProperties("orders", true, Map.of("duplicateIdKey", "item", "duplicateWindow", "8"));
         }
         sendItems(session, "g", 0, 1);
     }
@@ -183,10 +247,10 @@ class ShardHandoverRepairTest extends ShardedJmsTest {
         await(
                 () -> assertThrows(JMSException.class, () -> moveUntilAssigned("queue://orders"))
                         .getMessage()
-                        .contains("no duplicateIdKey on the target"),
+                        .contains("duplicate detection is off on the target"),
                 "move waits for the target");
 
-        admin.setQueueProperties("orders", true, Map.of("duplicateIdKey", "item"));
+        admin.setQueueProperties("orders", true, Map.of("duplicateIdKey", "item", "duplicateWindow", "8"));
         admin.shards().resume(BOUNDED);
         sendItems(session, "g", 0, 1);
 
@@ -217,10 +281,9 @@ class ShardHandoverRepairTest extends ShardedJmsTest {
                 throw new CancellationException();
             }
         });
-        assertThrows(CancellationException.class, () -> admin.shards().move("topic://prices", List.of(1), false, dying));
-        try (EponaAdmin direct = directAdmin(1)) {
-            direct.durableSubscriptions().delete("", "billing", false);
-        }
+        assertThrows(
+                CancellationException.class, () -> admin.shards().move("topic://prices", List.of(1), false, dying));
+        HandoverSteps.deleteSubscription(admin, 1, "billing");
 
         admin.shards().resume(BOUNDED);
         send(session, prices, null, "after");

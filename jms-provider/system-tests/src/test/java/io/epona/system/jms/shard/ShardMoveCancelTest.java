@@ -16,6 +16,7 @@ import jakarta.jms.Queue;
 import jakarta.jms.Session;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -146,6 +147,22 @@ class ShardMoveCancelTest extends ShardedJmsTest {
         assertEquals(List.of(new ShardStatus.Rule(RULE, List.of(1), false, "")), rules());
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"fenced", "closed"})
+    void shouldGoOnWithAMoveWhoseCancelIsRejected(String phase) throws Exception {
+        place(RULE, 0, 1);
+        abandonMove(phase, 1);
+        admin.setQueueProperties("orders", true, Map.of("exclusive", "true"));
+
+        assertFails(
+                ErrorCode.NOT_SUPPORTED,
+                "property=exclusive",
+                () -> admin.shards().cancel(BOUNDED));
+        admin.shards().resume(BOUNDED);
+
+        assertEquals(List.of(new ShardStatus.Rule(RULE, List.of(1), false, "")), rules());
+    }
+
     /** Leaves shard 1 with two rules, the first of which is moving. */
     private void abandonDrain(String phase) throws JMSException {
         place(RULE, 1);
@@ -170,7 +187,9 @@ class ShardMoveCancelTest extends ShardedJmsTest {
         admin.shards().cancel(BOUNDED);
         admin.shards().resume(BOUNDED);
 
-        assertEquals(List.of(List.of(1), List.of(1)), rules().stream().map(ShardStatus.Rule::shards).toList());
+        assertEquals(
+                List.of(List.of(1), List.of(1)),
+                rules().stream().map(ShardStatus.Rule::shards).toList());
     }
 
     @Test
@@ -180,7 +199,9 @@ class ShardMoveCancelTest extends ShardedJmsTest {
         place(RULE, 1);
         admin.shards().resume(BOUNDED);
 
-        assertEquals(List.of(List.of(1), List.of(1)), rules().stream().map(ShardStatus.Rule::shards).toList());
+        assertEquals(
+                List.of(List.of(1), List.of(1)),
+                rules().stream().map(ShardStatus.Rule::shards).toList());
     }
 
     @Test
@@ -192,7 +213,9 @@ class ShardMoveCancelTest extends ShardedJmsTest {
         admin.shards().move(RULE, List.of(0), false, new MoveOptions(BOUNDED.timeout(), true, line -> {}));
         try (EponaAdmin second = secondAdmin()) {
             BackgroundCall drain = new BackgroundCall(() -> assertFails(
-                    ErrorCode.ILLEGAL_STATE, "drain was cancelled", () -> second.shards().drain(1, BOUNDED)));
+                    ErrorCode.ILLEGAL_STATE,
+                    "drain was cancelled",
+                    () -> second.shards().drain(1, BOUNDED)));
             await(() -> admin.shards().status().blockers().toString().contains("shard=1 backlog"), "drain waits");
 
             assertEquals(List.of(1), admin.shards().cancel(BOUNDED).shards());
