@@ -348,7 +348,10 @@ final class CoreComponents {
                                 access,
                                 clock))
                 .with(ReportType.SHARD_DEFINITIONS, new ShardDefinitionReport(state.destinations()))
-                .with(ReportType.SHARD_BACKLOG, new ShardBacklogReport(state.destinations(), state.branches(), state.schedules(), shardConnections, catchUp));
+                .with(
+                        ReportType.SHARD_BACKLOG,
+                        new ShardBacklogReport(
+                                state.destinations(), state.branches(), state.schedules(), shardConnections, catchUp));
         return new AdminRequestDecoder(
                 responses,
                 new DestinationAdminHandler(
@@ -368,21 +371,43 @@ final class CoreComponents {
                 new BackupRequestHandler(
                         indexedJournal, policies.shards(), effects, branches.backupFence(), isDurable, loop, clock),
                 shardMaps,
-                new HandoverRequestDecoder(
-                        handover, handoverTarget()));
+                new HandoverRequestDecoder(handover, handoverTarget()));
     }
 
     private HandoverSource handoverSource() {
-        return new HandoverSource(state.destinations(), effects, state.numbers(), state.bodies(), deliveries, catchUp, scheduleHandover(), loop, settings.wholeFrameLimit());
+        return new HandoverSource(
+                state.destinations(),
+                effects,
+                state.numbers(),
+                state.bodies(),
+                deliveries,
+                catchUp,
+                scheduleHandover(),
+                loop,
+                settings.wholeFrameLimit());
     }
 
     private HandoverTarget handoverTarget() {
-        BatchStore store = new BatchStore(state.destinations(), effects, state.numbers(), state.bodies(), state.references(), state.router(), flow.throttle().heap(), catchUp);
-        return new HandoverTarget(state.destinations(), effects, state.bodies(), flow.throttle(), store, scheduleHandover());
+        BatchStore store = new BatchStore(
+                state.destinations(),
+                effects,
+                state.numbers(),
+                state.bodies(),
+                state.references(),
+                state.router(),
+                flow.throttle().heap(),
+                catchUp);
+        return new HandoverTarget(
+                state.destinations(), effects, state.bodies(), flow.throttle(), store, scheduleHandover());
     }
 
     private ScheduleHandover scheduleHandover() {
-        return new ScheduleHandover(state.shards(), effects, state.numbers(), scheduler, flow.throttle().heap());
+        return new ScheduleHandover(
+                state.shards(),
+                effects,
+                state.numbers(),
+                scheduler,
+                flow.throttle().heap());
     }
 
     private TransactionStatusCheckSender transactionChecks() {

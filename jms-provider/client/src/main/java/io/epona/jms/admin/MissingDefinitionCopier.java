@@ -25,7 +25,8 @@ final class MissingDefinitionCopier {
 
     private record Missing(int target, DurableSubscriptionInfo subscription) {
         String describe() {
-            return "subscription=" + subscription.name() + " clientId=" + subscription.clientId() + " missingOn=" + target;
+            return "subscription=" + subscription.name() + " clientId=" + subscription.clientId() + " missingOn="
+                    + target;
         }
     }
 
@@ -49,8 +50,9 @@ final class MissingDefinitionCopier {
             }
             new DefinitionCopier(
                             List.of(source),
-                            (name, isOfQueue) ->
-                                    isOfQueue == isQueue && rule.concerns(name, isQueue) && blocker.contains(name + " "))
+                            (name, isOfQueue) -> isOfQueue == isQueue
+                                    && rule.concerns(name, isQueue)
+                                    && blocker.contains(name + " "))
                     .copyTo(targets);
         }
         return blockers;

@@ -210,7 +210,9 @@ public final class ShardSupervisor implements AutoCloseable {
     private void finishChange() throws JMSException {
         MoveOptions options = new MoveOptions(Duration.ZERO, false, this::onProgress);
         ShardMapEditor editor = new ShardMapEditor(admin.connection(), admin.fanOut(), admin.link(), options);
-        publishedVersion = new ShardTaskRunner(editor, options.progress()).finish(local.map()).version();
+        publishedVersion = new ShardTaskRunner(editor, options.progress())
+                .finish(local.map())
+                .version();
     }
 
     private void onProgress(String line) {

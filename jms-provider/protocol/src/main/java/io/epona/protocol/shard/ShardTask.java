@@ -96,7 +96,8 @@ public sealed interface ShardTask {
 
         @Override
         public String toString() {
-            return "cancel " + finalShards + " " + initialShards + (isUnordered ? " unordered " : " ordered ") + destinations;
+            return "cancel " + finalShards + " " + initialShards + (isUnordered ? " unordered " : " ordered ")
+                    + destinations;
         }
     }
 }

@@ -20,7 +20,8 @@ import java.util.TreeMap;
  * @param findings the shards that are unreachable or have another map or other users, and the subscriptions that miss messages
  * @param warnings the other problems, which do not affect exit codes
  */
-public record ShardOverview(ShardStatus status, String task, List<HealthFinding> findings, List<HealthFinding> warnings) {
+public record ShardOverview(
+        ShardStatus status, String task, List<HealthFinding> findings, List<HealthFinding> warnings) {
     /** Reads it from the reachable shards. Blocks. */
     public static ShardOverview of(EponaAdmin admin) throws JMSException {
         ShardStatus status = admin.shards().status();

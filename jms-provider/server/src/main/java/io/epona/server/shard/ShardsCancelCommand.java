@@ -34,7 +34,8 @@ final class ShardsCancelCommand implements Callable<Integer> {
         MoveOptions waiting = change.moveOptions(options.err());
         try (EponaAdmin admin = options.connect()) {
             ShardStatus.Rule rule = admin.shards().cancel(waiting);
-            options.print(new CancelledRow(rule.destinations().isEmpty() ? "drain" : rule.destinations(), rule.shards()));
+            options.print(
+                    new CancelledRow(rule.destinations().isEmpty() ? "drain" : rule.destinations(), rule.shards()));
         }
         return CliExitCode.OK;
     }

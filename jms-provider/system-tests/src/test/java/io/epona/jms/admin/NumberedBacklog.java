@@ -52,7 +52,9 @@ public final class NumberedBacklog {
 
     /** The number of messages on each shard. */
     public static List<Long> counts(EponaAdmin admin) throws JMSException {
-        return admin.shards().status().shards().stream().map(ShardStatus.Shard::messages).toList();
+        return admin.shards().status().shards().stream()
+                .map(ShardStatus.Shard::messages)
+                .toList();
     }
 
     /** The numbers from one up to another. */

@@ -96,11 +96,15 @@ class HandoverBackupTest {
     /** Returns how many messages each shard has in the backup. */
     private List<Long> backUpAt(Stage stage) throws JMSException {
         try (EponaAdmin admin = EponaAdmin.connect(uri(0))) {
-            BatchFragment next = HandoverSteps.takeMoving(admin, 0, HandoverSteps.carry(admin, 0, 1, BacklogReceipt.NONE));
+            BatchFragment next =
+                    HandoverSteps.takeMoving(admin, 0, HandoverSteps.carry(admin, 0, 1, BacklogReceipt.NONE));
             if (stage == Stage.PARTLY_PUT) {
-                assertEquals(BatchOutcome.PENDING, HandoverSteps.put(admin, 1, next).outcome());
+                assertEquals(
+                        BatchOutcome.PENDING, HandoverSteps.put(admin, 1, next).outcome());
             } else if (stage == Stage.STORED) {
-                assertEquals(BatchOutcome.STORED, HandoverSteps.carry(admin, 0, 1, BacklogReceipt.NONE).outcome());
+                assertEquals(
+                        BatchOutcome.STORED,
+                        HandoverSteps.carry(admin, 0, 1, BacklogReceipt.NONE).outcome());
             }
             backUp("backup");
             return counts(admin);
@@ -111,7 +115,12 @@ class HandoverBackupTest {
         IntStream.of(shards).forEach(shard -> brokers[shard].close());
         for (int shard : shards) {
             String data = backup + "-restored" + shard;
-            run("restore", directory.resolve(backup).toString(), "--shard=" + shard, mode, "--data=" + directory.resolve(data));
+            run(
+                    "restore",
+                    directory.resolve(backup).toString(),
+                    "--shard=" + shard,
+                    mode,
+                    "--data=" + directory.resolve(data));
             start(shard, data);
         }
     }
@@ -171,7 +180,8 @@ class HandoverBackupTest {
     @ParameterizedTest
     @CsvSource({"LOCKED, 0", "PARTLY_PUT, 1", "STORED, 0", "STORED, 1"})
     @Extended
-    void shouldLoseAndDuplicateNothingIfAShardIsRestoredAloneBeforeTheNextBatch(Stage stage, int lost) throws Exception {
+    void shouldLoseAndDuplicateNothingIfAShardIsRestoredAloneBeforeTheNextBatch(Stage stage, int lost)
+            throws Exception {
         backUpAt(stage);
         try (EponaAdmin admin = EponaAdmin.connect(uri(0))) {
             // Only the target learns the outcome.

@@ -88,8 +88,7 @@ class ShardSupervisorTest {
             }
         });
         try (EponaAdmin admin = EponaAdmin.connect(shards.uri(0), Login.OPERATOR.user(), Login.PASSWORD)) {
-            assertThrows(
-                    CancellationException.class, () -> command.run(admin.shards(), dying));
+            assertThrows(CancellationException.class, () -> command.run(admin.shards(), dying));
         }
     }
 
@@ -116,7 +115,9 @@ class ShardSupervisorTest {
             assertLine(shards.run(0, "shards status --json").out(), "\"task\":\"drain of shard 1\"");
         }
 
-        await("shard is removed", () -> shards.broker(1).supervisedShard().map().addresses().size() == 1);
+        await(
+                "shard is removed",
+                () -> shards.broker(1).supervisedShard().map().addresses().size() == 1);
         assertEquals(6, shards.report(0).messages());
         assertEquals("", shards.report(0).task());
     }
@@ -135,7 +136,9 @@ class ShardSupervisorTest {
             assertLine(shards.run(0, "shards status").out(), "in progress: cancel of the move of queue://orders");
         }
 
-        await("move is undone", () -> shards.broker(1).supervisedShard().map().rules().isEmpty());
+        await(
+                "move is undone",
+                () -> shards.broker(1).supervisedShard().map().rules().isEmpty());
         assertEquals(3, shards.report(0).messages());
     }
 

@@ -32,7 +32,9 @@ final class BatchAssembler {
 
     /** A batch differs after a restart of its source, which loses the non-persistent messages. */
     boolean isFor(BatchFragment fragment) {
-        return batch == fragment.batch() && headLength == fragment.headLength() && headChecksum == fragment.headChecksum();
+        return batch == fragment.batch()
+                && headLength == fragment.headLength()
+                && headChecksum == fragment.headChecksum();
     }
 
     /** The offset of the next fragment. */

@@ -203,14 +203,13 @@ public final class BatchStore {
         StoredMessage message = entry.message();
         boolean isSpilled = !message.isPersistent();
         bodies.addReference(message, 0, number, false);
-        long position = effects
-                .messageRelocated(
-                        number,
-                        isSpilled,
-                        new IntArrayList(new int[] {queue.number()}, 1, -1),
-                        new IntArrayList(new int[] {entry.deliveryCount()}, 1, -1),
-                        new LongArrayList(new long[] {entry.dueMs()}, 1, -1),
-                        message);
+        long position = effects.messageRelocated(
+                number,
+                isSpilled,
+                new IntArrayList(new int[] {queue.number()}, 1, -1),
+                new IntArrayList(new int[] {entry.deliveryCount()}, 1, -1),
+                new LongArrayList(new long[] {entry.dueMs()}, 1, -1),
+                message);
         int traits = QueueEntryAttributes.of(1, isSpilled, entry.deliveryCount());
         references.retain(position, QueueEntryAttributes.share(message.size(), traits));
         EncodedMessage encoded = message.decode();

@@ -97,8 +97,8 @@ public final class HandoverTarget {
                 || fragment.mapVersion() > shards.map().version()) {
             throw new RequestRejectedException(
                     ErrorCode.WRONG_SHARD,
-                    "batch is for another shard or a later map: source=" + fragment.source() + " target=" + fragment.target()
-                            + " mapVersion=" + fragment.mapVersion());
+                    "batch is for another shard or a later map: source=" + fragment.source() + " target="
+                            + fragment.target() + " mapVersion=" + fragment.mapVersion());
         }
         BatchOutcome known = shards.incoming().outcomeOf(fragment);
         if (known != BatchOutcome.PENDING) {

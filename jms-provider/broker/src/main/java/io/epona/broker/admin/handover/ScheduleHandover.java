@@ -46,8 +46,7 @@ public final class ScheduleHandover {
     /** The first schedule whose destination has left this shard; null if there is none. */
     CronSchedule firstLeaving() {
         return scheduler.schedules().all().stream()
-                .filter(schedule -> !ShardSets.contains(
-                        ruleOf(schedule).finalShards(), shards.shard()))
+                .filter(schedule -> !ShardSets.contains(ruleOf(schedule).finalShards(), shards.shard()))
                 .findFirst()
                 .orElse(null);
     }

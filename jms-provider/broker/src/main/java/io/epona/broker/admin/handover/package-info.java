@@ -4,4 +4,3 @@
  * io.epona.broker.admin.handover.HandoverTarget} decides once and for all. Event loop only.
  */
 package io.epona.broker.admin.handover;
-

@@ -39,7 +39,12 @@ public final class ShardBacklogReport implements Report<ShardBacklogRow> {
     private final ShardConnections connections;
     private final SubscriptionCatchUpCoordinator catchUp;
 
-    public ShardBacklogReport(DestinationRegistry destinations, XaBranchStore branches, CronScheduleRegistry schedules, ShardConnections connections, SubscriptionCatchUpCoordinator catchUp) {
+    public ShardBacklogReport(
+            DestinationRegistry destinations,
+            XaBranchStore branches,
+            CronScheduleRegistry schedules,
+            ShardConnections connections,
+            SubscriptionCatchUpCoordinator catchUp) {
         this.destinations = destinations;
         this.branches = branches;
         this.schedules = schedules;
