@@ -295,11 +295,6 @@ public enum EffectType {
             MessageRole.NONE,
             Store.CHECKPOINT,
             handler -> decode(new BodyIndexedDecoder()::wrapAndApplyHeader, handler.bodies()::onBodyIndexed)),
-    SHARD_TASK_SET(
-            ShardTaskSetDecoder.TEMPLATE_ID,
-            20,
-            MessageRole.NONE,
-            handler -> decode(new ShardTaskSetDecoder()::wrapAndApplyHeader, handler::onShardTaskSet)),
     HANDOVER_TAKEN(
             HandoverTakenDecoder.TEMPLATE_ID,
             19,
@@ -314,7 +309,12 @@ public enum EffectType {
             DefinitionChangedDecoder.TEMPLATE_ID,
             19,
             MessageRole.NONE,
-            handler -> decode(new DefinitionChangedDecoder()::wrapAndApplyHeader, handler::onDefinitionChanged));
+            handler -> decode(new DefinitionChangedDecoder()::wrapAndApplyHeader, handler::onDefinitionChanged)),
+    SHARD_TASK_SET(
+            ShardTaskSetDecoder.TEMPLATE_ID,
+            20,
+            MessageRole.NONE,
+            handler -> decode(new ShardTaskSetDecoder()::wrapAndApplyHeader, handler::onShardTaskSet));
 
     private static final EffectType[] BY_ID = indexById();
 
