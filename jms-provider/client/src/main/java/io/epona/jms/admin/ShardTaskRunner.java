@@ -68,7 +68,11 @@ final class ShardTaskRunner {
     }
 
     /** Finishes the task of shard 0, after a move has ended with this map. */
-    ShardMap runTasks(ShardMap start, Predicate<ShardTask> isWanted) throws JMSException {
+    void runTasks(ShardMap start) throws JMSException {
+        runTasks(start, task -> true);
+    }
+
+    private ShardMap runTasks(ShardMap start, Predicate<ShardTask> isWanted) throws JMSException {
         ShardMap map = start;
         while (true) {
             ShardState first = editor.first();

@@ -268,7 +268,11 @@ public final class Shards {
     public void resume(MoveOptions options) throws JMSException {
         ShardMapEditor editor = new ShardMapEditor(connection, shards, session.link(), options);
         new ShardReconciler(connection, options.isForced(), options.progress()).runForCommand(shards, editor);
-        new ShardTaskRunner(editor, options.progress()).runTasks(editor.resume(), task -> true);
+        ShardMap map = editor.resume();
+        // Forcing ends one hold at once. It must neither skip a task's later holds, nor wait for a shard to be empty.
+        if (!options.isForced()) {
+            new ShardTaskRunner(editor, options.progress()).runTasks(map);
+        }
     }
 
     /**
