@@ -160,12 +160,13 @@ public final class ShardSupervisor implements AutoCloseable {
     private void work() {
         try {
             converge();
-            if (local.shard() == 0 && unreachable(admin).isEmpty() && isAbandoned(local.map())) {
-                finishChange();
-            }
-            settleHandover(local.map());
-            if (local.shard() == 0 && unreachable(admin).isEmpty()) {
-                repairer.step(admin.fanOut(), admin.link().lock().nowNs());
+            try {
+                if (local.shard() == 0 && unreachable(admin).isEmpty() && isAbandoned(local.map())) {
+                    finishChange();
+                }
+                settleHandover(local.map());
+            } finally {
+                repairDefinitions();
             }
             outcome = SupervisorState.CONNECTED;
         } catch (JMSException e) {
@@ -177,6 +178,13 @@ public final class ShardSupervisor implements AutoCloseable {
     private void converge() throws JMSException {
         if (local.isRestored()) {
             new ShardReconciler(admin.connection(), false, line -> LOG.info("{}", line)).run();
+        }
+    }
+
+    /** Also runs while a drain waits or fails, which may last for long with no move in progress. */
+    private void repairDefinitions() throws JMSException {
+        if (local.shard() == 0 && unreachable(admin).isEmpty()) {
+            repairer.step(admin.fanOut(), admin.link().lock().nowNs());
         }
     }
 
@@ -223,6 +231,7 @@ public final class ShardSupervisor implements AutoCloseable {
         runChecks();
         try {
             converge();
+            repairDefinitions();
             outcome = SupervisorState.CONNECTED;
         } catch (JMSException e) {
             outcome = new SupervisorState(Kind.FAILED, e.getMessage());
