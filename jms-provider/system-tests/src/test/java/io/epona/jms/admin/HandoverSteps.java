@@ -8,6 +8,7 @@ import io.epona.protocol.shard.BacklogSelection;
 import io.epona.protocol.shard.BatchFragment;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.ShardSets;
+import io.epona.protocol.shard.ShardTask;
 import io.epona.protocol.wire.BatchOutcome;
 import io.epona.protocol.wire.HandoverScope;
 import jakarta.jms.JMSException;
@@ -66,6 +67,13 @@ public final class HandoverSteps {
     /** Deletes a subscription without a client id on one shard, as a client does that dies before the next. */
     public static void deleteSubscription(EponaAdmin admin, int shard, String name) throws JMSException {
         admin.fanOut().on(shard).call(SubscriptionRequests.delete("", name, false));
+    }
+
+    /** Takes a drain through its first version of the map, which records it on shard 0. */
+    public static void recordDrain(EponaAdmin admin, int shard) throws JMSException {
+        ShardMapEditor editor =
+                new ShardMapEditor(admin.connection(), admin.fanOut(), admin.link(), MoveOptions.DEFAULT);
+        editor.publish(editor.assign(editor.current(), new ShardTask.Drain(shard)));
     }
 
     /** Gives a fragment to a shard, as if it had been taken for that one. */

@@ -10,6 +10,7 @@ import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.EponaRuntime;
 import io.epona.jms.EponaXAConnectionFactory;
 import io.epona.jms.admin.EponaAdmin;
+import io.epona.jms.admin.HandoverSteps;
 import io.epona.jms.admin.MoveOptions;
 import io.epona.jms.admin.ShardStatus;
 import io.epona.jms.destination.EponaQueue;
@@ -239,6 +240,7 @@ class ShardIdentityTest extends ShardedJmsTest {
         assertEquals(List.of("before"), receive(consumer, 1));
         consumer.close();
         place("queue://remote", 0);
+        HandoverSteps.recordDrain(admin, 1);
         // With this copy, shard 1 is as if shard 0 had been lost before it learned of its removal.
         stop(1);
         Path original = directory.resolve("shard1");
