@@ -2,7 +2,7 @@ package io.epona.protocol.shard;
 
 /**
  * A change that takes several moves, or several versions of the map. Shard 0 journals it beside the map, which older releases must be able
- * to parse, so that any client or its supervisor can finish it. Frames and the journal carry it as the text of {@link #toString}.
+ * to parse, so that any client or its supervisor can finish it. Frames and the journal carry it as the text of {@code toString()}.
  */
 public sealed interface ShardTask {
     /** Whether a change of the map completes this task, or contradicts it. */
@@ -12,7 +12,7 @@ public sealed interface ShardTask {
     String describe();
 
     /**
-     * Parses the text of {@link #toString}.
+     * Parses the text of {@code toString()}.
      *
      * @return null for an empty text
      * @throws IllegalArgumentException if it is malformed
