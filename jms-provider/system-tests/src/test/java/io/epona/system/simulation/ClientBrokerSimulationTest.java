@@ -87,6 +87,7 @@ class ClientBrokerSimulationTest {
             "backup hold ended",
             "bystander of a frozen shard",
             "bystander of an absent shard",
+            "uncounted rollback",
             "resolved in doubt",
             "poison message dead-lettered",
             "stomp SEND confirmed by a later receipt",

@@ -2,6 +2,7 @@ package io.epona.system.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.jms.EponaConnectionFactory;
@@ -11,6 +12,7 @@ import io.epona.system.simulation.world.VirtualScheduler;
 import io.epona.testing.production.Login;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
+import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Queue;
 import jakarta.jms.Session;
@@ -20,13 +22,17 @@ import java.util.Enumeration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Freezes or stops one shard, and checks on the virtual clock that an application on another hardly notices. */
+/**
+ * Freezes or stops one shard, and checks on the virtual clock that an application on another hardly notices. One that needs the shard
+ * uses up no delivery attempts.
+ */
 final class ShardOutage {
     private static final long OUTAGE_NS = VirtualScheduler.ms(30_000);
     /** For all rounds together: the client notices the silence once on an old connection, and once on a new one. */
     private static final long DELAY_LIMIT_MS = 4_000;
 
     private static final int ROUND_COUNT = 6;
+    private static final int FORWARDING_ATTEMPTS = 3;
 
     private final Workload workload;
     private final Scenario scenario;
@@ -51,6 +57,7 @@ final class ShardOutage {
         int healthy = workload.random.nextInt(2);
         operator.place("queue://bystander", healthy);
         operator.place("topic://bystanders", healthy);
+        operator.place("queue://absent", 1 - healthy);
         EponaConnectionFactory factory = scenario.accounts()
                 .factory(
                         scenario.uri(
@@ -88,8 +95,37 @@ final class ShardOutage {
             // This waits for the connect timeout if shard 0 is frozen.
             useTemporaryQueue(connection);
         }
+        if (!isFrozen) {
+            failToForward(1 - failed);
+        }
         workload.observer.count(isFrozen ? "bystander of a frozen shard" : "bystander of an absent shard", "");
         Coroutine.delay(OUTAGE_NS);
+    }
+
+    private void failToForward(int healthy) throws JMSException {
+        Connection connection = scenario.accounts()
+                .factory(scenario.address(healthy) + "?resumeTimeoutMs=500&sendTimeoutMs=500", Login.APPLICATION)
+                .with(machine.runtime())
+                .createConnection();
+        connection.start();
+        Session session = connection.createSession(Session.SESSION_TRANSACTED);
+        Queue input = session.createQueue("bystander");
+        session.createProducer(input).send(session.createMessage());
+        session.commit();
+        MessageConsumer consumer = session.createConsumer(input);
+        for (int attempt = 1; attempt <= FORWARDING_ATTEMPTS; attempt++) {
+            Message message = consumer.receive();
+            assertEquals(Math.min(attempt, 2), message.getIntProperty("JMSXDeliveryCount"), "attempt=" + attempt);
+            assertThrows(JMSException.class, () -> {
+                session.createProducer(session.createQueue("absent")).send(message);
+                session.commit();
+            });
+            session.rollback();
+        }
+        consumer.receive();
+        session.commit();
+        connection.close();
+        workload.observer.count("uncounted rollback", "");
     }
 
     private void fail(SimulatedBroker broker, boolean isFrozen) {
