@@ -1,6 +1,6 @@
 package io.epona.jms.admin;
 
-import io.epona.jms.shard.DeletionCheck;
+import io.epona.jms.shard.SlowChangeCheck;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.report.ReportType;
 import io.epona.protocol.report.ShardDefinitionRow;
@@ -28,7 +28,7 @@ import java.util.concurrent.TimeUnit;
  * no repair, since it has reached that one shard or not; and a client that cannot route may make it there alone.
  *
  * <p>No shard can tell an interrupted change from a slow one. So a repair waits until the difference has stood for a while, and must
- * be harmless even then. A subscription is only ever added where it can get messages, which undoes a partial deletion. Properties are
+ * be harmless even then. Where a subscription can get messages, it is only added, which undoes a partial deletion, or the copy is taken back. Properties are
  * set only if the tombstone is still the one that was read. For one thread; methods block.
  */
 final class DefinitionRepairer {
@@ -40,6 +40,10 @@ final class DefinitionRepairer {
 
     private final SortedMap<Integer, ShardDefinitions> definitions = new TreeMap<>();
     private Map<DefinitionKey, Difference> differences = new HashMap<>();
+
+    /** The set of shards to which each subscription was copied, until the shards are seen to agree on it. */
+    private final Map<DefinitionKey, Integer> copies = new HashMap<>();
+
     private ShardFanOut shards;
     private ShardMap map;
     private long checkedNs;
@@ -62,6 +66,7 @@ final class DefinitionRepairer {
         Map<DefinitionKey, Difference> earlier = differences;
         differences = new HashMap<>();
         if (map.moving() != null || map.addresses().size() == 1 || !mayDiffer()) {
+            copies.clear();
             return;
         }
         try {
@@ -76,6 +81,7 @@ final class DefinitionRepairer {
                     differences.put(key, repairIfDue(key, repairs, earlier.get(key)));
                 }
             }
+            copies.keySet().retainAll(differences.keySet());
         } finally {
             definitions.clear();
         }
@@ -107,7 +113,7 @@ final class DefinitionRepairer {
                         state.add(Arrays.asList(shard.subscription(key), shard.properties(key), shard.changedMs(key))));
         if (earlier == null || !earlier.state().equals(state)) {
             return new Difference(state, checkedNs, false);
-        } else if (checkedNs - earlier.sinceNs() < DeletionCheck.REPAIR_DELAY_NS) {
+        } else if (checkedNs - earlier.sinceNs() < SlowChangeCheck.REPAIR_DELAY_NS) {
             return earlier;
         }
         try {
@@ -136,7 +142,7 @@ final class DefinitionRepairer {
         ShardDefinitionRow row = variants.get(0);
         List<Integer> withSlots = ShardSets.list(map.shardsOf(row.topic(), false));
         boolean isDeleted =
-                withSlots.stream().allMatch(shard -> definitions.get(shard).hasDeleted(key));
+                withSlots.stream().allMatch(shard -> definitions.get(shard).hasDeleted(key)) || hasOnlyCopiesLeft(key);
         List<Repair> repairs = new ArrayList<>();
         // In descending order, because the copy on shard 0 tells clients that all shards have it.
         definitions.forEach((shard, found) -> {
@@ -149,7 +155,16 @@ final class DefinitionRepairer {
         return repairs;
     }
 
+    /** Whether a deletion has overtaken the copies, which must then not bring the subscription back. */
+    private boolean hasOnlyCopiesLeft(DefinitionKey key) {
+        return copies.containsKey(key)
+                && definitions.keySet().stream()
+                        .filter(shard -> !ShardSets.contains(copies.get(key), shard))
+                        .allMatch(shard -> definitions.get(shard).hasDeleted(key));
+    }
+
     private void copy(ShardDefinitionRow row, int shard) throws JMSException {
+        copies.merge(row.key(), ShardSets.of(shard), (earlier, added) -> earlier | added);
         shards.on(shard).call(SubscriptionRequests.create(row));
         LOG.warn(
                 "copied a subscription after an interrupted change; it lacks the shard's earlier messages: {} topic={} shard={}",
@@ -158,7 +173,7 @@ final class DefinitionRepairer {
                 shard);
     }
 
-    /** The shard has no slots of the topic, so the subscription gets no messages there, even if it was created again meanwhile. */
+    /** The shard has no slots of the topic, or only a copy that a deletion has overtaken. It rejects this if the subscription is in use. */
     private void deleteIfEmpty(DefinitionKey key, int shard) throws JMSException {
         shards.on(shard).call(SubscriptionRequests.delete(key.clientId(), key.name(), false));
         LOG.info("finished an interrupted deletion: {} shard={}", key.describe(), shard);

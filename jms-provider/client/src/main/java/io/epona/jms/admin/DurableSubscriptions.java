@@ -4,7 +4,7 @@ import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.link.AdminRequest;
 import io.epona.jms.link.AdminRequestSender.BulkStepResult;
 import io.epona.jms.link.MinVersion;
-import io.epona.jms.shard.DeletionCheck;
+import io.epona.jms.shard.SlowChangeCheck;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.report.ReportType;
@@ -136,9 +136,9 @@ public final class DurableSubscriptions {
             int owners = shards.shardsOf(info.topic(), false);
             order.sort(Comparator.comparing(shard -> !ShardSets.contains(owners, shard.shard())));
         }
-        DeletionCheck check = shards.beginDeletion();
+        SlowChangeCheck check = shards.beginDeletion();
         List<BulkStepResult> results = ShardFanOut.wherePresent(order, request.routing(), shard -> shard.call(request));
-        check.verify("subscription=" + name, () -> find(clientId, name) != null);
+        check.verifyDeleted("subscription=" + name, () -> find(clientId, name) != null);
         return results.stream().mapToLong(BulkStepResult::count).sum();
     }
 

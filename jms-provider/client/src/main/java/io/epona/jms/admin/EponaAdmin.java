@@ -9,9 +9,9 @@ import io.epona.jms.link.Credentials;
 import io.epona.jms.link.MinVersion;
 import io.epona.jms.link.SharedClientResources;
 import io.epona.jms.session.SessionLink;
-import io.epona.jms.shard.DeletionCheck;
 import io.epona.jms.shard.ShardedConnection;
 import io.epona.jms.shard.ShardedSession;
+import io.epona.jms.shard.SlowChangeCheck;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
@@ -359,9 +359,9 @@ public final class EponaAdmin implements AutoCloseable {
                     "destination is in use, force the deletion: name=" + name + " messages=" + info.messages()
                             + " consumers=" + info.consumers() + " subscriptions=" + info.subscriptions());
         }
-        DeletionCheck check = shards.beginDeletion();
+        SlowChangeCheck check = shards.beginDeletion();
         long count = shards.sum(DestinationRequests.delete(kind, name, isForced));
-        check.verify(
+        check.verifyDeleted(
                 "topic=" + name,
                 () -> kind == DestinationKind.TOPIC
                         && durableSubscriptions().list("").stream()

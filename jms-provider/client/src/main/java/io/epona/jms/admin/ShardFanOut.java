@@ -9,10 +9,10 @@ import io.epona.jms.message.JmsMessageDecoder;
 import io.epona.jms.receive.BrowserEnumeration;
 import io.epona.jms.receive.BrowserSnapshot;
 import io.epona.jms.receive.InboundDelivery;
-import io.epona.jms.shard.DeletionCheck;
 import io.epona.jms.shard.ShardedBrowser;
 import io.epona.jms.shard.ShardedConnection;
 import io.epona.jms.shard.ShardedSession;
+import io.epona.jms.shard.SlowChangeCheck;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.ShardSets;
@@ -54,8 +54,8 @@ final class ShardFanOut {
         return connection.map();
     }
 
-    DeletionCheck beginDeletion() {
-        return new DeletionCheck(session.shards());
+    SlowChangeCheck beginDeletion() {
+        return new SlowChangeCheck(session.shards());
     }
 
     boolean isSingle() {

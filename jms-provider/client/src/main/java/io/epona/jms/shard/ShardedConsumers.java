@@ -71,10 +71,17 @@ public final class ShardedConsumers {
         }
         try {
             boolean isDeferrable = spec.options().isDurable() ? checkDurable(spec, clientId) : shards.isAnyConnected();
+            SlowChangeCheck check = new SlowChangeCheck(shards);
             for (ClientSession session = nextOrRegister(consumer, spec);
                     session != null;
                     session = nextOrRegister(consumer, spec)) {
                 attach(consumer, session, on(session, spec), isDeferrable);
+            }
+            boolean mayBeNew = spec.options().isDurable() && !isDeferrable;
+            if (mayBeNew
+                    && Integer.bitCount(slots) > 1
+                    && !spec.options().startPosition().equals(StartPosition.AT_END)) {
+                check.verifyStartPosition(spec.subscription());
             }
             isOpen = true;
             return consumer;
@@ -250,7 +257,7 @@ public final class ShardedConsumers {
         if (shards.count() > 1) {
             checkIdle(clientId, subscription);
         }
-        DeletionCheck check = new DeletionCheck(shards);
+        SlowChangeCheck check = new SlowChangeCheck(shards);
         JMSException missing = null;
         boolean isDeleted = false;
         for (ClientSession session : shards.all()) {
@@ -267,7 +274,7 @@ public final class ShardedConsumers {
         if (!isDeleted) {
             throw missing;
         }
-        check.verify("subscription=" + subscription, () -> isOnAnyShard(clientId, subscription));
+        check.verifyDeleted("subscription=" + subscription, () -> isOnAnyShard(clientId, subscription));
     }
 
     private boolean isOnAnyShard(String clientId, String subscription) throws JMSException {

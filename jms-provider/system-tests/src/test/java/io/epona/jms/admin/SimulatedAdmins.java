@@ -11,6 +11,16 @@ import jakarta.jms.JMSException;
 public final class SimulatedAdmins {
     private SimulatedAdmins() {}
 
+    /** A supervisor's repair of definitions, with the time as an argument. */
+    public interface Repairer {
+        void step(long nowNs) throws JMSException;
+    }
+
+    public static Repairer repairer(EponaAdmin admin) {
+        DefinitionRepairer repairer = new DefinitionRepairer();
+        return nowNs -> repairer.step(admin.fanOut(), nowNs);
+    }
+
     public static EponaAdmin connect(String uri, Credentials credentials, ClientPlatform platform) throws JMSException {
         return EponaAdmin.connect(
                 new BrokerUriAndCredentials(EponaUri.parse(uri), credentials), new SharedClientResources(platform));

@@ -55,10 +55,15 @@ class InterruptedDefinitionSimulationTest {
 
     private enum Operation {
         SUBSCRIBE,
+        SUBSCRIBE_FROM_START,
         UNSUBSCRIBE,
         DELETE_BY_FORCE,
         SET_PROPERTY,
-        REMOVE_PROPERTY
+        REMOVE_PROPERTY;
+
+        boolean isCreation() {
+            return this == SUBSCRIBE || this == SUBSCRIBE_FROM_START;
+        }
     }
 
     private static final class Run {
@@ -78,6 +83,7 @@ class InterruptedDefinitionSimulationTest {
         private final List<SimulatedBroker> brokers = new ArrayList<>();
         private boolean hasBegun;
         private boolean isConfirmed;
+        private int publishedCount;
 
         Run(long seed) {
             random = new Random(new SplittableRandom(seed).nextLong());
@@ -119,6 +125,8 @@ class InterruptedDefinitionSimulationTest {
                     }
                     List<Integer> slots = List.of(random.nextInt(brokers.size() - 1), brokers.size() - 1);
                     admin.shards().move("topic://" + TOPIC, slots, false, MoveOptions.DEFAULT);
+                    admin.setTopicProperties(TOPIC, true, Map.of("retentionMs", "86400000"));
+                    publish(session);
                 });
                 for (int round = 0; round < ROUNDS; round++) {
                     interrupt(Scenario.oneOf(random, List.of(Operation.values())), "subscription" + random.nextInt(2));
@@ -132,7 +140,7 @@ class InterruptedDefinitionSimulationTest {
             complete((session, admin) -> {
                 admin.setTopicProperties(TOPIC, true, Map.of(PROPERTY, "3"));
                 subscribe(session, name).close();
-                if (operation == Operation.SUBSCRIBE) {
+                if (operation.isCreation()) {
                     session.unsubscribe(name);
                 } else if (random.nextBoolean()) {
                     publish(session);
@@ -160,6 +168,9 @@ class InterruptedDefinitionSimulationTest {
             try {
                 switch (operation) {
                     case SUBSCRIBE -> subscribe(session, name).close();
+                    case SUBSCRIBE_FROM_START ->
+                        session.createSharedDurableConsumer(session.createTopic(TOPIC + "?from=start"), name)
+                                .close();
                     case UNSUBSCRIBE -> session.unsubscribe(name);
                     case DELETE_BY_FORCE -> admin.durableSubscriptions().delete("", name, true);
                     case SET_PROPERTY -> admin.setTopicProperties(TOPIC, true, Map.of(PROPERTY, "4"));
@@ -176,11 +187,13 @@ class InterruptedDefinitionSimulationTest {
             assertEquals(List.of(), admin.shards().definitionDifferences(), operation.name());
             boolean isDeletion = operation == Operation.UNSUBSCRIBE || operation == Operation.DELETE_BY_FORCE;
             DurableSubscriptionInfo found = admin.durableSubscriptions().find("", name);
-            if (isConfirmed || !isDeletion && operation != Operation.SUBSCRIBE) {
+            if (isConfirmed || !isDeletion && !operation.isCreation()) {
                 assertEquals(isDeletion, found == null, "subscription is gone after " + operation);
             }
             if (isConfirmed && operation == Operation.SET_PROPERTY) {
-                assertEquals(Map.of(PROPERTY, "4"), admin.topic(TOPIC).properties());
+                assertEquals("4", admin.topic(TOPIC).properties().get(PROPERTY));
+            } else if (isConfirmed && operation == Operation.SUBSCRIBE_FROM_START) {
+                assertEquals(publishedCount, found.backlog().messages(), "history of all shards");
             }
             if (found != null) {
                 publish(session);
@@ -194,7 +207,8 @@ class InterruptedDefinitionSimulationTest {
             return session.createSharedDurableConsumer(session.createTopic(TOPIC), name);
         }
 
-        private static void publish(Session session) throws JMSException {
+        private void publish(Session session) throws JMSException {
+            publishedCount += MESSAGE_COUNT;
             for (int i = 0; i < MESSAGE_COUNT; i++) {
                 Message message = session.createMessage();
                 message.setStringProperty("JMSXGroupID", "group" + i);

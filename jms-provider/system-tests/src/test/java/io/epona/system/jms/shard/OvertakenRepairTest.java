@@ -1,0 +1,73 @@
+package io.epona.system.jms.shard;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.epona.jms.admin.EponaAdmin;
+import io.epona.jms.admin.SimulatedAdmins;
+import io.epona.jms.shard.SlowChangeCheck;
+import io.epona.protocol.wire.CreateSubscriptionDecoder;
+import io.epona.protocol.wire.UnsubscribeDecoder;
+import io.epona.system.proxy.FrameProxy;
+import io.epona.testing.production.Login;
+import jakarta.jms.JMSException;
+import jakarta.jms.Session;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
+
+/** The test steps a supervisor's repair of definitions, so that an application's call comes between its read and its write. */
+class OvertakenRepairTest extends ShardedJmsTest {
+    private static final String NAME = "billing";
+
+    @Test
+    void shouldNotBringBackASubscriptionWhoseRepeatedDeletionOvertakesTheCopy() throws Exception {
+        place("topic://prices", 0, 1);
+        Session session = connect(uri(0)).createSession();
+        session.createSharedDurableConsumer(session.createTopic("prices"), NAME).close();
+        deleteOnlyOnShard0();
+        try (FrameProxy proxy = new FrameProxy(port(0));
+                EponaAdmin supervisor = EponaAdmin.connect(proxy.uri(), Login.OPERATOR.user(), Login.PASSWORD)) {
+            await(() -> supervisor.shards().isReachable(1), "supervisor has reached both shards");
+            proxy.rule((isToBroker, template, frame) -> {
+                if (template == CreateSubscriptionDecoder.TEMPLATE_ID) {
+                    unsubscribe(session);
+                }
+                return frame.limit();
+            });
+            SimulatedAdmins.Repairer repairer = SimulatedAdmins.repairer(supervisor);
+            repairer.step(0);
+            repairer.step(SlowChangeCheck.REPAIR_DELAY_NS);
+            assertNotNull(admin.durableSubscriptions().find("", NAME), "copy");
+            proxy.rule(FrameProxy.ALL);
+
+            repairer.step(2 * SlowChangeCheck.REPAIR_DELAY_NS);
+            repairer.step(3 * SlowChangeCheck.REPAIR_DELAY_NS);
+        }
+
+        assertNull(admin.durableSubscriptions().find("", NAME));
+        assertEquals(List.of(), admin.shards().definitionDifferences());
+    }
+
+    private void deleteOnlyOnShard0() throws Exception {
+        try (FrameProxy proxy = new FrameProxy(port(1))) {
+            Session session = connect(proxy.uri() + "?resumeTimeoutMs=300").createSession();
+            AtomicBoolean isCut = new AtomicBoolean();
+            proxy.rule((isToBroker, template, frame) -> {
+                isCut.compareAndSet(false, template == UnsubscribeDecoder.TEMPLATE_ID);
+                return isCut.get() ? 0 : frame.limit();
+            });
+            assertThrows(JMSException.class, () -> session.unsubscribe(NAME));
+        }
+    }
+
+    private static void unsubscribe(Session session) {
+        try {
+            session.unsubscribe(NAME);
+        } catch (JMSException e) {
+            throw new AssertionError(e);
+        }
+    }
+}
