@@ -1,11 +1,13 @@
 package io.epona.server.shell;
 
+import java.io.FilterOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.util.Locale;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
@@ -16,16 +18,27 @@ public final class MessageProgressMeter {
 
     private final PrintWriter err;
     private final String verb;
-    private final boolean isTerminal = Terminals.isStandardError();
+    private final boolean isTerminal;
     private final LongAdder count = new LongAdder();
-    private final AtomicBoolean isFinished = new AtomicBoolean();
     private final ScheduledExecutorService ticker =
             Executors.newSingleThreadScheduledExecutor(MessageProgressMeter::newThread);
     private volatile long startNs = System.nanoTime();
     private volatile long lastNs = startNs;
+    private boolean isFinished;
+
+    /** Whether the terminal's last line has the count. */
+    private boolean isShown;
+
+    /** Whether the terminal's last line has other output, which the count must not erase. */
+    private boolean isLineOpen;
 
     /** @param verb the first word of each line, such as {@code sent} */
     public MessageProgressMeter(PrintWriter err, String verb) {
+        this(err, verb, Terminals.isStandardError());
+    }
+
+    MessageProgressMeter(PrintWriter err, String verb, boolean isTerminal) {
+        this.isTerminal = isTerminal;
         this.err = err;
         this.verb = verb;
     }
@@ -46,9 +59,38 @@ public final class MessageProgressMeter {
         return count.sum();
     }
 
+    /** Wraps a stream to the same terminal. Its output would otherwise follow the count on its line, and leave that on the screen. */
+    public OutputStream sharingTerminalWith(OutputStream terminal) {
+        return new FilterOutputStream(terminal) {
+            @Override
+            public void write(int value) throws IOException {
+                write(new byte[] {(byte) value}, 0, 1);
+            }
+
+            @Override
+            public void write(byte[] bytes, int offset, int length) throws IOException {
+                writeInPlaceOfCount(out, bytes, offset, length);
+            }
+        };
+    }
+
+    private synchronized void writeInPlaceOfCount(OutputStream out, byte[] bytes, int offset, int length)
+            throws IOException {
+        if (isShown) {
+            isShown = false;
+            err.print(CLEAR_LINE);
+            err.flush();
+        }
+        out.write(bytes, offset, length);
+        out.flush();
+        isLineOpen = length == 0 ? isLineOpen : bytes[offset + length - 1] != '\n';
+    }
+
     /** Shows the total and the rate, once. */
-    public void finish() {
-        if (isFinished.compareAndSet(false, true)) {
+    public synchronized void finish() {
+        if (!isFinished) {
+            isFinished = true;
+            isShown = false;
             ticker.shutdownNow();
             // The idle time after the last message is excluded from the rate.
             err.print(isTerminal ? CLEAR_LINE : "");
@@ -57,9 +99,10 @@ public final class MessageProgressMeter {
         }
     }
 
-    private void show() {
-        if (!isFinished.get()) {
+    synchronized void show() {
+        if (!isFinished && !isLineOpen) {
             if (isTerminal) {
+                isShown = true;
                 err.print(CLEAR_LINE + line(System.nanoTime()));
             } else {
                 err.println(line(System.nanoTime()));
