@@ -73,18 +73,17 @@ public final class ConnectionAuthorizer implements DestinationAuthorizer, Report
     }
 
     /**
-     * Applies reloaded users and permissions, and clears the caches.
+     * Applies reloaded users and permissions. The destinations that are still permitted stay known, since the client goes on
+     * sending to them without confirmations, and a later reload must find them.
      *
      * @return whether the client may still send to every destination that it has used
      */
     boolean change(User newUser) {
         user = newUser;
-        boolean mayStillSend = sendQueues.stream().allMatch(name -> has(Permission.SEND, PermissionScope.queue(name)))
-                && sendTopics.stream().allMatch(name -> has(Permission.SEND, PermissionScope.topic(name)));
-        sendQueues.clear();
-        sendTopics.clear();
+        boolean hasLostQueue = sendQueues.removeIf(name -> !has(Permission.SEND, PermissionScope.queue(name)));
+        boolean hasLostTopic = sendTopics.removeIf(name -> !has(Permission.SEND, PermissionScope.topic(name)));
         auditedDenials.clear();
-        return mayStillSend;
+        return !hasLostQueue && !hasLostTopic;
     }
 
     /** Returns the scope of the permission that consuming from a queue requires. */

@@ -294,6 +294,9 @@ public final class SendPipeline {
             confirmer.reject(sequence, reason.code(), reason.getMessage());
         } else if (mode == SendMode.UNCONFIRMED) {
             router.logRejection(sender.name(), reason);
+            if (reason.code() == ErrorCode.NOT_AUTHORIZED) {
+                confirmer.reportDenied(reason.getMessage());
+            }
         } else if (isLateReply) {
             router.logRejection(sender.name(), reason);
             transaction.addDropped();

@@ -258,6 +258,11 @@ final class SessionConfirmationSender implements ResponsesAwaitingDurability.Lis
         socket.write(clientSocket -> frames.sendRejected(clientSocket, number, 0, ErrorCode.RESOURCES_EXHAUSTED, ""));
     }
 
+    /** Like {@link #requireConfirmations}, and says that a send which awaited no outcome was denied. */
+    void reportDenied(String text) {
+        socket.write(clientSocket -> frames.sendRejected(clientSocket, number, 0, ErrorCode.NOT_AUTHORIZED, text));
+    }
+
     /** Rejects a send or commit that has waited too long for a full or paused destination. */
     void rejectTimedOut(long sequence, int creditBytes, DestinationSendGate gate, long waitedMs) {
         rejectUnjournaled(sequence, ErrorCode.SEND_TIMED_OUT, describe(gate) + " waitedMs=" + waitedMs);

@@ -117,7 +117,7 @@ public final class ClientSession implements SessionXaBranches.Owner {
         loader = new ServerSessionLoader(writer, link, transport, requests, receiving, flow);
         openRequest = requests.addFrameless(() -> {});
         events = new SessionEventHandler(
-                sessionNumber, uri, link, openRequest.number(), producerId, sends, requests, opener);
+                sessionNumber, uri, link, openRequest.number(), producerId, sends, requests, opener, transport::report);
     }
 
     public SessionLock lock() {

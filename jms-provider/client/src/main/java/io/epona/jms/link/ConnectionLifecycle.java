@@ -423,7 +423,7 @@ final class ConnectionLifecycle implements FrameReader.Owner {
             hasBeenLost = true;
             shards.onAttemptEnded(false);
             LOG.warn("connection lost: code={} reason={}", reason.code().label(), reason.text());
-            routingTable.sessions().forEach(session -> session.events().onLinkLost());
+            routingTable.sessions().forEach(session -> session.events().onLinkLost(reason));
             reconnects.onLost(reason.text());
         }
     }
@@ -435,7 +435,7 @@ final class ConnectionLifecycle implements FrameReader.Owner {
             fail(reason);
         } else if (wasWelcomed) {
             shards.onAttemptEnded(false);
-            routingTable.sessions().forEach(session -> session.events().onLinkLost());
+            routingTable.sessions().forEach(session -> session.events().onLinkLost(reason));
             reconnects.onLost(reason.text());
         } else {
             dialer.fail(reason);

@@ -9,8 +9,10 @@ import io.epona.jms.session.RequestsAwaitingResponse;
 import io.epona.jms.session.SessionLink;
 import io.epona.jms.session.SessionLock;
 import io.epona.protocol.EponaUri;
+import io.epona.protocol.ErrorCode;
 import io.epona.protocol.UriOption;
 import io.epona.protocol.wire.SessionOpenedDecoder;
+import java.util.function.Consumer;
 
 /** Applies connection events and broker responses to a session. Event loop; takes the session lock. */
 final class SessionEventHandler {
@@ -24,6 +26,7 @@ final class SessionEventHandler {
     private final SendFlowControlWindow sends;
     private final RequestsAwaitingResponse requests;
     private final SessionOpener opener;
+    private final Consumer<ErrorCodeAndText> exceptionListener;
 
     SessionEventHandler(
             int sessionNumber,
@@ -33,7 +36,8 @@ final class SessionEventHandler {
             long producerId,
             SendFlowControlWindow sends,
             RequestsAwaitingResponse requests,
-            SessionOpener opener) {
+            SessionOpener opener,
+            Consumer<ErrorCodeAndText> exceptionListener) {
         this.link = link;
         this.lock = link.lock();
         this.openRequest = openRequest;
@@ -42,6 +46,7 @@ final class SessionEventHandler {
         this.sends = sends;
         this.requests = requests;
         this.opener = opener;
+        this.exceptionListener = exceptionListener;
     }
 
     /** How long the broker may hold a send under backpressure: it must respond before the client times out. */
@@ -89,8 +94,19 @@ final class SessionEventHandler {
         locked(lock::signalResponse);
     }
 
-    void onLinkLost() {
-        locked(opener::onLost);
+    void onLinkLost(ErrorCodeAndText reason) {
+        locked(() -> {
+            reportIfDenied(reason);
+            opener.onLost();
+        });
+    }
+
+    /** The calls that sent non-persistent messages have returned, so only the exception listener can tell the application. */
+    private void reportIfDenied(ErrorCodeAndText reason) {
+        if (reason.code() == ErrorCode.NOT_AUTHORIZED && sends.takeUnconfirmed()) {
+            exceptionListener.accept(new ErrorCodeAndText(
+                    reason.code(), "non-persistent messages in transit may have been dropped: " + reason.text()));
+        }
     }
 
     /** The connection has failed permanently or is closed. */
@@ -138,6 +154,9 @@ final class SessionEventHandler {
 
     void onSendRejected(long sequence, ErrorCodeAndText reason) {
         locked(() -> {
+            if (sequence == 0) {
+                reportIfDenied(reason);
+            }
             sends.reject(sequence, reason);
             signal();
         });

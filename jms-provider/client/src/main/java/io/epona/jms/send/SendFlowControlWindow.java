@@ -54,6 +54,9 @@ public final class SendFlowControlWindow {
     /** Whether the broker has warned on this link that it may reject the next message. */
     private boolean isRejectionAnnounced;
 
+    /** The first sequence after the last message that was sent without confirmation on this link; 0 if there is none. */
+    private long sequenceAfterUnconfirmed;
+
     private ArrayDeque<UnconfirmedSendOrCommit> toReplay = new ArrayDeque<>();
     private long creditBytes;
     /** The credit that the broker granted when the session was last opened. */
@@ -141,7 +144,18 @@ public final class SendFlowControlWindow {
 
     /** Sends a message without confirmation. */
     public void sendUnconfirmed(EncodedMessageSlice message) {
+        sequenceAfterUnconfirmed = log.nextSequence();
         writeUnlogged(false, 0, message);
+    }
+
+    /**
+     * Whether the broker could have dropped a message unnoticed. It processes a session's sends in order, so the outcome of a later
+     * one rules that out. True only once for the same messages.
+     */
+    public boolean takeUnconfirmed() {
+        boolean isInTransit = sequenceAfterUnconfirmed != 0 && !log.isSettled(sequenceAfterUnconfirmed);
+        sequenceAfterUnconfirmed = 0;
+        return isInTransit;
     }
 
     /**
@@ -268,6 +282,7 @@ public final class SendFlowControlWindow {
     public void onLost() {
         creditBytes = 0;
         isRejectionAnnounced = false;
+        sequenceAfterUnconfirmed = 0;
         knownDestinations.clear();
         offlineBufferBytes = windowBytes - log.unconfirmedBytes();
     }

@@ -2,6 +2,7 @@ package io.epona.system.jms.admin;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -111,6 +112,81 @@ class ReloadTest extends JmsTest {
             assertTrue(e.getMessage().contains("line=1"), e.getMessage());
             reload(EVERYTHING);
             alice.createProducer().send(queue, "again");
+        }
+    }
+
+    /** The first send is confirmed, and the second is not. */
+    private static JMSProducer sendUnconfirmed(JMSContext context, Queue queue) {
+        JMSProducer quick = context.createProducer().setDeliveryMode(DeliveryMode.NON_PERSISTENT);
+        return quick.send(queue, "confirmed").send(queue, "unconfirmed");
+    }
+
+    private void assertToldOfDroppedMessages() throws InterruptedException {
+        JMSException failure = awaitFailure();
+        assertEquals("EPONA-6003", failure.getErrorCode());
+        assertTrue(failure.getMessage().contains("non-persistent messages in transit"), failure::toString);
+    }
+
+    @Test
+    void shouldTellANonPersistentSenderThatARevocationMayHaveDroppedMessages() throws Exception {
+        try (JMSContext alice = as("alice")) {
+            sendUnconfirmed(alice, alice.createQueue("q"));
+
+            reload("deny alice send queue://q\n" + EVERYTHING);
+
+            assertToldOfDroppedMessages();
+        }
+    }
+
+    @Test
+    void shouldRejectNonPersistentSendsAfterARevocationThatFollowsAnotherReload() throws Exception {
+        try (JMSContext alice = as("alice")) {
+            Queue queue = alice.createQueue("q");
+            JMSProducer quick = sendUnconfirmed(alice, queue);
+            alice.createProducer().send(queue, "all have arrived");
+            reload("deny bob send queue://q\n" + EVERYTHING);
+
+            reload("deny alice send queue://q\n" + EVERYTHING);
+
+            assertThrows(JMSSecurityRuntimeException.class, () -> quick.send(queue, "after"));
+        }
+    }
+
+    /** The listener is called in order, so a report of the first revocation would precede that of the second. */
+    @Test
+    void shouldReportNoDroppedMessagesOnceALaterSendIsConfirmed() throws Exception {
+        try (JMSContext alice = as("alice")) {
+            Queue queue = alice.createQueue("q");
+            sendUnconfirmed(alice, queue);
+            alice.createProducer().send(queue, "all have arrived");
+
+            reload("deny alice send queue://q\n" + EVERYTHING);
+
+            alice.createProducer().send(alice.createQueue("other"), "resumed");
+            UsersFile.remove(users(), "alice");
+            reload();
+            JMSException first = awaitFailure();
+            assertFalse(first.getMessage().contains("in transit"), first::toString);
+        }
+    }
+
+    @Test
+    void shouldTellANonPersistentSenderOfADenialIfTheBrokerHasForgottenItsDestination() throws Exception {
+        try (JMSContext alice = as("alice");
+                JMSContext busy = alice.createContext(JMSContext.SESSION_TRANSACTED)) {
+            Queue queue = alice.createQueue("q");
+            JMSProducer quick = sendUnconfirmed(alice, queue);
+            // As many as the broker remembers for a connection.
+            for (int i = 0; i < 1_000; i++) {
+                busy.createProducer().send(busy.createQueue("other" + i), "text");
+            }
+            busy.commit();
+            reload("deny alice send queue://q\n" + EVERYTHING);
+
+            quick.send(queue, "dropped");
+
+            assertToldOfDroppedMessages();
+            assertThrows(JMSSecurityRuntimeException.class, () -> quick.send(queue, "after"));
         }
     }
 
