@@ -175,12 +175,12 @@ class ClientBrokerSimulationTest {
 
     @Test
     void shouldKeepTheReserveOfAFullDiskOverAKillAfterADrop() throws IOException {
-        check(Seeds.fixed(934_608_363_675L));
+        check(Seeds.fixed(PinnedSeeds.KILL_ON_A_FULL_DISK));
     }
 
     @Test
     void shouldSkipNoHeartbeatAfterAPauseOfTheEventLoop() throws IOException {
-        check(Seeds.fixed(961_932_807_364L));
+        check(Seeds.fixed(PinnedSeeds.PAUSED_EVENT_LOOP));
     }
 
     private void check(long seed) throws IOException {

@@ -1,6 +1,9 @@
 package io.epona.system.simulation;
 
-/** The parts of the workload and the settings of which a seed enables a random subset. */
+/**
+ * The parts of the workload and the settings of which a seed enables a random subset. A new one goes at the end, where it does not
+ * change the {@link PinnedSeeds}.
+ */
 enum Feature {
     ASYNC_SENDS,
     NON_PERSISTENT,

@@ -50,7 +50,7 @@ record Scenario(
     private static final long HOUR_MS = 3_600_000;
 
     static Scenario draw(long seed, Random random) {
-        Set<Feature> features = subset(Feature.class, random, 2);
+        Set<Feature> features = PinnedSeeds.drawFeatures(seed, random);
         Optional.ofNullable(System.getProperty("epona.feature")).stream()
                 .flatMap(names -> Stream.of(names.split(",")))
                 .map(Feature::valueOf)
