@@ -169,6 +169,7 @@
         <field name="acceptsCompression" id="9" type="uint8" sinceVersion="15" />
         <field name="sharded" id="10" type="uint8" sinceVersion="17" />
         <field name="maxMessageLength" id="11" type="uint32" sinceVersion="18" />
+        <field name="verifiesSender" id="12" type="uint8" sinceVersion="25" />
         <data name="product" id="7" type="shortText" />
     </sbe:message>
     <sbe:message name="Disconnect" id="3">

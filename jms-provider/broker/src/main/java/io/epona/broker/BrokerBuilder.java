@@ -52,6 +52,7 @@ public final class BrokerBuilder {
     private Path rights;
     private DirectoryAuthenticator directoryLogins;
     private Boolean isAnonymousAllowed;
+    private boolean verifiesSenders;
     private CoreSettings.XaSettings xa = CoreSettings.XaSettings.DEFAULT;
     private long scrubRate = DEFAULT_SCRUB_RATE;
     private UnaryOperator<JournalConfig.Builder> journalSettings = UnaryOperator.identity();
@@ -194,7 +195,7 @@ public final class BrokerBuilder {
                 new BrokerConfig.Storage(
                         directory, isInMemory, isShardRequired, durability, scrubRate, journalSettings),
                 new ListenerConfig(host, port, usesTcp, tls, tlsPort, vmName, gateways),
-                new BrokerConfig.Access(users, rights, isAnonymousAllowed, directoryLogins),
+                new BrokerConfig.Access(users, rights, isAnonymousAllowed, directoryLogins, verifiesSenders),
                 destinations,
                 limits,
                 budgets,
@@ -306,6 +307,15 @@ public final class BrokerBuilder {
      */
     public BrokerBuilder anonymous(boolean isAllowed) {
         isAnonymousAllowed = isAllowed;
+        return this;
+    }
+
+    /**
+     * Sets whether the broker sets each message's {@code JMSXUserID} to the authenticated user, and rejects a forged one.
+     * Requires a users file. The default is false.
+     */
+    public BrokerBuilder verifySender(boolean isEnabled) {
+        verifiesSenders = isEnabled;
         return this;
     }
 

@@ -48,7 +48,12 @@ record BrokerConfig(
             UnaryOperator<JournalConfig.Builder> journalSettings) {}
 
     /** Authentication and authorization. A component is null if it was not set. */
-    record Access(Path users, Path rights, Boolean isAnonymousAllowed, DirectoryAuthenticator directoryLogins) {}
+    record Access(
+            Path users,
+            Path rights,
+            Boolean isAnonymousAllowed,
+            DirectoryAuthenticator directoryLogins,
+            boolean verifiesSenders) {}
 
     boolean isDurable() {
         return !storage.isInMemory();
@@ -91,7 +96,8 @@ record BrokerConfig(
                 Optional.ofNullable(access.users()),
                 access.rights(),
                 Optional.ofNullable(access.isAnonymousAllowed()),
-                access.directoryLogins());
+                access.directoryLogins(),
+                access.verifiesSenders());
     }
 
     /** Whether the broker is unauthenticated and reachable from other machines without the operator having opted in. */

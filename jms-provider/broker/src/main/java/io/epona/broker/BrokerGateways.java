@@ -105,6 +105,11 @@ final class BrokerGateways implements GatewayHost, AutoCloseable {
     }
 
     @Override
+    public boolean verifiesSenders() {
+        return users.get().verifiesSenders();
+    }
+
+    @Override
     public boolean acceptsTokens() {
         return users.get().supports(LoginMechanism.OIDC);
     }

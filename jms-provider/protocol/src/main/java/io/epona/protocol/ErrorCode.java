@@ -47,6 +47,8 @@ public enum ErrorCode {
     SHARD_UNAVAILABLE(1020),
     /** The broker cannot ask its LDAP server or token issuer about a login now. */
     DIRECTORY_UNAVAILABLE(1021),
+    /** A message's {@code JMSXUserID} is not the authenticated user. */
+    FORGED_SENDER(1026),
 
     /** The name or kind of a destination is not acceptable. */
     INVALID_DESTINATION(2001),

@@ -78,6 +78,9 @@ public final class Protocol {
     /** The first version in which shard 0 records a drain or a cancel. */
     public static final int SHARD_TASK_VERSION = 25;
 
+    /** The first version in which the broker says whether it verifies senders, and has an error code for a forged one. */
+    public static final int VERIFIED_SENDER_VERSION = 25;
+
     /** The maximum number of connections that share a socket. */
     public static final int MAX_LINKS = 1_000;
     /** Length of the length field in front of each frame. */
@@ -93,7 +96,7 @@ public final class Protocol {
     /** The most that headers and properties may take in a message above {@link #MAX_MESSAGE_LENGTH}. */
     public static final int MAX_HEADERS_LENGTH = 1024 * 1024;
 
-    /** How much longer than the one that was sent a dead letter, a replayed or a quarantined message can be. */
+    /** How much longer than the one that was sent a dead letter, or a stamped, replayed or quarantined message can be. */
     public static final int MAX_MESSAGE_GROWTH = 32 * 1024;
 
     /** The maximum frame length after the broker's {@code Welcome}, unless the frame carries a longer message. */

@@ -43,7 +43,8 @@ public final class AmqpErrors {
 
     private static Symbol condition(ErrorCode code) {
         return switch (code) {
-            case AUTHENTICATION_FAILED, AUTHENTICATION_REQUIRED, NOT_AUTHORIZED -> AmqpError.UNAUTHORIZED_ACCESS;
+            case AUTHENTICATION_FAILED, AUTHENTICATION_REQUIRED, NOT_AUTHORIZED, FORGED_SENDER ->
+                AmqpError.UNAUTHORIZED_ACCESS;
             case INVALID_DESTINATION, NO_SUCH_DESTINATION, NO_SUCH_SUBSCRIPTION -> AmqpError.NOT_FOUND;
             case DESTINATION_DELETED -> AmqpError.RESOURCE_DELETED;
             case SUBSCRIPTION_IN_USE, DESTINATION_IN_USE -> AmqpError.RESOURCE_LOCKED;

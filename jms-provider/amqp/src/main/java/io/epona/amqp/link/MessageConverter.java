@@ -9,12 +9,14 @@ import java.time.InstantSource;
 
 /** Converts the messages of all connections of a gateway, at the current time. */
 public final class MessageConverter {
-    private final AmqpToEpona inbound = new AmqpToEpona();
-    private final EponaToAmqp outbound = new EponaToAmqp();
+    private final AmqpToEpona inbound;
+    private final EponaToAmqp outbound;
     private final InstantSource clock;
 
     /** @param clock for the times in messages */
-    public MessageConverter(InstantSource clock) {
+    public MessageConverter(InstantSource clock, boolean verifiesSenders) {
+        this.inbound = new AmqpToEpona(verifiesSenders);
+        this.outbound = new EponaToAmqp(verifiesSenders);
         this.clock = clock;
     }
 

@@ -3,6 +3,7 @@ package io.epona.amqp.message;
 import io.epona.gateway.message.Address;
 import io.epona.gateway.message.GatewayMessage;
 import io.epona.gateway.message.InvalidMessageException;
+import io.epona.protocol.message.SenderProperties;
 import io.epona.protocol.text.JmsNameValidator;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
@@ -13,6 +14,12 @@ import java.util.Map;
  */
 public final class AmqpToEpona {
     private static final int MAX_AMQP_PRIORITY = 0xFF;
+
+    private final boolean verifiesSenders;
+
+    public AmqpToEpona(boolean verifiesSenders) {
+        this.verifiesSenders = verifiesSenders;
+    }
 
     /**
      * Returns the encoded message. The caller checks its length against the broker's limit, and resolves a destination
@@ -34,6 +41,10 @@ public final class AmqpToEpona {
         String encoding = properties.next("content-encoding", String.class);
         readTimes(properties, annotations.deliveryTimeMs(nowMs), message, nowMs);
         readGroup(properties, message.properties());
+        if (verifiesSenders) {
+            SenderFields.requireOneName(sections, message.properties().get(SenderProperties.USER_ID));
+            message.properties().compute(SenderProperties.STAMP, (name, sent) -> annotations.stampedUser());
+        }
 
         // Compressed text is not text.
         boolean isEncoded = encoding != null && ContentTypes.isCompression(encoding);
@@ -81,7 +92,7 @@ public final class AmqpToEpona {
         message.messageId(MessageIds.toMessageId(fields.next()));
         byte[] userId = fields.next("user-id", byte[].class);
         if (userId != null && userId.length > 0) {
-            message.properties().put(JmsMapping.USER_ID, new String(userId, StandardCharsets.UTF_8));
+            message.properties().put(SenderProperties.USER_ID, new String(userId, StandardCharsets.UTF_8));
         }
         String to = fields.next("to", String.class);
         if (message.destination() == null) {

@@ -3,6 +3,7 @@ package io.epona.amqp.message;
 import io.epona.gateway.message.GatewayMessage;
 import io.epona.gateway.message.InvalidMessageException;
 import io.epona.gateway.message.Values;
+import io.epona.protocol.message.SenderProperties;
 import io.epona.protocol.text.Utf8;
 import io.epona.protocol.wire.BodyKind;
 import java.nio.ByteBuffer;
@@ -33,6 +34,7 @@ final class BareMessageWriter {
         writeProperties(message, section);
         // These are annotations only: a client that forwards the bare message must not pass them on.
         message.properties().keySet().removeAll(GatewayMessage.DELIVERY_PROPERTIES);
+        message.properties().remove(SenderProperties.STAMP);
         if (!message.properties().isEmpty()) {
             out.section(Section.APPLICATION_PROPERTIES);
             writeMap(message.properties());
@@ -60,7 +62,7 @@ final class BareMessageWriter {
         out.section(Section.PROPERTIES);
         int list = out.begin(FormatCode.LIST32);
         out.value(MessageIds.toAmqp(message.messageId()));
-        String userId = take(properties, JmsMapping.USER_ID, String.class);
+        String userId = take(properties, SenderProperties.USER_ID, String.class);
         out.value(userId == null ? null : userId.getBytes(StandardCharsets.UTF_8));
         out.value(AmqpAddresses.format(message.destination()));
         out.value(message.type());

@@ -2,6 +2,7 @@ package io.epona.amqp.message;
 
 import io.epona.gateway.message.GatewayMessage;
 import io.epona.gateway.message.InvalidMessageException;
+import io.epona.protocol.message.SenderProperties;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +21,11 @@ public final class EponaToAmqp {
 
     private final AmqpWriter out = new AmqpWriter();
     private final BareMessageWriter bareMessage = new BareMessageWriter(out);
+    private final boolean verifiesSenders;
+
+    public EponaToAmqp(boolean verifiesSenders) {
+        this.verifiesSenders = verifiesSenders;
+    }
 
     /**
      * Returns the encoded sections.
@@ -32,6 +38,21 @@ public final class EponaToAmqp {
         ByteBuffer body = Objects.requireNonNullElseGet(decoded.body(), () -> ByteBuffer.allocate(0));
         ByteBuffer encodedEnvelope = decoded.envelope();
         Envelope envelope = encodedEnvelope == null ? null : Envelope.decode(encodedEnvelope, body.remaining());
+        if (envelope == null || !verifiesSenders && !decoded.properties().containsKey(SenderProperties.STAMP)) {
+            return write(decoded, body, envelope, deliveryCount, nowMs);
+        }
+        try {
+            String user = decoded.properties().get(SenderProperties.USER_ID) instanceof String name ? name : null;
+            return SenderFields.replace(write(decoded, body, envelope, deliveryCount, nowMs), user, out);
+        } catch (InvalidMessageException e) {
+            // The gateway has not written this envelope, and a receiver might find another sender in it.
+            return write(decoded, body, null, deliveryCount, nowMs);
+        }
+    }
+
+    /** @param envelope null to convert the message */
+    private byte[] write(GatewayMessage decoded, ByteBuffer body, Envelope envelope, int deliveryCount, long nowMs)
+            throws InvalidMessageException {
         out.clear();
         writeHeader(decoded, envelope == null ? decoded.priority() : envelope.priority(), deliveryCount, nowMs);
         BodySection section = envelope == null ? BodySection.takeFrom(decoded, body) : BodySection.DEFAULT;
@@ -113,7 +134,7 @@ public final class EponaToAmqp {
 
     /**
      * The core clears the expiration of a dead letter and of a replayed message. If absolute-expiry-time stayed, Qpid JMS
-     * would discard such a message unseen, so this is the one change to a bare message.
+     * would discard such a message unseen, so the bare message is changed.
      *
      * @return false if the section has no such time, and nothing has been written
      */

@@ -20,7 +20,6 @@ final class JmsMapping {
     /** The prefix of such a property's name in its annotation. A receiver may ignore only keys with this prefix. */
     static final String OPTIONAL = "x-opt-";
 
-    static final String USER_ID = "JMSXUserID";
     static final String REPLY_TO_GROUP_ID = "JMS_AMQP_REPLY_TO_GROUP_ID";
 
     /** The body kinds, indexed by the values of {@link #MESSAGE_TYPE}. */

@@ -56,6 +56,21 @@ final class MessageSections {
         return new ListFields(properties);
     }
 
+    /** The list of the properties' fields. */
+    ByteBuffer propertyList() {
+        return properties;
+    }
+
+    /** The sections before the properties. */
+    ByteBuffer beforeProperties() {
+        return range(0, propertiesStart);
+    }
+
+    /** The body and the footer. */
+    ByteBuffer fromBody() {
+        return range(bodyStart, payload.length);
+    }
+
     /** The map of application properties. */
     ByteBuffer applicationProperties() {
         return applicationProperties;

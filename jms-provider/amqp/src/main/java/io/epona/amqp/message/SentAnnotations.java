@@ -1,6 +1,7 @@
 package io.epona.amqp.message;
 
 import io.epona.gateway.message.InvalidMessageException;
+import io.epona.protocol.message.SenderProperties;
 import io.epona.protocol.wire.BodyKind;
 import io.epona.protocol.wire.DestinationKind;
 import java.nio.ByteBuffer;
@@ -16,6 +17,7 @@ final class SentAnnotations {
     private DestinationKind replyToKind = DestinationKind.NONE;
     private long deliveryTimeMs;
     private long deliveryDelayMs;
+    private Object stampedUser;
 
     SentAnnotations(ByteBuffer map) throws InvalidMessageException {
         kept = ByteBuffer.allocate(map.remaining());
@@ -40,6 +42,7 @@ final class SentAnnotations {
             case JmsMapping.REPLY_TO_TYPE -> replyToKind = JmsMapping.destinationKindOf(in.scalar());
             case JmsMapping.DELIVERY_TIME -> deliveryTimeMs = milliseconds(key, in.scalar());
             case JmsMapping.DELIVERY_DELAY -> deliveryDelayMs = milliseconds(key, in.scalar());
+            case JmsMapping.OPTIONAL + SenderProperties.STAMP -> stampedUser = in.scalar();
             default -> in.skip();
         }
     }
@@ -59,6 +62,11 @@ final class SentAnnotations {
 
     int keptCount() {
         return keptCount;
+    }
+
+    /** The stamp of a message that the sender has received and now forwards; otherwise null. */
+    String stampedUser() {
+        return stampedUser instanceof String name ? name : null;
     }
 
     /** Null unless the sender is a JMS client. */

@@ -72,7 +72,7 @@ final class AmqpBytes {
     }
 
     static byte[] store(byte[] payload) throws InvalidMessageException {
-        return new AmqpToEpona().convert(payload, ORDERS, NOW_MS);
+        return new AmqpToEpona(false).convert(payload, ORDERS, NOW_MS);
     }
 
     /** What JMS sees of these sections. */
@@ -81,6 +81,6 @@ final class AmqpBytes {
     }
 
     static byte[] deliver(byte[] stored) throws InvalidMessageException {
-        return new EponaToAmqp().convert(stored, 1, NOW_MS);
+        return new EponaToAmqp(false).convert(stored, 1, NOW_MS);
     }
 }

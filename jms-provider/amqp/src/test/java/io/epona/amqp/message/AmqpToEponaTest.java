@@ -112,7 +112,7 @@ class AmqpToEponaTest {
 
     @Test
     void shouldRouteByTheAddressOnTheAnonymousRelay() throws Exception {
-        AmqpToEpona converter = new AmqpToEpona();
+        AmqpToEpona converter = new AmqpToEpona(false);
         Properties to = new Properties().setTo("prices");
 
         byte[] typed = converter.convert(encode(annotation("x-opt-jms-dest", (byte) 1), to), null, NOW_MS);

@@ -1,5 +1,6 @@
 package io.epona.bridge.flow;
 
+import io.epona.protocol.message.SenderProperties;
 import jakarta.jms.MessageFormatException;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -14,11 +15,12 @@ final class PropertyMapping {
     private static final String CONTENT_ENCODING = "JMS_AMQP_CONTENT_ENCODING";
     private static final String REPLY_TO_GROUP_ID = "JMS_AMQP_REPLY_TO_GROUP_ID";
 
-    /** They describe the delivery, its storage or its encoding, or would make the target delay the message again or drop it. */
+    /** They describe the delivery, its storage or its encoding, or would make the target delay the message again, drop it, or replace its sender. */
     private static final Set<String> LEFT_OUT = Set.of(
             "JMSXDeliveryCount",
             "JMSXGroupFirstForConsumer",
             "JMS_Epona_FirstInGroup",
+            SenderProperties.STAMP,
             MessageReader.PARK_REASON,
             MessageReader.DUPLICATE_ID,
             MessageReader.ARTEMIS_DUPLICATE_ID,

@@ -14,6 +14,7 @@ import io.epona.jms.shard.ShardedConnection;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.UriOption;
+import io.epona.protocol.message.SenderProperties;
 import io.epona.protocol.report.DuplicateDetectionRow;
 import io.epona.protocol.report.ReportType;
 import jakarta.jms.Connection;
@@ -24,6 +25,7 @@ import jakarta.jms.Message;
 import jakarta.jms.ObjectMessage;
 import jakarta.jms.Session;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -76,7 +78,10 @@ record EponaProvider(ProviderSettings settings) implements Provider {
         Map<String, Object> properties = Provider.super.properties(message);
         byte[] envelope = ((EponaMessage) message).envelope();
         if (envelope != null) {
-            AmqpSections.propertiesOf(envelope).forEach(properties::putIfAbsent);
+            Map<String, Object> hidden = new LinkedHashMap<>(AmqpSections.propertiesOf(envelope));
+            // The source has not verified a sender that only the envelope names, and the target would trust the bridge.
+            hidden.remove(SenderProperties.USER_ID);
+            hidden.forEach(properties::putIfAbsent);
         }
         return properties;
     }
@@ -87,6 +92,8 @@ record EponaProvider(ProviderSettings settings) implements Provider {
         byte[] envelope = own.envelope();
         Map<String, Object> properties = Provider.super.properties(message);
         changes.forEach((name, value) -> properties.compute(name, (key, former) -> value));
+        // With the stamp, the broker would take the bridge for the sender.
+        properties.remove(SenderProperties.STAMP);
         own.clearProperties();
         for (Map.Entry<String, Object> property : properties.entrySet()) {
             own.setPropertyOfAnyName(property.getKey(), property.getValue());

@@ -5,6 +5,7 @@ import io.epona.broker.session.BrokerConnection;
 import io.epona.broker.session.ConnectionAuthorizer;
 import io.epona.broker.session.RequestFailureGuard;
 import io.epona.broker.session.ResponseSender;
+import io.epona.broker.session.SenderVerifier;
 import io.epona.broker.session.outbound.ClientSocket;
 import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;
@@ -34,6 +35,10 @@ public final class AdminRequest {
 
     public ConnectionAuthorizer authorizer() {
         return connection.authorizer();
+    }
+
+    SenderVerifier senderVerifier() {
+        return connection.senderVerifier();
     }
 
     /** Whether the client has not resumed since it sent the request. */

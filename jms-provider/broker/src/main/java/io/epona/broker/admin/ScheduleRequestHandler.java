@@ -50,9 +50,14 @@ public final class ScheduleRequestHandler {
         String destination = definition.destination();
         boolean isForQueue = definition.kind() == DestinationKind.QUEUE;
         PermissionScope scope = isForQueue ? PermissionScope.queue(destination) : PermissionScope.topic(destination);
+        Map<String, String> properties = request.get(() -> {
+            request.require(Permission.ADMINISTER, scope);
+            request.authorizer().require(Permission.SEND, scope);
+            return request.senderVerifier().stamp(definition.properties(), scope);
+        });
         CronExpression line = request.get(() -> {
-            validate(request, name, definition.kind(), scope);
-            ScheduleSizeValidator.check(definition.properties(), definition.body());
+            validate(name, definition.kind(), scope);
+            ScheduleSizeValidator.check(properties, definition.body());
             return parse(cron, definition.zone());
         });
         if (line.needsEffectsVersion7() && !state.versions().allows(CRON_VERSION)) {
@@ -60,8 +65,8 @@ public final class ScheduleRequestHandler {
         }
         state.destinations().target(destination, isForQueue, request.authorizer());
         long number = state.numbers().take();
-        CronSchedule schedule = new CronSchedule(
-                number, name, line, isForQueue, destination, definition.properties(), definition.body());
+        CronSchedule schedule =
+                new CronSchedule(number, name, line, isForQueue, destination, properties, definition.body());
         request.authorizer().checkRoomFor(schedule.heapBytes());
         scheduler.add(schedule);
         request.authorizer()
@@ -69,10 +74,7 @@ public final class ScheduleRequestHandler {
         request.doneWhenDurable();
     }
 
-    private void validate(AdminRequest request, String name, DestinationKind kind, PermissionScope scope)
-            throws RequestRejectedException {
-        request.require(Permission.ADMINISTER, scope);
-        request.authorizer().require(Permission.SEND, scope);
+    private void validate(String name, DestinationKind kind, PermissionScope scope) throws RequestRejectedException {
         DestinationNameValidator.check(name);
         if (kind == DestinationKind.NONE
                 || TemporaryDestinations.isTemporary(scope.name())

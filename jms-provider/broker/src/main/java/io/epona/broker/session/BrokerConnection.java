@@ -209,6 +209,11 @@ public final class BrokerConnection implements SendingClient {
         return hasAny;
     }
 
+    @Override
+    public SenderVerifier senderVerifier() {
+        return new SenderVerifier(authorizer, this::protocolVersion);
+    }
+
     /** Returns the identity of the sender of this connection's messages. */
     @Override
     public SendingConnectionIdentity sender() {

@@ -194,6 +194,15 @@ public final class ConnectionAuthorizer implements DestinationAuthorizer, Report
         }
     }
 
+    boolean verifiesSenders() {
+        return access.users().verifiesSenders();
+    }
+
+    /** Audits the lack of a permission whose error the caller words itself. */
+    void auditDenial(Permission permission, PermissionScope scope) {
+        auditDenial(permission, scope, access.users().decide(user, permission, scope));
+    }
+
     private void auditDenial(Permission permission, PermissionScope scope, AuthorizationDecision decision) {
         if (auditedDenials.size() >= CACHE_LIMIT) {
             auditedDenials.clear();

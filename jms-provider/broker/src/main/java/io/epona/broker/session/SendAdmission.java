@@ -150,7 +150,10 @@ final class SendAdmission {
 
     /** The rules that may differ between the messages to one destination. They change nothing. */
     private void checkMessage(SentMessage message, ShardRule shardRule) throws RequestRejectedException {
-        validator.checkLimit(message.stored());
+        validator.checkLimit(message.stored(), message.verdict().growth());
+        if (message.verdict().rejection() != null) {
+            throw message.verdict().rejection();
+        }
         if (shardRule != null) {
             authorizer.shards().checkSend(message, shardRule, confirmer.producerId());
         }

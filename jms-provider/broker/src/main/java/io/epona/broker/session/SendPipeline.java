@@ -43,6 +43,9 @@ public final class SendPipeline {
 
     private final SendingConnectionIdentity sender;
     private final ConnectionAuthorizer authorizer;
+    /** Null unless the broker verifies senders. */
+    private final SenderVerifier verifier;
+
     private final TransactionSendBuffer transaction;
     private final ProducerCredit credit;
     private final BlockedSendQueue blocked;
@@ -77,6 +80,7 @@ public final class SendPipeline {
             FlowControl flow) {
         this.sender = connection.sender();
         this.authorizer = connection.authorizer();
+        this.verifier = authorizer.verifiesSenders() ? connection.senderVerifier() : null;
         this.received = received;
         this.validator = validator;
         this.transaction = transaction;
@@ -118,7 +122,8 @@ public final class SendPipeline {
         validator.checkLength(head.size());
         received.begin(sequence, SendMode.of(sequence, isTransacted), admission.arrival());
         try {
-            credit.use(received.add(head).size());
+            credit.use(head.size());
+            add(head);
             process(received);
         } finally {
             received.clear();
@@ -139,7 +144,23 @@ public final class SendPipeline {
             throw violation;
         } else {
             credit.use(message.length());
+            add(message);
+        }
+    }
+
+    /** Adds an intact message to the batch. A forged one is rejected only when it is due, since outcomes are in order. */
+    private void add(StoredMessage message) {
+        if (verifier == null) {
             received.add(message);
+            return;
+        }
+        try {
+            StoredMessage stamped = verifier.stamp(message, received.mode() != SendMode.UNCONFIRMED);
+            int growth = stamped.length() - message.length();
+            credit.resize(growth);
+            received.add(stamped).setVerdict(new SentMessage.Verdict(growth, null));
+        } catch (RequestRejectedException e) {
+            received.add(message).setVerdict(new SentMessage.Verdict(0, e));
         }
     }
 
@@ -356,6 +377,7 @@ public final class SendPipeline {
         private final long sequence;
         private final SendMode mode;
         private final long arrival;
+        private final SentMessage.Verdict verdict;
         private final long slot;
 
         /** @param slot has the first message of the batch */
@@ -363,6 +385,7 @@ public final class SendPipeline {
             this.sequence = batch.sequence();
             this.mode = batch.mode();
             this.arrival = batch.arrival();
+            this.verdict = batch.get(0).verdict();
             this.slot = slot;
         }
 
@@ -370,7 +393,7 @@ public final class SendPipeline {
         public DestinationSendGate attempt() {
             SendBatch batch = new SendBatch(router.parser());
             batch.begin(sequence, mode, arrival);
-            batch.add(memory.message(slot, new NioBuffer()));
+            batch.add(memory.message(slot, new NioBuffer())).setVerdict(verdict);
             DestinationSendGate gate = trySend(batch);
             if (gate == null) {
                 drop();

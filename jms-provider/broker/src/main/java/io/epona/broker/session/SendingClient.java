@@ -7,4 +7,6 @@ interface SendingClient {
     SendingConnectionIdentity sender();
 
     ConnectionAuthorizer authorizer();
+
+    SenderVerifier senderVerifier();
 }

@@ -64,26 +64,26 @@ final class SentMessageValidator {
         return null;
     }
 
-    /** Rejects a message whose client did not know the limit: it is older, or sent it to another broker first. */
-    void checkLimit(StoredMessage message) throws RequestRejectedException {
-        if (!isWithinLimit(message)) {
-            throw new RequestRejectedException(ErrorCode.MESSAGE_TOO_LONG, describeExcess(message));
+    /**
+     * Rejects a message whose client did not know the limit: it is older, or sent it to another broker first.
+     *
+     * @param growth what the broker has added, which does not count
+     */
+    void checkLimit(StoredMessage message, int growth) throws RequestRejectedException {
+        int length = plainLength(message) - growth;
+        if (length > activeLimit() || isOmitted(message)) {
+            throw new RequestRejectedException(ErrorCode.MESSAGE_TOO_LONG, describeExcess(message, length));
         }
     }
 
-    private String describeExcess(StoredMessage message) {
+    private String describeExcess(StoredMessage message, int length) {
         if (isOmitted(message)) {
             return "message is too long for the broker that it was resent to: limit=" + limit;
         }
-        int length = plainLength(message);
         return length > limit
                 ? "message is too long: length=" + length + " limit=" + limit
                 : "message is too long until all nodes of the cluster are upgraded: length=" + length + " limit="
                         + activeLimit() + " effectsVersion=" + versions.active();
-    }
-
-    private boolean isWithinLimit(StoredMessage message) {
-        return plainLength(message) <= activeLimit() && !isOmitted(message);
     }
 
     private int activeLimit() {

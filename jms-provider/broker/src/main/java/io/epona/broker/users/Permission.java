@@ -15,7 +15,9 @@ public enum Permission {
     /** Create the destination, by a command or on first use. */
     CREATE,
     /** View statistics, set properties, purge, move and delete. */
-    ADMINISTER;
+    ADMINISTER,
+    /** Send messages whose {@code JMSXUserID} is another user, if the broker verifies senders. */
+    IMPERSONATE;
 
     /** Returns the name used in the permissions file. */
     public String label() {

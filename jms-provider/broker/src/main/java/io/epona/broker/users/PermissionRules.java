@@ -81,7 +81,7 @@ public final class PermissionRules {
             throw new IllegalArgumentException("a line must begin with allow or deny: word=" + words.get(0));
         }
         Set<String> roles = roles(words.get(1), isAllowing);
-        Set<Permission> rights = rights(words.get(2));
+        Set<Permission> rights = rights(words.get(2), isAllowing);
         List<PermissionRule.DestinationPattern> patterns = new ArrayList<>();
         for (String word : words.subList(MIN_WORDS - 1, words.size())) {
             for (String destination : word.split(NEXT_DESTINATION)) {
@@ -122,9 +122,12 @@ public final class PermissionRules {
         return roles;
     }
 
-    private static Set<Permission> rights(String list) {
+    private static Set<Permission> rights(String list, boolean isAllowing) {
         if (list.equals(ALL)) {
-            return EnumSet.allOf(Permission.class);
+            // A team that may do everything on its own queues must still not be able to forge senders there.
+            return isAllowing
+                    ? EnumSet.complementOf(EnumSet.of(Permission.IMPERSONATE))
+                    : EnumSet.allOf(Permission.class);
         }
         Set<Permission> rights = EnumSet.noneOf(Permission.class);
         for (String right : list.split(",", -1)) {

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A broker's users and their permissions. Immutable and thread-safe.
@@ -32,13 +33,17 @@ public final class Users {
     /** Null if there is no directory. */
     private final DirectoryAuthenticator directory;
 
+    private final boolean verifiesSenders;
+
     private Users(
             Map<String, User> byName,
             boolean isConfigured,
             boolean isAnonymousAllowed,
             PermissionRules permissionRules,
-            DirectoryAuthenticator directory) {
+            DirectoryAuthenticator directory,
+            boolean verifiesSenders) {
         this.directory = directory;
+        this.verifiesSenders = verifiesSenders;
         this.byName = byName;
         this.sorted = byName.values().stream()
                 .sorted(Comparator.comparing(User::name))
@@ -59,7 +64,7 @@ public final class Users {
 
     /** Returns the configuration without users, in which every client is accepted and has all permissions. */
     public static Users none() {
-        return new Users(Map.of(), false, true, null, null);
+        return new Users(Map.of(), false, true, null, null, false);
     }
 
     /**
@@ -74,12 +79,30 @@ public final class Users {
                 true,
                 isAnonymousAllowed,
                 permissionRules,
-                null);
+                null,
+                false);
     }
 
     /** Returns a copy that also accepts the users of directories; null for none. */
     public Users with(DirectoryAuthenticator newDirectory) {
-        return new Users(byName, isConfigured, isAnonymousAllowed, permissionRules, newDirectory);
+        return new Users(byName, isConfigured, isAnonymousAllowed, permissionRules, newDirectory, verifiesSenders);
+    }
+
+    /** Returns a copy whose users' names are or are not stamped on their messages. */
+    public Users withVerifiedSenders(boolean isEnabled) {
+        return new Users(byName, isConfigured, isAnonymousAllowed, permissionRules, directory, isEnabled);
+    }
+
+    /** Whether {@code JMSXUserID} is the authenticated user. */
+    public boolean verifiesSenders() {
+        return verifiesSenders;
+    }
+
+    /** The permissions on destinations that have an effect on this broker. */
+    public List<Permission> permissions() {
+        return Stream.of(Permission.values())
+                .filter(permission -> verifiesSenders || permission != Permission.IMPERSONATE)
+                .toList();
     }
 
     /** Whether a directory is configured for this mechanism. */
@@ -226,12 +249,14 @@ public final class Users {
             return new AuthorizationDecision(true, 0, "users=none");
         } else if (user != null && user.has(User.ADMIN)) {
             return new AuthorizationDecision(true, 0, "role=" + User.ADMIN);
-        } else if (scope.isTemporary() && permission != Permission.ADMINISTER) {
+        } else if (scope.isTemporary() && permission != Permission.ADMINISTER && permission != Permission.IMPERSONATE) {
             return new AuthorizationDecision(true, 0, "destination is temporary");
         } else if (permissionRules != null) {
             return permissionRules.decide(user == null ? Set.of() : user.roles(), permission, scope);
         }
-        boolean needsRole = permission == Permission.CREATE || permission == Permission.ADMINISTER;
+        boolean needsRole = permission == Permission.CREATE
+                || permission == Permission.ADMINISTER
+                || permission == Permission.IMPERSONATE;
         return new AuthorizationDecision(!needsRole, 0, needsRole ? "role=" + User.ADMIN + " is needed" : "rules=none");
     }
 
@@ -247,7 +272,7 @@ public final class Users {
 
     /** A hash of the names, roles and rules, by which shards are compared. It leaves out passwords, whose salts may differ. */
     public int accessHash() {
-        return Objects.hash(
+        int hash = Objects.hash(
                 isConfigured,
                 isAnonymousAllowed,
                 hasRights(),
@@ -255,5 +280,7 @@ public final class Users {
                 rules().stream()
                         .map(rule -> rule.text().replaceAll("\\s+", " "))
                         .toList());
+        // Without the setting, the hash is that of older releases.
+        return verifiesSenders ? ~hash : hash;
     }
 }

@@ -44,7 +44,7 @@ public final class JmsExceptionFactory {
                 new IllegalStateException(reason, label);
             case INVALID_SELECTOR -> new InvalidSelectorException(reason, label);
             case INVALID_MESSAGE -> new MessageFormatException(reason, label);
-            case AUTHENTICATION_FAILED, AUTHENTICATION_REQUIRED, NOT_AUTHORIZED, TLS_FAILED ->
+            case AUTHENTICATION_FAILED, AUTHENTICATION_REQUIRED, NOT_AUTHORIZED, FORGED_SENDER, TLS_FAILED ->
                 new JMSSecurityException(reason, label);
             default -> new JMSException(reason, label);
         };

@@ -183,7 +183,7 @@ public sealed class EponaConnection implements QueueConnection, TopicConnection,
     @Override
     public ConnectionMetaData getMetaData() throws JMSException {
         checkOpen();
-        return new EponaMetaData();
+        return new EponaMetaData(link::verifiesSender);
     }
 
     @Override

@@ -1,11 +1,14 @@
 package io.epona.jms.facade;
 
+import io.epona.protocol.message.SenderProperties;
 import jakarta.jms.ConnectionMetaData;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Enumeration;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
-/** The provider's name, versions and supported JMSX properties. Immutable. */
+/** The provider's name, versions and supported JMSX properties. Thread-safe. */
 final class EponaMetaData implements ConnectionMetaData {
     /** The JMS 2.0 client is generated from this source. */
     private static final boolean IS_JAVAX = ConnectionMetaData.class.getName().startsWith("javax");
@@ -14,6 +17,13 @@ final class EponaMetaData implements ConnectionMetaData {
     private static final int JMS_MINOR = IS_JAVAX ? 0 : 1;
     private static final int MAJOR = 0;
     private static final int MINOR = 1;
+
+    private final BooleanSupplier verifiesSender;
+
+    /** @param verifiesSender whether the broker sets {@code JMSXUserID} */
+    EponaMetaData(BooleanSupplier verifiesSender) {
+        this.verifiesSender = verifiesSender;
+    }
 
     @Override
     public String getJMSVersion() {
@@ -52,6 +62,10 @@ final class EponaMetaData implements ConnectionMetaData {
 
     @Override
     public Enumeration<String> getJMSXPropertyNames() {
-        return Collections.enumeration(List.of("JMSXDeliveryCount", "JMSXGroupID", "JMSXGroupSeq"));
+        List<String> names = new ArrayList<>(List.of("JMSXDeliveryCount", "JMSXGroupID", "JMSXGroupSeq"));
+        if (verifiesSender.getAsBoolean()) {
+            names.add(SenderProperties.USER_ID);
+        }
+        return Collections.enumeration(names);
     }
 }

@@ -75,7 +75,10 @@ final class JmsMessageSender {
             EponaMessage own = message instanceof EponaMessage m ? m : ForeignMessageCopier.copyOf(message);
             foreignSyntax.check(own);
             setHeaders(own, destination, options);
-            EncodedMessageSlice encoded = encode(own);
+            // Another provider has set the JMSXUserID of its message, so that is no claim either.
+            boolean isVerified = session.verifiesSender();
+            boolean hasClaim = isVerified && own == message && own.claimsSender();
+            EncodedMessageSlice encoded = encode(own, isVerified && !hasClaim);
             EncodedMessageSlice written = first.isCompressing() ? encoded.compressed() : encoded;
             if (own != message) {
                 // Before the send: the other provider's setters may throw, and a caller that retries must make no
@@ -85,7 +88,8 @@ final class JmsMessageSender {
             String group = own.groupId();
             session.lock().lock();
             try {
-                sent = session.send(written, options.isPersistent(), listener == null, destination, group);
+                // The broker may reject a claim, so even a non-persistent message is confirmed then.
+                sent = session.send(written, options.isPersistent() || hasClaim, listener == null, destination, group);
                 if (listener != null) {
                     completions.add(new AsyncSend(
                             sent.sequence(), message, encoded.length(), listener, sent.sender(), producer));
@@ -141,8 +145,8 @@ final class JmsMessageSender {
         return durationMs > Long.MAX_VALUE - nowMs ? Long.MAX_VALUE : nowMs + durationMs;
     }
 
-    private EncodedMessageSlice encode(EponaMessage message) throws JMSException {
-        int length = encoder.encode(message, buffer, 0, session.messageLimit());
+    private EncodedMessageSlice encode(EponaMessage message, boolean omitsSender) throws JMSException {
+        int length = encoder.encode(message, buffer, 0, session.messageLimit(), omitsSender);
         return new EncodedMessageSlice(buffer.byteArray(), buffer.wrapAdjustment(), length);
     }
 }

@@ -74,6 +74,7 @@ final class ConnectionLifecycle implements FrameReader.Owner {
     private volatile long brokerRunId;
     private volatile int protocolVersion;
     private volatile boolean checksSends;
+    private volatile boolean verifiesSender;
 
     ConnectionLifecycle(
             BrokerUriAndCredentials target,
@@ -112,6 +113,10 @@ final class ConnectionLifecycle implements FrameReader.Owner {
     /** Whether the broker checks permissions on sends, according to the last handshake; any thread. */
     boolean checksSends() {
         return checksSends;
+    }
+
+    boolean verifiesSender() {
+        return verifiesSender;
     }
 
     /** The broker's run id from the last handshake, 0 before the first; any thread. */
@@ -268,6 +273,7 @@ final class ConnectionLifecycle implements FrameReader.Owner {
         dialer.onSucceeded();
         protocolVersion = welcome.protocolVersion();
         checksSends = welcome.checksSends() == 1;
+        verifiesSender = welcome.verifiesSender() == 1;
         dialer.share(from.link());
         boolean isSameRun = welcome.brokerRunId() == brokerRunId;
         brokerRunId = welcome.brokerRunId();

@@ -360,6 +360,11 @@ public final class ResumableConnection implements XaSessionTransport {
         return lifecycle.checksSends();
     }
 
+    /** Whether the broker that it is or was last connected to sets {@code JMSXUserID}; false before the first handshake. */
+    public boolean verifiesSender() {
+        return lifecycle.verifiesSender();
+    }
+
     /** The run id of the broker that it is or was last connected to; 0 before the first handshake. */
     public long brokerRunId() {
         return lifecycle.brokerRunId();

@@ -6,6 +6,7 @@ import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.message.EncodedMessage.MessagePart;
 import io.epona.protocol.message.MessageWriter;
+import io.epona.protocol.message.SenderProperties;
 import io.epona.protocol.text.Utf8;
 import io.epona.protocol.wire.BodyKind;
 import jakarta.jms.Destination;
@@ -395,6 +396,12 @@ public sealed class EponaMessage implements Message
         storedProperties().setEnvelope(envelope);
     }
 
+    /** Whether the application has set {@code JMSXUserID}, and has neither received it nor copied it with its stamp. */
+    public final boolean claimsSender() throws JMSException {
+        Object user = arePropertiesReadOnly ? null : property(SenderProperties.USER_ID);
+        return user != null && !user.equals(property(SenderProperties.STAMP));
+    }
+
     private Object property(String name) throws JMSException {
         if (TYPE.equals(name)) {
             return type;
@@ -424,9 +431,9 @@ public sealed class EponaMessage implements Message
         return properties;
     }
 
-    final void encodeProperties(MessageWriter out, RecentTexts names) throws JMSException {
+    final void encodeProperties(MessageWriter out, RecentTexts names, boolean omitsSender) throws JMSException {
         if (properties != null) {
-            properties.encodeTo(out, names);
+            properties.encodeTo(out, names, omitsSender);
         }
     }
 

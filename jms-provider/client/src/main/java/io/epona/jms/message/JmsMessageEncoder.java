@@ -31,16 +31,23 @@ public final class JmsMessageEncoder {
         return encode(message, buffer, offset, Protocol.MAX_MESSAGE_LENGTH);
     }
 
+    /** Encodes a message with all its properties. */
+    public int encode(EponaMessage message, MutableDirectBuffer buffer, int offset, int limit) throws JMSException {
+        return encode(message, buffer, offset, limit, false);
+    }
+
     /**
      * Encodes the message's current state, including its headers but not the delivery count. A received body that was
      * not decoded is copied as it is.
      *
      * @param buffer grows as needed; after an exception, its content from the offset on is undefined
+     * @param omitsSender whether to leave out the properties that a broker sets if it verifies senders
      * @return the encoded size
      * @throws JMSException if the message is larger than the limit, or a header, a name or
      *     the number of values does not fit its field
      */
-    public int encode(EponaMessage message, MutableDirectBuffer buffer, int offset, int limit) throws JMSException {
+    public int encode(EponaMessage message, MutableDirectBuffer buffer, int offset, int limit, boolean omitsSender)
+            throws JMSException {
         if (message.minBodyLength() > limit) {
             throw JmsExceptionFactory.messageTooLong(message.minBodyLength(), limit);
         }
@@ -48,7 +55,7 @@ public final class JmsMessageEncoder {
             out.begin(buffer, offset, limit);
             encodeFixedFields(message);
             encodeTextHeaders(message);
-            message.encodeProperties(out, propertyNames);
+            message.encodeProperties(out, propertyNames, omitsSender);
             message.encodeBody(out);
             int length = out.finish();
             out.requireSendable(length);

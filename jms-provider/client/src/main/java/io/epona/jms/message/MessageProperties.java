@@ -3,6 +3,7 @@ package io.epona.jms.message;
 import io.epona.protocol.Durability;
 import io.epona.protocol.message.EncodedMessage.MessagePart;
 import io.epona.protocol.message.MessageWriter;
+import io.epona.protocol.message.SenderProperties;
 import io.epona.protocol.message.TypedValueCodec;
 import io.epona.protocol.wire.ValueKind;
 import jakarta.jms.JMSException;
@@ -134,13 +135,17 @@ final class MessageProperties {
         }
     }
 
-    /** Whether the broker has added a property to say where it took the message from. */
-    private static boolean isAboutOrigin(String name) {
-        return PropertyNameValidator.REPLAYED.equals(name) || PropertyNameValidator.ROUTED_FROM.equals(name);
+    /** Whether the broker has added a property to say where it took the message from, or who sent it. */
+    private static boolean isAboutOrigin(String name, boolean omitsSender) {
+        return switch (name) {
+            case PropertyNameValidator.REPLAYED, PropertyNameValidator.ROUTED_FROM -> true;
+            case SenderProperties.USER_ID, SenderProperties.STAMP -> omitsSender;
+            default -> false;
+        };
     }
 
     /** A forwarded message is new at its destination, so it loses the properties about its origin. */
-    void encodeTo(MessageWriter out, RecentTexts names) throws JMSException {
+    void encodeTo(MessageWriter out, RecentTexts names, boolean omitsSender) throws JMSException {
         PropertyTable table = decoded();
         if (table == null) {
             return;
@@ -149,6 +154,7 @@ final class MessageProperties {
         for (int i = 0; i < table.size(); i++) {
             switch (table.name(i)) {
                 case PropertyNameValidator.REPLAYED, PropertyNameValidator.ROUTED_FROM -> count--;
+                case SenderProperties.USER_ID, SenderProperties.STAMP -> count -= omitsSender ? 1 : 0;
                 case PropertyNameValidator.GROUP_ID -> out.grouped(table.value(i) != null);
                 case Durability.PROPERTY -> out.durability(durabilityOf(table.value(i)));
                 default -> {
@@ -156,9 +162,13 @@ final class MessageProperties {
                 }
             }
         }
+        if (count == 0 && envelope == null) {
+            // An empty list has a header, which could take a forwarded message beyond the limit.
+            return;
+        }
         out.beginValues(MessagePart.PROPERTIES, count);
         for (int i = 0; i < table.size(); i++) {
-            if (count == table.size() || !isAboutOrigin(table.name(i))) {
+            if (count == table.size() || !isAboutOrigin(table.name(i), omitsSender)) {
                 out.putValue(names.encode(i, table.name(i)), table.value(i));
             }
         }

@@ -187,6 +187,17 @@ public final class SessionShards {
         return links.stream().anyMatch(ResumableConnection::isConnected);
     }
 
+    /** Whether any shard verifies senders. */
+    boolean verifiesSender() {
+        List<ResumableConnection> current = links;
+        for (int i = 0; i < current.size(); i++) {
+            if (current.get(i).verifiesSender()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** The highest message limit of all shards. */
     int messageLimit() {
         List<ResumableConnection> current = links;

@@ -390,6 +390,13 @@ public final class ShardedConnection {
         return link != null && link.isConnected();
     }
 
+    /** Whether every shard that has been reached verifies senders; false before the handshake. */
+    public boolean verifiesSender() {
+        return isReady
+                && links.stream()
+                        .allMatch(link -> link.connection.verifiesSender() || link.connection.brokerRunId() == 0);
+    }
+
     /** Whether the connection has failed permanently. */
     public boolean hasFailed() {
         return failure != null;

@@ -128,6 +128,11 @@ public final class ShardedSession {
         return session != null && session.awaitOpen(() -> !shards.hasSocket(shard)) ? session : null;
     }
 
+    /** Whether any shard verifies senders. */
+    public boolean verifiesSender() {
+        return shards.verifiesSender();
+    }
+
     /** The highest message limit of all shards. */
     public int messageLimit() {
         return shards.messageLimit();

@@ -60,6 +60,7 @@ public final class BrokerConfigurer {
         if (configuration.has(ConfigKey.ANONYMOUS)) {
             builder.anonymous(configuration.flag(ConfigKey.ANONYMOUS));
         }
+        builder.verifySender(configuration.flag(ConfigKey.VERIFY_SENDER));
         SupervisorConfigurer.check(configuration);
         GatewayConfigurer.apply(configuration, builder);
         directories(configuration).ifPresent(builder::directoryLogins);

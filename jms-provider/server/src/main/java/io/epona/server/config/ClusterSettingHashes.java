@@ -65,6 +65,7 @@ final class ClusterSettingHashes implements Supplier<Map<String, Integer>> {
             ConfigKey.QUEUE_CACHE,
             ConfigKey.MAX_MESSAGE_SIZE,
             ConfigKey.SCRUB_RATE,
+            ConfigKey.VERIFY_SENDER,
             ConfigKey.SHARD_REQUIRED,
             ConfigKey.HTTP_CLIENT_CERTIFICATES,
             ConfigKey.CLUSTER_MTU);

@@ -113,6 +113,12 @@ public enum ConfigKey {
             ConfigValueRule.flag(),
             "also accept anonymous clients when `users` is set; off by default. Without `users`, `true`"
                     + " confirms that open remote access is intended"),
+    /** Verified senders. */
+    VERIFY_SENDER(
+            "verifySender",
+            "false",
+            ConfigValueRule.flag(),
+            "set `JMSXUserID` to the [authenticated user](../operations/verified-sender.md), and reject a forged one; requires `users`"),
     /** Audit log. */
     AUDIT(
             "audit",

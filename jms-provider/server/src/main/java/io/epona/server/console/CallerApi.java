@@ -56,7 +56,7 @@ final class CallerApi {
                 users.isMonitor(user),
                 users.decide(user, Permission.ADMINISTER, PermissionScope.BROKER)
                         .isAllowed(),
-                byPermission(permission -> users.hasOnAnyDestination(user, permission)),
+                byPermission(users, permission -> users.hasOnAnyDestination(user, permission)),
                 destinations));
     }
 
@@ -64,7 +64,9 @@ final class CallerApi {
         PermissionScope scope = scope(destination);
         return new Permissions(
                 destination,
-                byPermission(permission -> users.decide(user, permission, scope).isAllowed()),
+                byPermission(
+                        users,
+                        permission -> users.decide(user, permission, scope).isAllowed()),
                 users.mayReadMessages(user, scope));
     }
 
@@ -76,9 +78,9 @@ final class CallerApi {
         }
     }
 
-    private static Map<String, Boolean> byPermission(Predicate<Permission> isAllowed) {
+    private static Map<String, Boolean> byPermission(Users users, Predicate<Permission> isAllowed) {
         Map<String, Boolean> fields = new LinkedHashMap<>();
-        for (Permission permission : Permission.values()) {
+        for (Permission permission : users.permissions()) {
             fields.put(permission.label(), isAllowed.test(permission));
         }
         return fields;

@@ -244,8 +244,20 @@ public final class BrokerDefinitionsClient implements AutoCloseable {
         try {
             createAs(schedule.name(), schedule);
         } catch (JMSException e) {
-            createAs(former.name(), former);
+            restore(former);
             throw e;
+        }
+    }
+
+    /** A user who may not impersonate the former creator becomes the sender, which is better than losing the schedule. */
+    private void restore(ScheduleDefinition former) throws JMSException {
+        try {
+            createAs(former.name(), former);
+        } catch (JMSException e) {
+            if (!ErrorCode.FORGED_SENDER.label().equals(e.getErrorCode())) {
+                throw e;
+            }
+            createAs(former.name(), former.withoutSender());
         }
     }
 

@@ -208,7 +208,7 @@ final class HttpUserConnectionCache implements AutoCloseable {
                 || code.equals(ErrorCode.AUTHENTICATION_REQUIRED.label())
                 || code.equals(ErrorCode.NOT_AUTHORIZED.label()) && !hasCredentials) {
             status = HttpException.UNAUTHORIZED;
-        } else if (code.equals(ErrorCode.NOT_AUTHORIZED.label())) {
+        } else if (code.equals(ErrorCode.NOT_AUTHORIZED.label()) || code.equals(ErrorCode.FORGED_SENDER.label())) {
             status = HttpException.FORBIDDEN;
         } else if (code.equals(ErrorCode.NO_SUCH_DESTINATION.label())
                 || code.equals(ErrorCode.NO_SUCH_SUBSCRIPTION.label())) {

@@ -49,7 +49,7 @@ final class UsersCheckCommand implements Callable<Integer> {
     @Parameters(
             index = "1",
             paramLabel = "RIGHT",
-            description = "Permission to check: send, receive, browse, create or administer.")
+            description = "Permission to check: send, receive, browse, create, administer or impersonate.")
     private String right;
 
     @Parameters(index = "2", paramLabel = "DESTINATION", description = "queue://name, topic://name or broker")

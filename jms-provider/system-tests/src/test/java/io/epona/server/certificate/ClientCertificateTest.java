@@ -88,6 +88,20 @@ class ClientCertificateTest {
     }
 
     @Test
+    void shouldNameTheSenderByTheCertificate() throws Exception {
+        try (EponaBroker broker = withUsers().verifySender(true).start();
+                JMSContext context = new EponaConnectionFactory(showing(certificates.alice, broker)).createContext()) {
+            context.createProducer().send(context.createQueue("q"), "text");
+
+            assertEquals(
+                    "alice",
+                    context.createConsumer(context.createQueue("q"))
+                            .receive(10_000)
+                            .getStringProperty("JMSXUserID"));
+        }
+    }
+
+    @Test
     void shouldIdentifyTheUserByTheCertificate() throws Exception {
         try (EponaBroker broker = withUsers().start()) {
             String uri = showing(certificates.alice, broker);

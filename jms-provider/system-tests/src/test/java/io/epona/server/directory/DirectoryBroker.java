@@ -155,6 +155,14 @@ final class DirectoryBroker implements AutoCloseable {
         }
     }
 
+    /** Sends a message, and returns the sender that the broker has given it. */
+    static String senderOf(JMSContext context) throws JMSException {
+        context.createProducer().send(context.createQueue("orders"), "text");
+        try (JMSConsumer consumer = context.createConsumer(context.createQueue("orders"))) {
+            return consumer.receive(TIMEOUT_MS).getStringProperty("JMSXUserID");
+        }
+    }
+
     static void assertContains(String part, String text) {
         assertTrue(text.contains(part), text);
     }

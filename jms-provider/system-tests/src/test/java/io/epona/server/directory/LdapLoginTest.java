@@ -101,6 +101,15 @@ class LdapLoginTest {
     }
 
     @Test
+    void shouldNameTheSenderAsTheDirectorySpellsIt() throws Exception {
+        try (DirectoryBroker broker = new DirectoryBroker(
+                        files, certificates, settings(slapd), builder -> builder.verifySender(true));
+                JMSContext alice = broker.connect(LDAP, "ALICE", "alice-secret")) {
+            assertEquals("alice", DirectoryBroker.senderOf(alice));
+        }
+    }
+
+    @Test
     void shouldAuthorizeByGroups() throws Exception {
         try (DirectoryBroker broker = broker(slapd);
                 JMSContext alice = broker.connect(LDAP, "ALICE", "alice-secret");

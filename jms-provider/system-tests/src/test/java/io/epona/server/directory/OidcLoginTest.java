@@ -105,6 +105,20 @@ class OidcLoginTest {
     }
 
     @Test
+    void shouldNameTheSenderByTheToken(@TempDir Path files) throws Exception {
+        ServerConfiguration settings = ServerConfiguration.defaults()
+                .override(ConfigKey.OIDC_ISSUER, issuer.url())
+                .override(ConfigKey.OIDC_AUDIENCE, MockIssuer.AUDIENCE)
+                .override(ConfigKey.OIDC_TRUST, certificates.trust())
+                .override(ConfigKey.DIRECTORY_TIMEOUT_MS, DirectoryBroker.TIMEOUT_MS)
+                .override(ConfigKey.VERIFY_SENDER, true);
+        try (DirectoryBroker broker = new DirectoryBroker(files, certificates, settings, UnaryOperator.identity());
+                JMSContext context = broker.connect(OIDC, "ops", issuer.sign(issuer.claims()))) {
+            assertEquals("alice", DirectoryBroker.senderOf(context));
+        }
+    }
+
+    @Test
     void shouldRefuseInvalidTokens() throws Exception {
         OidcDirectory directory = directory(issuer.url()).build();
         String[] valid = issuer.sign(issuer.claims()).split("\\.");

@@ -58,7 +58,8 @@ final class Application {
                     // Not closed in a finally block: that would also run in a killed process, when the run ends.
                     Connection connection = connect(runtime);
                     Connection joining = connectJoining(runtime, connection);
-                    runWorkers(process, new ApplicationConnection(connection, joining, connectionCount++ == 0));
+                    runWorkers(
+                            process, new ApplicationConnection(connection, joining, login(), connectionCount++ == 0));
                     close(connection);
                     close(joining);
                 } catch (JMSException e) {

@@ -44,6 +44,7 @@ class ClientBrokerSimulationTest {
             "send RESOURCES_EXHAUSTED",
             "send SEND_TIMED_OUT",
             "send NOT_AUTHORIZED",
+            "send FORGED_SENDER",
             "send OUTCOME_UNKNOWN",
             "async send confirmed",
             "async send RESOURCES_EXHAUSTED",

@@ -259,10 +259,8 @@ final class FaultInjector {
                 scheduler.after(begin(fault, drawDurationNs()), () -> broker.setDiskFull(false));
             }
             case REVOKE_PERMISSION -> {
-                broker.changeUsers(scenario.accounts().users(true));
-                scheduler.after(
-                        begin(fault, drawDurationNs()),
-                        () -> broker.changeUsers(scenario.accounts().users(false)));
+                broker.changeUsers(scenario.users(true));
+                scheduler.after(begin(fault, drawDurationNs()), () -> broker.changeUsers(scenario.users(false)));
             }
             case RESTART -> restart(broker, fault, SimulatedBroker.Stop.GRACEFUL, Failure.RESTART);
             case KILL_BROKER -> crash(broker, () -> restart(broker, fault, SimulatedBroker.Stop.KILL, Failure.CRASH));

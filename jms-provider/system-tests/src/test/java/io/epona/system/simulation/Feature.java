@@ -52,5 +52,7 @@ enum Feature {
     /** Several clients of one gateway send large messages at once, more than its buffers hold. */
     LARGE_SENDERS,
     /** The consumed queues and the topic have a delivery rate that producers exceed. */
-    DELIVERY_RATES
+    DELIVERY_RATES,
+    /** The brokers verify senders, and JMS producers also forge them. Only with users or anonymous clients with permissions. */
+    VERIFIED_SENDER
 }

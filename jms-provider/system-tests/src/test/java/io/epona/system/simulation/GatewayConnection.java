@@ -38,6 +38,7 @@ final class GatewayConnection {
     private final int receiptShare;
 
     private int awaitedCount;
+    private Login login;
     private boolean isClosed;
     /** Null outside a transaction. */
     private Work transaction;
@@ -99,7 +100,8 @@ final class GatewayConnection {
         workload.observer.count(protocol + " " + kind, details.toString());
     }
 
-    void open(Login login) throws IOException {
+    void open(Login user) throws IOException {
+        login = user;
         workload.observer.trace("open " + this);
         client.open(scenario.accounts().user(login), heartbeatMs);
     }
@@ -132,6 +134,7 @@ final class GatewayConnection {
         Risk risk = riskOf(style.target(), shard);
         Work work = transaction == null ? workload.history.begin(session, true) : transaction;
         int id = workload.recordSend(work, style);
+        workload.senders.onSend(id, login);
         Map<String, Object> properties = MessageBodies.properties(id, style.length());
         if (style.level() != null) {
             properties.put(Durability.PROPERTY, style.level().label());

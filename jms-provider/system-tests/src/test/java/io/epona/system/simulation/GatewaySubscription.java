@@ -1,5 +1,6 @@
 package io.epona.system.simulation;
 
+import io.epona.protocol.message.SenderProperties;
 import io.epona.system.simulation.gateway.ProtocolClient.AckMode;
 import io.epona.system.simulation.gateway.ProtocolClient.Delivery;
 import io.epona.system.simulation.history.History;
@@ -88,6 +89,7 @@ final class GatewaySubscription {
 
     private Received record(Delivery delivery, Work work) {
         int id = MessageBodies.verifiedId(delivery.properties(), delivery.body());
+        workload.senders.onReceived(id, delivery.properties().get(SenderProperties.USER_ID));
         connection.count(delivery.isRedelivered() ? "redelivery" : "delivery", "m" + id + " " + work);
         history.receive(work, reader, id, delivery.isRedelivered());
         workload.jobs.onReceived(id);

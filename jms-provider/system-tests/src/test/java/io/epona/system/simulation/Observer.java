@@ -24,6 +24,7 @@ final class Observer {
             ErrorCode.OUTCOME_UNKNOWN,
             ErrorCode.TAKEN_BY_OTHERS,
             ErrorCode.INTERRUPTED,
+            ErrorCode.FORGED_SENDER,
             ErrorCode.NOT_AUTHORIZED);
 
     private static final String FORGOTTEN = "no longer remembers it";

@@ -70,7 +70,7 @@ final class ProducerWorker implements Worker {
         workload.beforeCall();
         for (int left = 1 + random.nextInt(isAsync && !mode.isTransacted() ? 20 : 4); left > 0; left--) {
             target = random.nextBoolean() ? target : Scenario.oneOf(random, targets);
-            if (!session.send(SendStyle.draw(workload, target, mode.isTransacted(), isAsync))) {
+            if (!session.sendOrForge(SendStyle.draw(workload, target, mode.isTransacted(), isAsync))) {
                 return false;
             }
         }

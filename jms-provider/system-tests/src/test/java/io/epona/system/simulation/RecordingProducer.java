@@ -1,9 +1,11 @@
 package io.epona.system.simulation;
 
 import io.epona.protocol.Durability;
+import io.epona.protocol.ErrorCode;
 import io.epona.system.simulation.history.Outcome;
 import io.epona.system.simulation.history.Work;
 import io.epona.system.simulation.world.Coroutine;
+import io.epona.testing.production.Login;
 import jakarta.jms.CompletionListener;
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSException;
@@ -11,6 +13,7 @@ import jakarta.jms.Message;
 import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
 import java.util.ArrayDeque;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
@@ -20,6 +23,7 @@ import java.util.function.Consumer;
 final class RecordingProducer {
     private final Workload workload;
     private final Session session;
+    private final Login login;
     private final int number;
     private final MessageProducer producer;
     /** The asynchronous sends in the order in which their listeners must be called. */
@@ -27,7 +31,8 @@ final class RecordingProducer {
 
     private String groupPrefix = Workload.SHARED_GROUPS;
 
-    RecordingProducer(Workload workload, Session session, int number) throws JMSException {
+    RecordingProducer(Workload workload, Session session, Login login, int number) throws JMSException {
+        this.login = login;
         this.workload = workload;
         this.session = session;
         this.number = number;
@@ -40,12 +45,12 @@ final class RecordingProducer {
     }
 
     /** Sends outside a transaction; returns false if the call has thrown. */
-    boolean send(SendStyle style) {
+    boolean send(SendStyle style, boolean isForged) {
         Work work = workload.history.begin(number, true);
         workload.history.setOutcome(work, Outcome.UNKNOWN);
-        Consumer<JMSException> onOutcome = failure -> record(work, style, failure);
+        Consumer<JMSException> onOutcome = failure -> record(work, style, isForged, failure);
         try {
-            call(work, style, onOutcome);
+            call(work, style, isForged, onOutcome);
             if (!style.isAsync()) {
                 onOutcome.accept(null);
             }
@@ -57,9 +62,9 @@ final class RecordingProducer {
     }
 
     /** Sends in a transaction, whose commit decides the outcome; returns false if the call has thrown. */
-    boolean send(SendStyle style, Work transaction) {
+    boolean send(SendStyle style, boolean isForged, Work transaction) {
         try {
-            call(transaction, style, failure -> {});
+            call(transaction, style, isForged, failure -> {});
             return true;
         } catch (JMSException e) {
             workload.observer.onException("transacted send", transaction, e, false);
@@ -67,10 +72,12 @@ final class RecordingProducer {
         }
     }
 
-    private void record(Work work, SendStyle style, JMSException failure) {
+    private void record(Work work, SendStyle style, boolean isForged, JMSException failure) {
         String call = style.isAsync() ? "async send" : "send";
-        boolean mayBeRejected = style.target().mayReject();
-        if (failure != null) {
+        boolean mayBeRejected = style.target().mayReject() || isForged;
+        if (failure != null && !isForged && Observer.codeOf(failure) == ErrorCode.FORGED_SENDER) {
+            workload.observer.fail("honest sender is rejected: " + work, failure);
+        } else if (failure != null) {
             workload.history.setOutcome(work, workload.observer.onException(call, work, failure, mayBeRejected));
         } else if (style.isPersistent() || workload.scenario.isHealthy() && !mayBeRejected) {
             // Otherwise the message was not confirmed, and may be lost with its socket or be rejected silently.
@@ -79,9 +86,14 @@ final class RecordingProducer {
         }
     }
 
-    private void call(Work work, SendStyle style, Consumer<JMSException> onOutcome) throws JMSException {
+    private void call(Work work, SendStyle style, boolean isForged, Consumer<JMSException> onOutcome)
+            throws JMSException {
         int id = workload.recordSend(work, style);
         Message message = MessageBodies.create(session, id, style.length());
+        for (Map.Entry<String, Object> claim :
+                workload.senders.onJmsSend(id, login, isForged).entrySet()) {
+            message.setObjectProperty(claim.getKey(), claim.getValue());
+        }
         Optional<String> group = workload.drawGroup(id, style.target(), groupPrefix);
         if (group.isPresent()) {
             message.setStringProperty("JMSXGroupID", group.get());

@@ -1,6 +1,7 @@
 package io.epona.system.simulation;
 
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.message.SenderProperties;
 import io.epona.system.simulation.history.History;
 import io.epona.system.simulation.history.Outcome;
 import io.epona.system.simulation.history.Reader;
@@ -64,7 +65,7 @@ final class RecordingSession {
             resource = null;
             sending = session;
         }
-        producer = new RecordingProducer(workload, sending, number);
+        producer = new RecordingProducer(workload, sending, connection.login(), number);
     }
 
     private Session openJoiningSession() throws JMSException {
@@ -120,22 +121,32 @@ final class RecordingSession {
 
     /** Returns false if the call has thrown; a transaction must then be rolled back. */
     boolean send(SendStyle style) {
+        return send(style, false);
+    }
+
+    /** Like {@link #send(SendStyle)}, but the message may claim another sender. */
+    boolean sendOrForge(SendStyle style) {
+        return send(style, workload.senders.drawForgery());
+    }
+
+    private boolean send(SendStyle style, boolean isForged) {
         if (!mode.isTransacted()) {
-            return producer.send(style);
+            return producer.send(style, isForged);
         }
         boolean isBegun = begin();
-        mayBeRejected |= style.target().mayReject();
+        mayBeRejected |= style.target().mayReject() || isForged;
         boolean isSplit = isBegun && resource != null && workload.random.nextInt(6) == 0;
         return isBegun
                 && (!isSplit || resource.suspendAndResume(work))
                 && (resource == null || resource.join(work))
-                && producer.send(style, work);
+                && producer.send(style, isForged, work);
     }
 
     void onReceived(Reader reader, Message message) throws JMSException {
         begin();
         Work own = mode == Mode.INDIVIDUAL ? history.begin(number, true) : work;
         int id = MessageBodies.verifiedId(message);
+        workload.senders.onReceived(id, message.getObjectProperty(SenderProperties.USER_ID));
         observer.count(message.getJMSRedelivered() ? "redelivery" : "delivery", "m" + id + " " + own);
         // A dead letter begins a new count.
         boolean isDeadLetter = message.propertyExists(DEAD_LETTER_TIME);

@@ -9,6 +9,7 @@ import io.epona.broker.settings.DestinationLimits;
 import io.epona.broker.settings.DestinationSettings;
 import io.epona.broker.settings.Limits;
 import io.epona.broker.settings.NamePattern;
+import io.epona.broker.users.Users;
 import io.epona.journal.DurabilityLevel;
 import io.epona.journal.JournalConfig;
 import io.epona.protocol.Durability;
@@ -89,9 +90,7 @@ record Scenario(
         if (features.contains(Feature.SMALL_HEAP)) {
             features.remove(Feature.LARGE_MESSAGES);
         }
-        if (!features.contains(Feature.SHARDS)) {
-            features.remove(Feature.SHARD_MOVES);
-        }
+        removeInapplicable(features);
         limitGateways(features, random);
         if (durability == Durability.OS) { // It would undo confirmed acknowledgements.
             faults.remove(Fault.POWER_LOSS);
@@ -107,6 +106,15 @@ record Scenario(
                 hasLongOutage ? 1_000 : oneOf(random, List.of(300, 1_000)),
                 oneOf(random, List.of(500, 5_000)),
                 hasLongOutage ? 0 : oneOf(random, List.of(0, 4_000, 20_000)));
+    }
+
+    private static void removeInapplicable(Set<Feature> features) {
+        if (!features.contains(Feature.SHARDS)) {
+            features.remove(Feature.SHARD_MOVES);
+        }
+        if (features.contains(Feature.NO_LOGINS) && !features.contains(Feature.PERMISSIONS)) {
+            features.remove(Feature.VERIFIED_SENDER);
+        }
     }
 
     private static void limitGateways(Set<Feature> features, Random random) {
@@ -267,7 +275,7 @@ record Scenario(
                 true,
                 durability,
                 destinations,
-                accounts().users(false),
+                users(false),
                 new CoreSettings.XaSettings(
                         isHealthy() ? HOUR_MS : oneOf(random, List.of(8_000, 300_000)), retentionMs()),
                 CoreSettings.MAX_HEARTBEAT_MS,
@@ -295,6 +303,11 @@ record Scenario(
 
     private static DestinationLimits limit(DestinationLimits.AtLimit policy) {
         return new DestinationLimits(LIMITED_QUEUE_LENGTH, 0, 0, policy);
+    }
+
+    /** See {@link Accounts#users}. */
+    Users users(boolean isRevoked) {
+        return accounts().users(isRevoked).withVerifiedSenders(has(Feature.VERIFIED_SENDER));
     }
 
     Accounts accounts() {

@@ -312,7 +312,7 @@ final class Simulation implements AutoCloseable {
         Coroutine thread = Coroutine.start(operator.process(), name, () -> {
             try (Connection connection = factory.createXAConnection()) {
                 connection.start();
-                task.run(new ApplicationConnection(connection, true));
+                task.run(new ApplicationConnection(connection, Login.APPLICATION, true));
             }
         });
         if (!scheduler.runUntil(thread::isOver, PHASE_TIMEOUT_NS)) {

@@ -59,7 +59,11 @@ public final class DefinitionsPlan {
                 .forEach((uri, each) -> compare(current.destinations().get(uri), each));
         wanted.subscriptions()
                 .forEach((key, each) -> compare(current.subscriptions().get(key), each, false));
-        wanted.schedules().forEach((name, each) -> compare(current.schedules().get(name), each, mayOverwrite));
+        wanted.schedules().forEach((name, each) -> compare(current.schedules().get(name), each));
+    }
+
+    private void compare(ScheduleDefinition current, ScheduleDefinition wanted) {
+        compare(current == null ? null : current.withoutStampBeyond(wanted), wanted, mayOverwrite);
     }
 
     private void compare(DestinationDefinition current, DestinationDefinition wanted) {

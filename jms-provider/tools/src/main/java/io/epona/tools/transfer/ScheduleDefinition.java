@@ -6,6 +6,7 @@ import io.epona.broker.destination.schedule.CronExpression;
 import io.epona.broker.destination.schedule.CronSchedule;
 import io.epona.broker.destination.schedule.ScheduleSizeValidator;
 import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.protocol.message.SenderProperties;
 import io.epona.protocol.row.Column;
 import io.epona.protocol.row.Row;
 import java.time.DateTimeException;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** A cron schedule and the message that it sends. */
 public record ScheduleDefinition(
@@ -57,6 +59,25 @@ public record ScheduleDefinition(
         } catch (IllegalArgumentException | RequestRejectedException e) {
             throw new InvalidImportException(e.getMessage());
         }
+    }
+
+    /** A copy that names no sender, so that a broker that verifies senders takes its creator. */
+    public ScheduleDefinition withoutSender() {
+        SortedMap<String, String> kept = new TreeMap<>(properties);
+        kept.remove(SenderProperties.USER_ID);
+        kept.remove(SenderProperties.STAMP);
+        return new ScheduleDefinition(name, cron, zone, destination, body, kept);
+    }
+
+    /** A copy without the sender's properties that the broker has added and another definition does not mention. */
+    ScheduleDefinition withoutStampBeyond(ScheduleDefinition other) {
+        SortedMap<String, String> kept = new TreeMap<>(properties);
+        if (properties.containsKey(SenderProperties.STAMP)) {
+            Stream.of(SenderProperties.USER_ID, SenderProperties.STAMP)
+                    .filter(property -> !other.properties.containsKey(property))
+                    .forEach(kept::remove);
+        }
+        return new ScheduleDefinition(name, cron, zone, destination, body, kept);
     }
 
     @Override

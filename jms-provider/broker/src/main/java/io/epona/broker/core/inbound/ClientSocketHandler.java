@@ -315,6 +315,7 @@ public final class ClientSocketHandler {
         ShardMembership shards = sendDestinations.shards();
         boolean hasMap = isRouting && shards.durableMap() != null;
         boolean checksSends = access.hasPermissionRules()
+                || access.users().verifiesSenders()
                 || sendDestinations.mayReject()
                 || shards.isMissing()
                 || shards.isRestored()
@@ -330,7 +331,8 @@ public final class ClientSocketHandler {
                         checksSends,
                         effects.versions().allows(EffectsSchemaVersions.COMPRESSION),
                         hasMap,
-                        settings.limits().messageSize()));
+                        settings.limits().messageSize(),
+                        access.users().verifiesSenders()));
         if (hasMap) {
             frames.shardMapChanged(socket, shards.shard(), shards.durableMap());
         }

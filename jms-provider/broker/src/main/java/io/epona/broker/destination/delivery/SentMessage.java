@@ -7,6 +7,7 @@ import io.epona.broker.message.queue.NewQueueEntry;
 import io.epona.broker.message.selector.MessageGroupReader;
 import io.epona.broker.message.selector.MessagePropertyReader;
 import io.epona.broker.runtime.ProtocolViolationException;
+import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.protocol.Durability;
 import io.epona.protocol.ErrorCode;
@@ -45,6 +46,18 @@ public final class SentMessage {
     private SendDestination idDestination;
 
     private String duplicateId;
+
+    private Verdict verdict = Verdict.UNCHANGED;
+
+    /**
+     * What the verification of the sender has done to a message.
+     *
+     * @param growth how much longer it is than the client sent it
+     * @param rejection null if it has passed
+     */
+    public record Verdict(int growth, RequestRejectedException rejection) {
+        static final Verdict UNCHANGED = new Verdict(0, null);
+    }
 
     /** Fills {@link SentMessage}s. It keeps no state between calls, so all sessions share one. */
     public static final class Parser {
@@ -90,12 +103,21 @@ public final class SentMessage {
     public void clear() {
         stored = null;
         defect = null;
+        verdict = Verdict.UNCHANGED;
         idDestination = null;
         duplicateId = null;
     }
 
     public StoredMessage stored() {
         return stored;
+    }
+
+    public Verdict verdict() {
+        return verdict;
+    }
+
+    public void setVerdict(Verdict newVerdict) {
+        verdict = newVerdict;
     }
 
     /** See {@link StoredMessage#size}. */

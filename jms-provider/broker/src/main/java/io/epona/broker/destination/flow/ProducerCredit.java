@@ -83,6 +83,11 @@ public final class ProducerCredit implements ProducerThrottle.Waiter {
         throttle.onMessage();
     }
 
+    /** Accounts for a message whose size the broker has changed since {@link #use}. Its credit is returned by the new size. */
+    public void resize(int growth) {
+        processing += growth;
+    }
+
     /** Returns the credit of processed messages. */
     public void replenish(long bytes) {
         // A message may become durable after the session was reopened with a new window.

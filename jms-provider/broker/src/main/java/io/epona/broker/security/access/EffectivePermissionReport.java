@@ -44,7 +44,7 @@ public final class EffectivePermissionReport implements Report<PermissionRow> {
             throw new RequestRejectedException(ErrorCode.ILLEGAL_STATE, "no such user: user=" + name);
         }
         List<Permission> rights =
-                scope == PermissionScope.BROKER ? List.of(Permission.ADMINISTER) : List.of(Permission.values());
+                scope == PermissionScope.BROKER ? List.of(Permission.ADMINISTER) : users.permissions();
         for (long row = Math.max(0, after); row < rights.size(); row++) {
             if (page.isFull()) {
                 page.continueAfter(row);

@@ -25,7 +25,11 @@ import java.util.stream.Collectors;
  * @param directory null if the users file has all users
  */
 public record UserAndPermissionFiles(
-        Path users, Path rights, boolean isAnonymousAllowed, DirectoryAuthenticator directory) {
+        Path users,
+        Path rights,
+        boolean isAnonymousAllowed,
+        DirectoryAuthenticator directory,
+        boolean verifiesSenders) {
     private static final AsyncLogger LOGGER = AsyncLogger.of(UserAndPermissionFiles.class);
 
     /**
@@ -34,15 +38,22 @@ public record UserAndPermissionFiles(
      * @throws IllegalArgumentException if other settings need one
      */
     public static Optional<UserAndPermissionFiles> of(
-            Optional<Path> users, Path rights, Optional<Boolean> anonymous, DirectoryAuthenticator directory) {
+            Optional<Path> users,
+            Path rights,
+            Optional<Boolean> anonymous,
+            DirectoryAuthenticator directory,
+            boolean verifiesSenders) {
         if (users.isEmpty() && anonymous.equals(Optional.of(false))) {
             throw new IllegalArgumentException("no client could connect: anonymous=false and no users file");
         } else if (users.isEmpty() && rights != null) {
             throw new IllegalArgumentException("a permissions file requires a users file: rights=" + rights);
         } else if (users.isEmpty() && directory != null) {
             throw new IllegalArgumentException("directory logins require a users file, which may be empty");
+        } else if (users.isEmpty() && verifiesSenders) {
+            throw new IllegalArgumentException("no sender could be verified: verifySender=true and no users file");
         }
-        return users.map(file -> new UserAndPermissionFiles(file, rights, anonymous.orElse(false), directory));
+        return users.map(
+                file -> new UserAndPermissionFiles(file, rights, anonymous.orElse(false), directory, verifiesSenders));
     }
 
     /** Returns a value that changes when a file is modified, replaced, deleted or made readable. */
@@ -80,7 +91,8 @@ public record UserAndPermissionFiles(
                 LOGGER.warn("users file is world-readable, which allows password guessing: file={}", users);
             }
             return Users.of(all, isAnonymousAllowed, rights == null ? null : rightsOf(all, former))
-                    .with(directory);
+                    .with(directory)
+                    .withVerifiedSenders(verifiesSenders);
         } catch (IOException e) {
             throw new IllegalArgumentException(
                     "users file cannot be read: file=" + users + " cause=" + FileErrors.describe(e), e);

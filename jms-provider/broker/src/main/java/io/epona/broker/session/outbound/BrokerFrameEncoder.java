@@ -69,7 +69,8 @@ public final class BrokerFrameEncoder {
             boolean checksSends,
             boolean acceptsCompression,
             boolean isSharded,
-            int messageLimit) {}
+            int messageLimit,
+            boolean verifiesSender) {}
 
     public void welcome(ClientSocket socket, WelcomeFields fields) {
         byte[] product = text("Epona");
@@ -90,6 +91,7 @@ public final class BrokerFrameEncoder {
                 .checksSends((short) (fields.checksSends() ? 1 : 0))
                 .acceptsCompression((short) (fields.acceptsCompression() ? 1 : 0))
                 .sharded((short) (fields.isSharded() ? 1 : 0))
+                .verifiesSender((short) (fields.verifiesSender() ? 1 : 0))
                 .putProduct(product, 0, product.length);
         socket.end(HEADER + welcome.encodedLength());
     }

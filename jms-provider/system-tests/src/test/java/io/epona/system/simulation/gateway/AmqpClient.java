@@ -1,5 +1,6 @@
 package io.epona.system.simulation.gateway;
 
+import io.epona.protocol.message.SenderProperties;
 import io.epona.system.simulation.world.VirtualScheduler;
 import io.epona.testing.production.Login;
 import java.io.IOException;
@@ -339,7 +340,7 @@ public final class AmqpClient implements ProtocolClient {
     }
 
     private static Delivery decode(long id, ProtonBuffer message) {
-        Map<String, Object> properties = Map.of();
+        Map<String, Object> properties = new HashMap<>();
         byte[] body = {};
         boolean isRedelivered = false;
         while (message.isReadable()) {
@@ -347,7 +348,10 @@ public final class AmqpClient implements ProtocolClient {
             if (section instanceof Header header) {
                 isRedelivered = header.getDeliveryCount() > 0;
             } else if (section instanceof ApplicationProperties given) {
-                properties = given.getValue();
+                properties.putAll(given.getValue());
+            } else if (section instanceof Properties fields && fields.getUserId() != null) {
+                properties.put(
+                        SenderProperties.USER_ID, new String(fields.getUserId().asByteArray(), StandardCharsets.UTF_8));
             } else if (section instanceof Data data && data.getValue() != null) {
                 body = data.getValue();
             }
