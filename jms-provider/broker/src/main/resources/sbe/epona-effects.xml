@@ -242,6 +242,8 @@
         <field name="connectionIdLow" id="5" type="int64" />
         <field name="formatId" id="6" type="int32" />
         <field name="shards" id="11" type="shardSet" sinceVersion="12" />
+        <!-- 1: its transaction manager has committed it, and its sends are published -->
+        <field name="committing" id="12" type="uint8" sinceVersion="20" />
         <group name="producers" id="7" dimensionType="groupSizeEncoding">
             <field name="producerId" id="1" type="int64" />
         </group>

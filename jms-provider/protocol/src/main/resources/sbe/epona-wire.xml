@@ -520,6 +520,8 @@
             <field name="connectionIdHigh" id="7" type="int64" />
             <field name="connectionIdLow" id="8" type="int64" />
             <field name="formatId" id="9" type="int32" />
+            <!-- 1: a COMMIT with sendsOnly has published its sends -->
+            <field name="committing" id="13" type="uint8" sinceVersion="25" />
             <data name="globalId" id="10" type="shortText" />
             <data name="qualifier" id="11" type="shortText" />
             <data name="clientId" id="12" type="shortText" />

@@ -127,6 +127,9 @@ public final class XaBranchRecovery implements EffectHandler.Branches {
         producers.forEachLong(branch::addProducer);
         work.sent.restoreSender(senderOf(branch));
         branch.prepare(number, preparedMs, effect.shards());
+        if (effect.committing() == 1) {
+            branch.markCommitting();
+        }
         store.outcomes().remove(xid);
         store.add(branch);
         store.recordedAt(branch, work.position, position);

@@ -85,12 +85,38 @@ final class ShardedBranchCompleter {
         MultiShardBranch branch = new MultiShardBranch(xid, sessionsOn(all, xid, true));
         if (verb == BranchVerb.COMMIT) {
             branch.commitRecovered();
+        } else if (isRollback(verb) && branch.isCommittingOn(reachable(all))) {
+            rejectRollback(verb, xid, branch);
         } else {
             // Turn a one-phase commit into a two-phase one. The first would commit each shard's work separately; the
             // second can only confirm a branch that is prepared or has committed.
             branch.decide(verb == BranchVerb.COMMIT_ONE_PHASE ? BranchVerb.COMMIT : verb);
         }
         return XAResource.XA_OK;
+    }
+
+    private static boolean isRollback(BranchVerb verb) {
+        return verb == BranchVerb.ROLLBACK || verb == BranchVerb.OPERATOR_ROLLBACK;
+    }
+
+    /** Waiting for the others would delay a rollback on these. */
+    private List<Integer> reachable(int set) {
+        shards.awaitFirstAttempts(set);
+        return ShardSets.list(set).stream().filter(shards::isConnected).toList();
+    }
+
+    /**
+     * A rollback would redeliver messages whose results are published. A manager that has lost its log, or forgotten the branch before a
+     * restore, would repeat it forever, so its earlier decision is carried out.
+     */
+    private static void rejectRollback(BranchVerb verb, BranchXid xid, MultiShardBranch branch) throws XAException {
+        if (verb == BranchVerb.OPERATOR_ROLLBACK) {
+            throw XaResponse.failure(
+                    XAException.XAER_PROTO,
+                    "its transaction manager has begun to commit the branch, so commit it: xid=" + xid);
+        }
+        branch.commitRecovered();
+        throw XaResponse.failure(XAException.XA_HEURCOM, "branch was committed: xid=" + xid);
     }
 
     private int complete(BranchVerb verb, BranchPlacements.Placement placement) throws JMSException, XAException {
@@ -136,6 +162,9 @@ final class ShardedBranchCompleter {
             branch.commit(true);
         } else if (verb == BranchVerb.COMMIT && !placement.isOpen()) {
             branch.commitForManager(placement.sinks(), placement.sources());
+        } else if (verb == BranchVerb.OPERATOR_ROLLBACK
+                && branch.isCommittingOn(reachable(ShardSets.of(sessions.keySet())))) {
+            rejectRollback(verb, xid, branch);
         } else {
             branch.decide(verb);
         }

@@ -240,6 +240,11 @@ public final class MultiShardBranch {
         merge(true, responses).check();
     }
 
+    /** Whether one of these shards shows that the transaction manager has begun to commit the branch. */
+    public boolean isCommittingOn(List<Integer> some) {
+        return some.stream().flatMap(shard -> findOn(shard).stream()).anyMatch(XaBranchInfo::isCommitting);
+    }
+
     /** Commits on a set of shards, and throws if one of them stays prepared while others must wait for it. */
     private List<XaResponse> commitBefore(int set, int waiting) throws XAException {
         List<XaResponse> responses = decideOnEach(set, BranchVerb.COMMIT);

@@ -26,6 +26,7 @@ public final class XaBranchListDecoder {
         long timeoutMs = each.timeoutMs();
         long sent = each.sent();
         long consumed = each.consumed();
+        boolean isCommitting = each.committing() == 1;
         UUID connection = new UUID(each.connectionIdHigh(), each.connectionIdLow());
         int formatId = each.formatId();
         byte[] globalId = new byte[each.globalIdLength()];
@@ -40,6 +41,7 @@ public final class XaBranchListDecoder {
                 timeoutMs,
                 sent,
                 consumed,
+                isCommitting,
                 connection,
                 each.clientId());
     }

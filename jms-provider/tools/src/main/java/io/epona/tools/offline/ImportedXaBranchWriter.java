@@ -114,7 +114,14 @@ final class ImportedXaBranchWriter {
             });
             LongArrayList producers = new LongArrayList();
             branch.producers().forEach(producers::add);
-            records.prepared(number, branch.xid(), branch.origin(), branch.preparedMs(), producers, branch.shards());
+            records.prepared(
+                    number,
+                    branch.xid(),
+                    branch.origin(),
+                    branch.preparedMs(),
+                    producers,
+                    branch.shards(),
+                    branch.isCommitting());
             group.end();
         }
     }

@@ -22,6 +22,7 @@ import java.util.Map;
  * @param producers the ids of the sessions that worked in it
  * @param consumed the numbers of the messages that it has locked
  * @param shards the set of shards of a cross-shard transaction; usually 0
+ * @param isCommitting see {@link XaBranch#isCommitting}
  */
 public record ExportedXaBranch(
         BranchXid xid,
@@ -29,7 +30,8 @@ public record ExportedXaBranch(
         long preparedMs,
         List<Long> producers,
         Map<QueueReference, List<Long>> consumed,
-        int shards) {
+        int shards,
+        boolean isCommitting) {
     static ExportedXaBranch of(XaBranch branch) {
         Map<QueueReference, List<Long>> consumed = new LinkedHashMap<>();
         branch.work()
@@ -42,7 +44,8 @@ public record ExportedXaBranch(
                 branch.preparedMs(),
                 List.copyOf(branch.producers()),
                 consumed,
-                branch.shards());
+                branch.shards(),
+                branch.isCommitting());
     }
 
     static ExportedXaBranch of(ImportedFields fields) throws InvalidImportException {
@@ -64,7 +67,8 @@ public record ExportedXaBranch(
                 fields.number("prepared", 0),
                 producers,
                 consumed,
-                ExportedShard.readShards(fields));
+                ExportedShard.readShards(fields),
+                fields.bool("committing", false));
     }
 
     Row row() {
@@ -78,7 +82,8 @@ public record ExportedXaBranch(
                 preparedMs,
                 producers.stream().map(HexFormat.of()::toHexDigits).toList(),
                 queues,
-                ShardSets.list(shards));
+                ShardSets.list(shards),
+                isCommitting);
     }
 
     private record Columns(
@@ -89,7 +94,8 @@ public record ExportedXaBranch(
             long prepared,
             List<String> producers,
             List<Locked> consumed,
-            @Column(omit = IF_EMPTY) List<Integer> shards)
+            @Column(omit = IF_EMPTY) List<Integer> shards,
+            @Column(value = "committing", omit = IF_EMPTY) boolean isCommitting)
             implements Row {}
 
     private record Locked(@Inline QueueReference.Columns queue, List<Long> numbers) implements Row {}

@@ -72,6 +72,7 @@ final class BranchListEncoder {
                         branch == null ? 0 : branch.origin().connection().high())
                 .connectionIdLow(
                         branch == null ? 0 : branch.origin().connection().low())
+                .committing((short) (branch != null && branch.isCommitting() ? 1 : 0))
                 .formatId(each.xid().getFormatId())
                 .putGlobalId(globalId, 0, globalId.length)
                 .putQualifier(qualifier, 0, qualifier.length)

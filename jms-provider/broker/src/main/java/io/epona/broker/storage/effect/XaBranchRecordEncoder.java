@@ -93,7 +93,13 @@ public final class XaBranchRecordEncoder {
      * @param shards the set of shards of a cross-shard transaction; usually 0
      */
     public void prepared(
-            long branch, BranchXid xid, BranchOrigin origin, long preparedMs, LongArrayList producers, int shards) {
+            long branch,
+            BranchXid xid,
+            BranchOrigin origin,
+            long preparedMs,
+            LongArrayList producers,
+            int shards,
+            boolean isCommitting) {
         effects.requireGroup();
         byte[] globalId = xid.getGlobalTransactionId();
         byte[] qualifier = xid.getBranchQualifier();
@@ -116,6 +122,7 @@ public final class XaBranchRecordEncoder {
                 .connectionIdHigh(origin.connection().high())
                 .connectionIdLow(origin.connection().low())
                 .shards(shards)
+                .committing((short) (isCommitting ? 1 : 0))
                 .formatId(xid.getFormatId());
         BranchPreparedEncoder.ProducersEncoder group = prepared.producersCount(producers.size());
         for (int i = 0; i < producers.size(); i++) {

@@ -55,6 +55,7 @@ public final class XaBranch {
     private long number;
     private long preparedMs;
     private int shards;
+    private boolean isCommitting;
     private long position;
     private long recordedLength;
 
@@ -221,6 +222,16 @@ public final class XaBranch {
     /** The set of shards that have prepared or will prepare a cross-shard transaction; 0 if a transaction manager decides the branch. */
     public int shards() {
         return shards;
+    }
+
+    /** Whether its transaction manager has committed it, and only its sends are published so far. */
+    public boolean isCommitting() {
+        return isCommitting;
+    }
+
+    public void markCommitting() {
+        assert is(XaBranchState.PREPARED);
+        isCommitting = true;
     }
 
     public long number() {

@@ -354,6 +354,7 @@ public final class XaBranchCompleter {
             // The whole commit takes less room, and may be what frees the disk.
             return commit(branch);
         }
+        branch.markCommitting();
         publish(branch, () -> store.recordPrepared(branch, effects));
         return XaBranchResult.OK;
     }
@@ -426,7 +427,21 @@ public final class XaBranchCompleter {
         } else {
             undo(branch, BranchOutcome.ROLLED_BACK);
         }
-        return XaBranchResult.OK;
+        return resultOfRollback(branch);
+    }
+
+    /**
+     * A client that routes does not roll back a branch that is committing, unless it could not see that. Other shards may then have
+     * discarded sends already, so the consumed messages must be redelivered all the same.
+     */
+    private static XaBranchResult resultOfRollback(XaBranch branch) {
+        if (!branch.isCommitting()) {
+            return XaBranchResult.OK;
+        }
+        LOGGER.warn("branch is rolled back although its sends are published: xid={}", branch.xid());
+        return new XaBranchResult(
+                XAException.XA_HEURMIX,
+                "consumed messages are redelivered, but a commit had published the sends: xid=" + branch.xid());
     }
 
     /**
@@ -506,6 +521,6 @@ public final class XaBranchCompleter {
         } else if (branch.is(XaBranch.XaBranchState.ACTIVE)) {
             branches.rollBack(branch, XAException.XA_RBROLLBACK, "rolled back by an operator");
         }
-        return XaBranchResult.OK;
+        return resultOfRollback(branch);
     }
 }

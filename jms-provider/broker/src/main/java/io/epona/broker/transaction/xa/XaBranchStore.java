@@ -201,7 +201,8 @@ public final class XaBranchStore implements JournaledState {
                     branch.origin(),
                     branch.preparedMs(),
                     branch.producers(),
-                    branch.shards());
+                    branch.shards(),
+                    branch.isCommitting());
             group.end();
         }
     }

@@ -10,10 +10,12 @@ import io.epona.jms.EponaXAConnectionFactory;
 import io.epona.jms.admin.Paused;
 import io.epona.jms.destination.EponaQueue;
 import io.epona.protocol.BranchXid;
+import io.epona.protocol.EponaUri;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.BranchVerb;
 import io.epona.protocol.wire.CompleteBranchDecoder;
 import io.epona.protocol.wire.ListBranchesDecoder;
+import io.epona.server.transaction.XaAdminClient;
 import io.epona.system.proxy.FrameProxy;
 import io.epona.testing.production.Login;
 import jakarta.jms.JMSException;
@@ -222,6 +224,62 @@ class ShardCommitOrderTest extends ShardedJmsTest {
         assertEquals(List.of("second"), receive(remote, 1));
         assertEquals(List.of("x".repeat(length)), receive(next.createConsumer(OUTPUT), 1));
         await(() -> admin.queue("output").messages() == 0, "no second copy");
+    }
+
+    @Test
+    void shouldFinishInsteadOfRollingBackABranchWhoseSendsArePublished() throws Exception {
+        prepareWithTwoSources(true, "first");
+        publishOnlySends();
+        for (int shard = 0; shard < 2; shard++) {
+            stop(shard);
+            restart(shard);
+        }
+
+        XAException rejection = assertThrows(XAException.class, () -> rollBackAsOperator(uri(0)));
+        assertEquals(XAException.XAER_PROTO, rejection.errorCode);
+        try (EponaRuntime process = new EponaRuntime()) {
+            XAResource recovery = recoveryIn(process, uri(0));
+            XAException result = assertThrows(XAException.class, () -> recovery.rollback(xid("first")));
+            assertEquals(XAException.XA_HEURCOM, result.errorCode);
+        }
+
+        Session next = connect(uri(0)).createSession();
+        assertEquals(List.of("second"), receive(next.createConsumer(INPUT), 1));
+        assertEquals(List.of("second"), receive(next.createConsumer(REMOTE_INPUT), 1));
+        assertEquals(1, admin.queue("output").messages());
+        assertEquals(1, admin.queue("local").messages());
+    }
+
+    @Test
+    void shouldReportAMixedOutcomeIfOneShardAloneRollsBackAfterItHasPublished() throws Exception {
+        prepareWithTwoSources(true, "first");
+        publishOnlySends();
+
+        XAException result = assertThrows(XAException.class, () -> rollBackAsOperator(uri(1) + "?shardRouting=0"));
+
+        assertEquals(XAException.XA_HEURMIX, result.errorCode);
+        assertEquals(List.of("first"), receive(connect(uri(0)).createSession().createConsumer(REMOTE_INPUT), 1));
+    }
+
+    /** Leaves the branch prepared on both shards: the response of shard 1 to the first step is lost. */
+    private void publishOnlySends() throws Exception {
+        try (FrameProxy second = new FrameProxy(port(1));
+                EponaRuntime process = new EponaRuntime()) {
+            AtomicInteger commits = new AtomicInteger();
+            FrameProxy.Rule rule = (isToBroker, template, frame) ->
+                    commits.addAndGet(isRequest(BranchVerb.COMMIT, template, frame) ? 1 : 0) > 0 && !isToBroker
+                            ? 0
+                            : frame.limit();
+            second.rule(rule);
+            XAResource recovery = recoveryIn(process, second.uri() + "?resumeTimeoutMs=200");
+            assertThrows(XAException.class, () -> recovery.commit(xid("first"), false));
+        }
+        await(() -> admin.queue("output").messages() == 1, "sends are published");
+    }
+
+    private void rollBackAsOperator(String uri) throws Exception {
+        XaAdminClient.of(EponaUri.parse(uri), Login.OPERATOR.user(), Login.PASSWORD)
+                .decide(BranchVerb.OPERATOR_ROLLBACK, BranchXid.of(xid("first")));
     }
 
     /** Prepares a branch that has received from both shards, and sent to shard 1. */
