@@ -95,6 +95,12 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} dead-lettered {{ $value | humanize }} messages after too many deliveries"
+      - alert: EponaAckTimeouts
+        expr: increase(epona_ack_timeouts_total[10m]) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} revoked {{ $value | humanize }} deliveries at the acknowledgement timeout: its log names the consumers"
       - alert: EponaQueueStandsStill
         expr: >-
           epona_destination_oldest_message_age_seconds > 300

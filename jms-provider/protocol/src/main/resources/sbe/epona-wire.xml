@@ -398,6 +398,31 @@
         </group>
     </sbe:message>
 
+    <!-- Asks the client to apply the acknowledgement timeout to a consumer whose oldest delivery stays in flight -->
+    <sbe:message name="CheckAckTimeout" id="260" sinceVersion="25">
+        <field name="consumer" id="1" type="uint32" />
+        <field name="timeoutMs" id="2" type="int64" />
+        <!-- 1: an XA branch of the session has timed out, so an idle consumer is suspended at once -->
+        <field name="branchTimedOut" id="3" type="uint8" />
+    </sbe:message>
+
+    <!-- Drops a consumer's credit and exclusive role, and requeues the deliveries that have yet to reach the client -->
+    <sbe:message name="SuspendConsumer" id="261" sinceVersion="25">
+        <field name="consumer" id="1" type="uint32" />
+        <field name="firstUnreceivedId" id="2" type="int64" />
+        <field name="nextDeliveryId" id="3" type="int64" />
+    </sbe:message>
+
+    <!-- Deliveries that the application has not acknowledged in time: requeued like failed ones -->
+    <sbe:message name="TimeOutDeliveries" id="262" sinceVersion="25">
+        <field name="request" id="1" type="uint32" />
+        <field name="consumer" id="2" type="uint32" />
+        <group name="ranges" id="3" dimensionType="groupSizeEncoding">
+            <field name="from" id="1" type="int64" />
+            <field name="to" id="2" type="int64" />
+        </group>
+    </sbe:message>
+
     <!-- The client id to which the subscription names of the following frames belong -->
     <sbe:message name="SubscriptionScope" id="44" sinceVersion="19">
         <data name="clientId" id="1" type="shortText" />

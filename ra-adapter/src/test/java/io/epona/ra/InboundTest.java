@@ -112,6 +112,36 @@ class InboundTest {
     }
 
     @Test
+    void shouldReplyOnceAlthoughTheBeanExceedsTheAcknowledgementTimeout() throws Exception {
+        try (EponaAdmin admin = EponaAdmin.connect(broker.uri())) {
+            admin.setQueueProperties("in", true, Map.of("ackTimeoutMs", "200"));
+            deploy(new FakeEndpointFactory(server.transactions(), MANY, message -> {
+                try (JMSContext context = factory.createContext()) {
+                    context.createProducer()
+                            .send(context.createQueue("out"), "redelivered=" + message.getJMSRedelivered());
+                }
+                if (!message.getJMSRedelivered()) {
+                    awaitRequeue(admin);
+                    admin.setQueueProperties("in", false, Map.of("ackTimeoutMs", "0"));
+                }
+            }));
+
+            send("in", "order");
+
+            assertEquals("redelivered=true", receive("out", TIMEOUT_MS));
+            assertNull(receive("out", 1));
+            assertEquals(0, admin.queue("in").messages());
+        }
+    }
+
+    private static void awaitRequeue(EponaAdmin admin) throws JMSException {
+        long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS);
+        while (admin.queue("in").inFlight() > 0) {
+            assertTrue(System.nanoTime() - deadlineNs < 0, "message is still in flight");
+        }
+    }
+
+    @Test
     void shouldReplyOnceAlthoughTheBeanFailsAfterSending() throws Exception {
         deploy(new FakeEndpointFactory(server.transactions(), MANY, this::reply));
 

@@ -33,6 +33,8 @@ import io.epona.protocol.wire.ResumeCompleteEncoder;
 import io.epona.protocol.wire.SendEncoder;
 import io.epona.protocol.wire.StartBranchEncoder;
 import io.epona.protocol.wire.SubscriptionScopeEncoder;
+import io.epona.protocol.wire.SuspendConsumerEncoder;
+import io.epona.protocol.wire.TimeOutDeliveriesEncoder;
 import io.epona.protocol.wire.UnsubscribeEncoder;
 
 /** Encodes random frames of a client after the handshake: each well formed, but in an arbitrary order. */
@@ -145,7 +147,7 @@ final class FuzzFrames {
             case 28 -> completeBranch();
             case 29, 30 -> administration.next(lastMessage);
             case 31 -> shards.next(globalId());
-            case 32 -> failDeliveries();
+            case 32 -> values.oneIn(2) ? failDeliveries() : ackTimeout();
             case 33 -> values.oneIn(10) ? subscriptionScope() : checkDestination();
             default -> rest();
         };
@@ -293,6 +295,23 @@ final class FuzzFrames {
                 .consumer(consumer())
                 .deadLetter((short) values.near(values.random().nextInt(2)))
                 .lost((short) values.near(values.random().nextInt(2)));
+        frame.rangesCount(1).next().from(values.number(5)).to(values.near(lastDelivery));
+        return end(frame.encodedLength());
+    }
+
+    private byte[] ackTimeout() {
+        if (values.oneIn(2)) {
+            return end(new SuspendConsumerEncoder()
+                    .wrapAndApplyHeader(buffer, 0, header)
+                    .consumer(consumer())
+                    .firstUnreceivedId(values.near(lastDelivery))
+                    .nextDeliveryId(values.near(lastDelivery))
+                    .encodedLength());
+        }
+        TimeOutDeliveriesEncoder frame = new TimeOutDeliveriesEncoder()
+                .wrapAndApplyHeader(buffer, 0, header)
+                .request(values.number(9))
+                .consumer(consumer());
         frame.rangesCount(1).next().from(values.number(5)).to(values.near(lastDelivery));
         return end(frame.encodedLength());
     }

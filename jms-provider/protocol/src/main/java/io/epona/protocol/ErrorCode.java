@@ -77,6 +77,8 @@ public enum ErrorCode {
     INVALID_SELECTOR(3004),
     /** A shared and an unshared durable subscription cannot have the same name. */
     SUBSCRIPTION_MISMATCH(3005),
+    /** The broker has closed the connection, because one of its consumers exceeded the acknowledgement timeout. */
+    CONSUMER_TIMED_OUT(3006),
 
     /** The transaction was rolled back. */
     TRANSACTION_ROLLED_BACK(4001),
@@ -88,6 +90,8 @@ public enum ErrorCode {
     TRANSACTION_IN_PROGRESS(4004),
     /** A message to be acknowledged has gone to another consumer, or was deleted. */
     TAKEN_BY_OTHERS(4005),
+    /** A message was not acknowledged within the acknowledgement timeout, and has been requeued. */
+    ACK_TIMED_OUT(4006),
 
     /** This part of the API is not supported. */
     NOT_SUPPORTED(5001),

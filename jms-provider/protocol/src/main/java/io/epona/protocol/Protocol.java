@@ -81,6 +81,9 @@ public final class Protocol {
     /** The first version in which the broker says whether it verifies senders, and has an error code for a forged one. */
     public static final int VERIFIED_SENDER_VERSION = 25;
 
+    /** The first version whose clients apply the acknowledgement timeout themselves. */
+    public static final int ACK_TIMEOUT_VERSION = 25;
+
     /** The maximum number of connections that share a socket. */
     public static final int MAX_LINKS = 1_000;
     /** Length of the length field in front of each frame. */

@@ -36,6 +36,11 @@ public enum XidFormat {
         return id;
     }
 
+    /** Whether a branch is part of a local transaction that spans shards. */
+    public static boolean isCrossShard(Xid xid) {
+        return xid.getFormatId() == CROSS_SHARD.id || xid.getFormatId() == LEGACY_CROSS_SHARD.id;
+    }
+
     /**
      * Whether a branch is a checked transaction. Each legacy id is also that of a valid check delay, so the qualifier decides:
      * a checked transaction has its group's name there.

@@ -22,6 +22,7 @@ import io.epona.broker.admin.report.ReportRequestHandler;
 import io.epona.broker.admin.report.ShardBacklogReport;
 import io.epona.broker.admin.report.ShardDefinitionReport;
 import io.epona.broker.admin.report.ShardReport;
+import io.epona.broker.core.inbound.AckTimeoutRequestDecoder;
 import io.epona.broker.core.inbound.AdminRequestDecoder;
 import io.epona.broker.core.inbound.ClientRequestDecoder;
 import io.epona.broker.core.inbound.ConnectionAcceptor;
@@ -65,6 +66,8 @@ import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.CoreSettings;
 import io.epona.broker.security.access.AccessControl;
 import io.epona.broker.security.access.LoginFailureBackoff;
+import io.epona.broker.session.AckTimeoutHandler;
+import io.epona.broker.session.AckTimeoutSweeper;
 import io.epona.broker.session.BrokerSessionFactory;
 import io.epona.broker.session.ConnectionRegistry;
 import io.epona.broker.session.ConsumerRequestHandler;
@@ -203,8 +206,27 @@ final class CoreComponents {
                 () -> transactionChecks().begin(),
                 resolver::watch,
                 sweeper::begin,
+                this::beginAckTimeouts,
                 state.destinations().temporaries()::awaitOwners,
                 () -> loop.schedule(settings.resumeGraceMs(), temporaryRequests::deleteAbandoned));
+    }
+
+    private void beginAckTimeouts() {
+        AckTimeoutSweeper timeouts = new AckTimeoutSweeper(
+                state.destinations().policies(),
+                connections,
+                branches,
+                ackTimeoutHandler(),
+                deliveries.statistics(),
+                frames,
+                loop);
+        state.destinations().addListener(timeouts);
+        timeouts.schedule();
+    }
+
+    private AckTimeoutHandler ackTimeoutHandler() {
+        return new AckTimeoutHandler(
+                connections, deliveries.statistics(), new ResponseSender(frames, awaitingDurability, effects));
     }
 
     JournalCorruptionScanner newScrubber(long bytesPerSecond) {
@@ -314,6 +336,7 @@ final class CoreComponents {
                 temporaryRequests,
                 responses,
                 new GatewayRequestDecoder(checks),
+                new AckTimeoutRequestDecoder(ackTimeoutHandler()),
                 new XaRequestDecoder(new XaRequestExecutor(branches, branchCompleter(), resolver, flow, responses)),
                 adminRequests(policies, responses));
     }

@@ -295,6 +295,16 @@ public final class BrokerConnection implements SendingClient {
         socket.attach(newPeer, newName);
     }
 
+    /** Notes that the client has been told to resume, since its socket ends only later. */
+    void awaitResume() {
+        isResuming = true;
+    }
+
+    /** Whether the client has a socket, and has declared its state on it. */
+    boolean isUp() {
+        return clientSocket() != null && !isResuming;
+    }
+
     void detach() {
         socket.detach();
     }

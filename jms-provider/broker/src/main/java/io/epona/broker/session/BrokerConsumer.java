@@ -529,7 +529,7 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
     }
 
     /** Describes the client with the keys of {@link ConsumerReport}, omitting empty values. */
-    private String describeClient() {
+    String describeClient() {
         StringBuilder text = new StringBuilder("address=").append(connection.address());
         String[] others = {
             "clientId", connection.clientId(), "user", connection.userName(), "name", connection.displayName(),

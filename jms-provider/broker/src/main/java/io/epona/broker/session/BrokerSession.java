@@ -122,6 +122,11 @@ public final class BrokerSession implements XaParticipantSession {
         hasStartedBranch = true;
     }
 
+    /** Whether the broker holds up a send or a commit, or withholds the credit for the next send. */
+    boolean isUnderBackpressure() {
+        return !blocked.isEmpty() || credit.isUsedUp();
+    }
+
     /** Returns the connection generation in which the session was last opened. */
     int generation() {
         return generation;

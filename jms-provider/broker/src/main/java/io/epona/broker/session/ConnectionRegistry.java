@@ -345,7 +345,12 @@ public final class ConnectionRegistry implements JournaledState {
         BrokerConnection connection = find(id).orElseThrow(
                         () -> new RequestRejectedException(ErrorCode.CLOSED, "no such connection: connection=" + id));
         LOGGER.warn("connection closed by an administrator: client={}", connection.name());
-        disconnect(connection, ErrorCode.CLOSED_BY_ADMINISTRATOR, "an administrator closed this connection");
+        close(connection, ErrorCode.CLOSED_BY_ADMINISTRATOR, "an administrator closed this connection");
+    }
+
+    /** Closes a connection at once. The code must be one after which its client does not resume. */
+    void close(BrokerConnection connection, ErrorCode code, String reason) {
+        disconnect(connection, code, reason);
         connection.detach();
         closeAndRemove(connection, false);
     }

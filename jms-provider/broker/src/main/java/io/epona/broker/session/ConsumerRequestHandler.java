@@ -33,7 +33,7 @@ import org.agrona.concurrent.EpochClock;
 
 /** Opens and resumes consumers, and deletes durable subscriptions. Event loop only. */
 public final class ConsumerRequestHandler {
-    private static final long MAX_DELIVERY_ID = Long.MAX_VALUE / 2;
+    static final long MAX_DELIVERY_ID = Long.MAX_VALUE / 2;
 
     private final DestinationRegistry destinations;
     private final DeliveryScheduler deliveries;

@@ -180,6 +180,12 @@ public final class XaBranchWork {
         return DestinationSendGate.firstClosed(targets, consumed::containsKey);
     }
 
+    /** Whether a prepare must wait for a destination that is paused or full. */
+    public boolean waitsForDestination() {
+        DestinationSendGate closed = closedGate();
+        return closed != null && !closed.isRejecting();
+    }
+
     public int consumedCount() {
         int count = 0;
         for (XaLockedMessages messages : consumed().values()) {

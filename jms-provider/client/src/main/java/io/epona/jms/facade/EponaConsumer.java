@@ -366,6 +366,11 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ConsumerWit
     }
 
     @Override
+    public long listenerCalls() {
+        return session.dispatcher().invocationCount();
+    }
+
+    @Override
     public boolean isListening() {
         return isListening;
     }

@@ -153,6 +153,7 @@ public final class ClientSession implements SessionXaBranches.Owner {
     public InboundDelivery peekDelivery(ClientConsumer consumer) throws JMSException {
         assert lock.isHeld();
         link.checkAlive();
+        receiving.onDemand(consumer);
         boolean isThere = flow.mayDeliver(consumer) && consumer.deliveries().hasPrefetched();
         return isThere ? consumer.deliveries().firstPrefetched(1).get(0) : null;
     }

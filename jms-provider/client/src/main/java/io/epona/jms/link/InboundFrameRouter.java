@@ -24,6 +24,7 @@ import io.epona.protocol.wire.BranchResponseDecoder;
 import io.epona.protocol.wire.BranchesListedDecoder;
 import io.epona.protocol.wire.BrowseResponseDecoder;
 import io.epona.protocol.wire.BrowsedDecoder;
+import io.epona.protocol.wire.CheckAckTimeoutDecoder;
 import io.epona.protocol.wire.ConsumerOpenedDecoder;
 import io.epona.protocol.wire.DeliveryBatchDecoder;
 import io.epona.protocol.wire.DeliveryDecoder;
@@ -104,6 +105,8 @@ final class InboundFrameRouter {
                 onHeldRefused(new HeldRefusedDecoder().wrapAndApplyHeader(buffer, offset, header));
             case PrefetchLimitDecoder.TEMPLATE_ID ->
                 onPrefetchLimit(new PrefetchLimitDecoder().wrapAndApplyHeader(buffer, offset, header));
+            case CheckAckTimeoutDecoder.TEMPLATE_ID ->
+                onCheckAckTimeout(new CheckAckTimeoutDecoder().wrapAndApplyHeader(buffer, offset, header));
             case BrowsedDecoder.TEMPLATE_ID ->
                 onBrowsed(new BrowsedDecoder().wrapAndApplyHeader(buffer, offset, header), large);
             case BrowseResponseDecoder.TEMPLATE_ID ->
@@ -274,6 +277,13 @@ final class InboundFrameRouter {
         ClientConsumer consumer = routingTable.consumer(frame.consumer());
         if (consumer != null) {
             consumer.handler().onPrefetchLimit(consumer, frame.messages());
+        }
+    }
+
+    private void onCheckAckTimeout(CheckAckTimeoutDecoder frame) {
+        ClientConsumer consumer = routingTable.consumer(frame.consumer());
+        if (consumer != null) {
+            consumer.handler().onCheckAckTimeout(consumer, frame.timeoutMs(), frame.branchTimedOut() == 1);
         }
     }
 

@@ -93,7 +93,12 @@ public final class TransactionParticipant {
 
     /** The exception for a commit or acknowledgement that has had no effect. */
     public JMSException rejected(ErrorCodeAndText reason) {
-        return isTransacted ? LocalTransactionState.rolledBack(reason) : LocalTransactionState.lostToOtherConsumer();
+        if (isTransacted) {
+            return LocalTransactionState.rolledBack(reason);
+        }
+        return reason.code() == ErrorCode.ACK_TIMED_OUT
+                ? LocalTransactionState.timedOut(reason.text())
+                : LocalTransactionState.lostToOtherConsumer();
     }
 
     /** Whether {@link #beginCommit} may be called now. Lock held. */
@@ -135,7 +140,7 @@ public final class TransactionParticipant {
     /**
      * Acknowledges a single delivery, also as a commit. Does nothing if it was already acknowledged or requeued.
      *
-     * @throws JMSException if the message went to another consumer while the connection was lost
+     * @throws JMSException if the message went to another consumer while the connection was lost, or has timed out
      */
     public void acknowledgeOnly(ClientConsumer consumer, InboundDelivery delivery) throws JMSException {
         lock.lock();
@@ -143,6 +148,7 @@ public final class TransactionParticipant {
             session.checkNotEnded();
             link.awaitUp("acknowledge");
             session.checkNotEnded();
+            transaction.checkNotTimedOut(consumer, delivery.id());
             boolean isTaken = consumer.deliveries().takeLost(delivery.id());
             if (!isTaken && consumer.deliveries().acknowledgeAlone(delivery.id())) {
                 ErrorCodeAndText reason = sends.awaitOutcome(sends.commit(consumer, delivery.id()), "acknowledge");

@@ -29,6 +29,8 @@ public final class MessageListenerDispatcher {
     /** Whether the session is being closed. */
     private boolean isEnding;
 
+    private long invocationCount;
+
     public MessageListenerDispatcher(SessionLink link, ListenerThreadPool threads) {
         this.link = link;
         this.lock = link.lock();
@@ -85,11 +87,18 @@ public final class MessageListenerDispatcher {
             consumer.setQueued(false);
             ListenerInvocation work = consumer.nextForListener();
             if (work != null) {
+                invocationCount++;
                 enqueue(consumer);
                 return work;
             }
         }
         return null;
+    }
+
+    /** How many invocations of listeners have begun. Lock held. */
+    public long invocationCount() {
+        assert lock.isHeld();
+        return invocationCount;
     }
 
     /** Whether a consumer is waiting for its turn. Lock held. */

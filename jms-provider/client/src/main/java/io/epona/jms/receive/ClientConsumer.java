@@ -34,6 +34,14 @@ public final class ClientConsumer {
         FETCHING
     }
 
+    /** The state of a consumer after it has stalled; see {@code AckTimeoutEnforcer}. */
+    enum Suspension {
+        NONE,
+        SUSPENDED,
+        /** It has credit again, but an empty prefetch buffer does not yet show that the broker has no messages. */
+        REFETCHING
+    }
+
     private final int number;
     private final ConsumerFrameHandler handler;
     private final ConsumerDestinationSpec spec;
@@ -44,6 +52,10 @@ public final class ClientConsumer {
     private RequestsAwaitingResponse.Request closeRequest;
     private State state = State.OPENING;
     private Surplus surplus = Surplus.NONE;
+    private Suspension suspension = Suspension.NONE;
+    /** Null until the broker first asks for a check on the current link. */
+    private ConsumerStallTimer stallTimer;
+
     private boolean isOpenOnLink;
     private ErrorCodeAndText failure;
     /** Null if none is set. */
@@ -135,6 +147,33 @@ public final class ClientConsumer {
         surplus = next;
     }
 
+    Suspension suspension() {
+        return suspension;
+    }
+
+    void setSuspension(Suspension next) {
+        suspension = next;
+    }
+
+    /** Notes that the broker has sent what it had when the suspension ended, or some of it. */
+    void onRefetched() {
+        if (suspension == Suspension.REFETCHING) {
+            suspension = Suspension.NONE;
+        }
+    }
+
+    ConsumerStallTimer stallTimer() {
+        if (stallTimer == null) {
+            stallTimer = new ConsumerStallTimer();
+        }
+        return stallTimer;
+    }
+
+    /** See {@link MessageArrivalListener#listenerCalls}; 0 without a listener. */
+    long listenerCalls() {
+        return onArrival == null ? 0 : onArrival.listenerCalls();
+    }
+
     /** Whether the application has received messages from it that it has not acknowledged. */
     public boolean hasUnacknowledged() {
         return deliveries.hasUnacknowledged();
@@ -192,6 +231,8 @@ public final class ClientConsumer {
 
     void setOpenOnLink(boolean isOpen) {
         isOpenOnLink = isOpen;
+        // No acknowledgement can succeed during an outage, so the time begins again after it.
+        stallTimer = null;
     }
 
     /** Sets the arrival listener; null removes it. Lock held. */

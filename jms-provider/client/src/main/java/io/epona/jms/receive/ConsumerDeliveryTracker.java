@@ -1,5 +1,6 @@
 package io.epona.jms.receive;
 
+import io.epona.protocol.Protocol;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -27,6 +28,9 @@ public final class ConsumerDeliveryTracker {
      * first.
      */
     private Set<Long> lost;
+
+    /** Deliveries with lower ids were requeued on their way here. */
+    private long firstValidId;
 
     private long nextId = 1;
     private long deliveredTo;
@@ -60,6 +64,17 @@ public final class ConsumerDeliveryTracker {
     /** Records the ids of deliveries that are dropped. */
     void skip(DeliveryBatch batch) {
         nextId = batch.lastId() + 1;
+    }
+
+    /** Moves the ids on beyond all that the broker can have used, so that the deliveries on their way can be told from later ones. */
+    void voidInTransit() {
+        nextId += Protocol.MAX_IN_FLIGHT;
+        firstValidId = nextId;
+    }
+
+    /** Returns a batch without the deliveries that {@link #voidInTransit} has voided; null if it has no others. */
+    DeliveryBatch withoutVoided(DeliveryBatch batch) {
+        return batch.firstId() >= firstValidId ? batch : batch.filter(delivery -> delivery.id() >= firstValidId);
     }
 
     public boolean hasPrefetched() {
@@ -160,6 +175,32 @@ public final class ConsumerDeliveryTracker {
 
     boolean hasUnacknowledged() {
         return delivered.unacknowledgedCount() > 0;
+    }
+
+    int unacknowledgedCount() {
+        return delivered.unacknowledgedCount();
+    }
+
+    /** Whether the application has received this delivery, and not acknowledged it. */
+    boolean isUnacknowledged(long id) {
+        return delivered.contains(id) && !delivered.isAcknowledged(id);
+    }
+
+    /** There must be an unacknowledged delivery. */
+    long firstUnacknowledgedId() {
+        return delivered.firstUnacknowledgedId();
+    }
+
+    /** Forgets the deliveries that the application has received and not acknowledged, and returns their ids. */
+    DeliveryIdRanges timeOutUnacknowledged() {
+        DeliveryIdRanges ids = new DeliveryIdRanges();
+        delivered.forEachId(id -> {
+            if (!delivered.isAcknowledged(id)) {
+                ids.add(id, false);
+            }
+        });
+        delivered.removeUnacknowledged();
+        return ids;
     }
 
     /** The broker has requeued all unacknowledged deliveries, so all ids so far are void. */

@@ -62,7 +62,9 @@ public final class ConsumerFlowControl {
         if (!isStarted) {
             waiting.removeIf(other -> other == consumer || other.isClosing());
             waiting.add(consumer);
-        } else if (isFlowing(consumer) && !orderGuard.isDraining()) {
+        } else if (isFlowing(consumer)
+                && !orderGuard.isDraining()
+                && consumer.suspension() != ClientConsumer.Suspension.SUSPENDED) {
             consumer.prefetch().grantAll(consumer, writer);
         }
     }

@@ -20,4 +20,7 @@ public interface ConsumerFrameHandler {
 
     /** The consumer's destination has a new delivery rate, which limits its prefetch window; 0 for no limit. */
     void onPrefetchLimit(ClientConsumer consumer, long messages);
+
+    /** The consumer's oldest delivery stays in flight, and its destination has this acknowledgement timeout. */
+    void onCheckAckTimeout(ClientConsumer consumer, long timeoutMs, boolean hasBranchTimedOut);
 }

@@ -27,6 +27,7 @@ public final class ConsumerOpener {
     private final Set<ClientConsumer> pending = new LinkedHashSet<>();
     private final List<DeliveryLostInOutage> lostDeliveries = new ArrayList<>();
     private Runnable onEachResponse = () -> {};
+    private Runnable beforeReopen = () -> {};
 
     /** @param onConsumerLost notified when the broker refuses to reopen a consumer that the application still uses */
     public ConsumerOpener(
@@ -52,6 +53,10 @@ public final class ConsumerOpener {
         onEachResponse = action;
     }
 
+    void beforeReopen(Runnable action) {
+        beforeReopen = action;
+    }
+
     public void onLost() {
         // The lost deliveries stay: the next resume does not declare them, so the broker cannot reject them again.
         pending.clear();
@@ -71,6 +76,7 @@ public final class ConsumerOpener {
      * @param isSameRun whether the broker is the same run that made those deliveries
      */
     public void reopen(boolean isSameRun) {
+        beforeReopen.run();
         for (ClientConsumer consumer : consumers.all()) {
             if (consumer.failure() == null) {
                 ConsumerDeliveryTracker deliveries = consumer.deliveries();

@@ -75,6 +75,10 @@ final class DeliveryBatch {
         return bytes;
     }
 
+    long firstId() {
+        return deliveries[start].id();
+    }
+
     long lastId() {
         return deliveries[end - 1].id();
     }

@@ -44,6 +44,7 @@ public final class ServerSessionLoader {
     /** Whether there are messages to load now. Lock held. */
     public boolean isDue(ClientConsumer source) {
         assert lock.isHeld();
+        receiving.onDemand(source);
         if (!link.allows(LinkCall.POLL) || !flow.mayDeliver(source)) {
             return false;
         } else if (!source.deliveries().hasPrefetched()) {

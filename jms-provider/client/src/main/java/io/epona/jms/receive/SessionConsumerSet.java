@@ -18,6 +18,7 @@ public final class SessionConsumerSet {
 
     private final PrefetchSlotTable waiting = new PrefetchSlotTable();
     private final XaMessageGroupOrderGuard orderGuard = new XaMessageGroupOrderGuard();
+    private final TimedOutDeliveries timedOut = new TimedOutDeliveries();
     private final FrameWriter writer;
 
     public SessionConsumerSet(FrameWriter writer) {
@@ -31,6 +32,10 @@ public final class SessionConsumerSet {
 
     public XaMessageGroupOrderGuard orderGuard() {
         return orderGuard;
+    }
+
+    public TimedOutDeliveries timedOut() {
+        return timedOut;
     }
 
     void add(ClientConsumer consumer) {
@@ -74,9 +79,11 @@ public final class SessionConsumerSet {
         return false;
     }
 
-    /** Marks a delivery as acknowledged. */
+    /** Marks a delivery as acknowledged, in an automatic mode. */
     void acknowledge(ClientConsumer consumer, long deliveryId) {
         ConsumerDeliveryTracker deliveries = consumer.deliveries();
+        // A timeout has been logged, and must not fail an XA branch that the session starts later.
+        timedOut.take(consumer, deliveryId);
         boolean isMarked = deliveries.hasUnsentAcknowledgement();
         deliveries.acknowledge(deliveryId);
         if (!isMarked && deliveries.hasUnsentAcknowledgement()) {

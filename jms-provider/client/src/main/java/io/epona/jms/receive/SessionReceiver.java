@@ -41,6 +41,7 @@ public final class SessionReceiver implements ConsumerFrameHandler {
     private final SurplusReturner surplus;
     private final ConsumerLifecycle lifecycle;
     private final ConsumerRollbackHandler rollbackHandler;
+    private final AckTimeoutEnforcer ackTimeouts;
     private int lazyCount;
 
     public SessionReceiver(
@@ -71,6 +72,8 @@ public final class SessionReceiver implements ConsumerFrameHandler {
                 new ConsumerLifecycle(uri, link, transport, this, consumers, opener, acknowledgements, requests);
         this.rollbackHandler =
                 new ConsumerRollbackHandler(sessionNumber, lock, consumers, flow, acknowledgements, lifecycle);
+        this.ackTimeouts = new AckTimeoutEnforcer(writer, link, transport, consumers, flow, requests);
+        opener.beforeReopen(ackTimeouts::beforeReopen);
     }
 
     public ConsumerLifecycle lifecycle() {
@@ -134,6 +137,7 @@ public final class SessionReceiver implements ConsumerFrameHandler {
         if (consumer.failure() != null) {
             throw consumer.failure().toException();
         }
+        onDemand(consumer);
         refetch.beginIfFenced(consumer);
         if (flow.mayDeliver(consumer)) {
             if (consumer.deliveries().hasPrefetched()) {
@@ -150,6 +154,11 @@ public final class SessionReceiver implements ConsumerFrameHandler {
         }
         endBatch();
         return null;
+    }
+
+    /** Notes that the application is ready for a message. Lock held. */
+    public void onDemand(ClientConsumer consumer) {
+        ackTimeouts.onDemand(consumer);
     }
 
     /**
@@ -183,7 +192,9 @@ public final class SessionReceiver implements ConsumerFrameHandler {
         if (refetch.await() && flow.mayDeliver(consumer)) {
             consumer.prefetch().requestOne(consumer.number(), writer);
         }
-        if (!hasNotWaited && !consumer.prefetch().isNone()
+        if (!hasNotWaited
+                        && !consumer.prefetch().isNone()
+                        && consumer.suspension() != ClientConsumer.Suspension.REFETCHING
                 || !flow.mayDeliver(consumer)
                 || !link.allows(LinkCall.POLL)
                 || transport.protocolVersion() < Protocol.HOLD_VERSION) {
@@ -193,6 +204,7 @@ public final class SessionReceiver implements ConsumerFrameHandler {
         boolean endsCredit = consumer.prefetch().isNone();
         RequestsAwaitingResponse.Request request =
                 requests.begin(number -> SessionRequestEncoder.look(number, consumer.number(), endsCredit), () -> {
+                    consumer.onRefetched();
                     if (endsCredit) {
                         consumer.prefetch().onEnded();
                         // If the response is late, another receive may be waiting, and needs new credit.
@@ -348,7 +360,11 @@ public final class SessionReceiver implements ConsumerFrameHandler {
         lock.lock();
         try {
             for (int i = from; i < to; i++) {
-                onBatch(collector.consumer(i), collector.batch(i));
+                ClientConsumer consumer = collector.consumer(i);
+                DeliveryBatch batch = consumer.deliveries().withoutVoided(collector.batch(i));
+                if (batch != null) {
+                    onBatch(consumer, batch);
+                }
             }
             lock.signalArrival();
         } finally {
@@ -365,6 +381,7 @@ public final class SessionReceiver implements ConsumerFrameHandler {
             batch.ignorePriority();
         }
         consumer.deliveries().add(batch);
+        consumer.onRefetched();
         if (batch.hasGroups()) {
             consumer.prefetch().expectGroups();
         }
@@ -381,6 +398,7 @@ public final class SessionReceiver implements ConsumerFrameHandler {
                 consumers.returnPrefetched(consumer);
                 opener.onHoldEnded(consumer);
             }
+            ackTimeouts.onReopened(consumer);
             requests.complete(request, null);
             lifecycle.forgetSettled();
         } finally {
@@ -405,6 +423,21 @@ public final class SessionReceiver implements ConsumerFrameHandler {
             consumer.prefetch().limit(messages);
             if (!consumer.isClosing()) {
                 replenish(consumer);
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    @Override
+    public void onCheckAckTimeout(ClientConsumer consumer, long timeoutMs, boolean hasBranchTimedOut) {
+        lock.lock();
+        try {
+            if (ackTimeouts.mayCheck(consumer)) {
+                // Batched DUPS_OK acknowledgements would keep their messages, and their groups, with a hung listener.
+                acknowledgements.write();
+                ackTimeouts.check(consumer, timeoutMs, hasBranchTimedOut);
+                lifecycle.forgetIfSettled(consumer);
             }
         } finally {
             lock.unlock();

@@ -21,6 +21,8 @@ import io.epona.protocol.wire.OpenConsumerEncoder;
 import io.epona.protocol.wire.OpenSessionEncoder;
 import io.epona.protocol.wire.RecoverEncoder;
 import io.epona.protocol.wire.ReleaseEncoder;
+import io.epona.protocol.wire.SuspendConsumerEncoder;
+import io.epona.protocol.wire.TimeOutDeliveriesEncoder;
 import io.epona.protocol.wire.UnsubscribeEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -140,6 +142,27 @@ public final class SessionRequestEncoder {
             frame.consumer(consumer);
             ReleaseEncoder.RangesEncoder group = frame.rangesCount(ranges.count());
             for (int i = 0; i < ranges.count(); i++) {
+                group.next().from(ranges.from(i)).to(ranges.to(i));
+            }
+            return Protocol.HEADER_LENGTH + frame.encodedLength();
+        });
+    }
+
+    static OutgoingFrame suspendConsumer(int consumer, long firstUnreceivedId, long nextDeliveryId) {
+        return new OutgoingFrame(FIXED_LENGTH, (buffer, offset, header) -> {
+            SuspendConsumerEncoder frame = new SuspendConsumerEncoder().wrapAndApplyHeader(buffer, offset, header);
+            frame.consumer(consumer).firstUnreceivedId(firstUnreceivedId).nextDeliveryId(nextDeliveryId);
+            return Protocol.HEADER_LENGTH + frame.encodedLength();
+        });
+    }
+
+    /** Encodes the ranges from index {@code from} up to, but excluding, {@code to}. */
+    static OutgoingFrame timeOut(int request, int consumer, DeliveryIdRanges ranges, int from, int to) {
+        return new OutgoingFrame(FIXED_LENGTH + RANGE_LENGTH * (to - from), (buffer, offset, header) -> {
+            TimeOutDeliveriesEncoder frame = new TimeOutDeliveriesEncoder().wrapAndApplyHeader(buffer, offset, header);
+            TimeOutDeliveriesEncoder.RangesEncoder group =
+                    frame.request(request).consumer(consumer).rangesCount(to - from);
+            for (int i = from; i < to; i++) {
                 group.next().from(ranges.from(i)).to(ranges.to(i));
             }
             return Protocol.HEADER_LENGTH + frame.encodedLength();

@@ -133,6 +133,15 @@ final class UnsettledDeliveryRing {
         }
     }
 
+    /** The ring must have an unacknowledged delivery. */
+    long firstUnacknowledgedId() {
+        long slot = head;
+        while (isAcknowledgedAt(at(slot))) {
+            slot++;
+        }
+        return slots[at(slot)];
+    }
+
     void removeUnacknowledged() {
         for (long slot = head; slot < tail && unacknowledgedCount > 0; slot++) {
             if (!isAcknowledgedAt(at(slot))) {

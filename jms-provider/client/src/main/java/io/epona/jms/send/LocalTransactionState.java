@@ -1,6 +1,7 @@
 package io.epona.jms.send;
 
 import io.epona.jms.errors.JmsExceptionFactory;
+import io.epona.jms.receive.ClientConsumer;
 import io.epona.jms.receive.ConsumerOpener;
 import io.epona.jms.receive.DeliveryLostInOutage;
 import io.epona.jms.receive.SessionConsumerSet;
@@ -28,7 +29,7 @@ public final class LocalTransactionState {
     }
 
     public boolean isEmpty() {
-        return rollbackCause == null
+        return rollbackCause() == null
                 && sends.log().transactionCount() == 0
                 && !consumers.hasUnacknowledged()
                 && !opener.hasLostUnacknowledged();
@@ -54,7 +55,20 @@ public final class LocalTransactionState {
 
     /** Why the current transaction is rollback-only; null if it is not. */
     public ErrorCodeAndText rollbackCause() {
-        return rollbackCause;
+        return rollbackCause == null ? consumers.timedOut().cause() : rollbackCause;
+    }
+
+    /** @throws JMSException if a delivery that the application acknowledges on its own has timed out; only once for each */
+    public void checkNotTimedOut(ClientConsumer consumer, long deliveryId) throws JMSException {
+        ErrorCodeAndText cause = consumers.timedOut().take(consumer, deliveryId);
+        if (cause != null) {
+            throw timedOut(cause.text());
+        }
+    }
+
+    /** Whether an outage has made the current transaction rollback-only. */
+    public boolean hasFailedInOutage() {
+        return rollbackCause != null;
     }
 
     /** Sends the commit. */
@@ -89,14 +103,20 @@ public final class LocalTransactionState {
 
     /** The exception for a commit that was rolled back. */
     public static JMSException rolledBack(ErrorCodeAndText reason) {
+        String label = reason.code() == ErrorCode.ACK_TIMED_OUT ? reason.code().label() + " " : "";
         return JmsExceptionFactory.of(
-                ErrorCode.TRANSACTION_ROLLED_BACK, "transaction was rolled back: reason=" + reason.text());
+                ErrorCode.TRANSACTION_ROLLED_BACK, "transaction was rolled back: reason=" + label + reason.text());
     }
 
     /** The exception for an acknowledgement that came too late. */
     public static JMSException lostToOtherConsumer() {
         return JmsExceptionFactory.of(
                 ErrorCode.TAKEN_BY_OTHERS, "not acknowledged: a message has gone to another consumer or was deleted");
+    }
+
+    /** The exception for the acknowledgement of a message that was requeued at the acknowledgement timeout. */
+    public static JMSException timedOut(String reason) {
+        return JmsExceptionFactory.of(ErrorCode.ACK_TIMED_OUT, "not acknowledged: reason=" + reason);
     }
 
     /** Called after a reconnect, when the broker has dropped its part of the current transaction. */
@@ -133,6 +153,7 @@ public final class LocalTransactionState {
     public void reset() {
         hasRejectedCommit = false;
         rollbackCause = null;
+        consumers.timedOut().clear();
         sends.log().dropTransaction();
     }
 }

@@ -151,7 +151,7 @@ public final class SessionXaBranches {
             RequestsAwaitingResponse.Request request = isEarly ? null : requests.addFrameless(() -> {});
             SessionXaBranchPart part = new SessionXaBranchPart(xid, ++lastPart, kind, timeoutMs, firstPart, request);
             work.setCurrent(part);
-            if (transaction.rollbackCause() != null) {
+            if (transaction.hasFailedInOutage()) {
                 // The branch takes over what was received before its start, and one such message has gone to another
                 // consumer.
                 part.markRollbackOnly();
@@ -272,6 +272,10 @@ public final class SessionXaBranches {
     }
 
     private void endCurrent(BranchEnd kind, boolean isEarly) {
+        if (consumers.timedOut().cause() != null) {
+            work.current().markRollbackOnly();
+            consumers.timedOut().clear();
+        }
         consumers.acknowledgeDelivered();
         work.current().setUncounted(participants.isUncounted(work.current().xid()));
         work.current().endWith(kind, consumers.sendAcknowledgements(), ends.begin(isEarly));

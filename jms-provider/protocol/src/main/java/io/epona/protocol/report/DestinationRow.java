@@ -95,5 +95,8 @@ public record DestinationRow(
 
         @Column("throttled")
         @Metric(name = "throttled", help = "1 while the delivery rate limit keeps messages from a consumer")
-        boolean isThrottled)
+        boolean isThrottled,
+
+        @Metric(name = "ack_timeouts_total", help = "Deliveries revoked at the acknowledgement timeout")
+        long ackTimeouts)
         implements Row {}

@@ -116,7 +116,10 @@ public record StatusRow(
                 name = "address_conflicts_total",
                 help =
                         "Times that an address could mean a queue or a topic, or contradicted the kind that is set for its name")
-        long addressConflicts)
+        long addressConflicts,
+
+        @Metric(name = "ack_timeouts_total", help = "Deliveries revoked at the acknowledgement timeout")
+        long ackTimeouts)
         implements Row {
     /** The usage of heap, direct memory and sockets. A broker that predates budgets reports 0. */
     public record Budgets(

@@ -9,6 +9,7 @@ import io.epona.protocol.wire.BrowseDecoder;
 import io.epona.protocol.wire.BrowseResponseDecoder;
 import io.epona.protocol.wire.BrowseSubscriptionDecoder;
 import io.epona.protocol.wire.BrowsedDecoder;
+import io.epona.protocol.wire.CheckAckTimeoutDecoder;
 import io.epona.protocol.wire.CloseConsumerDecoder;
 import io.epona.protocol.wire.CloseSessionDecoder;
 import io.epona.protocol.wire.CommitDecoder;
@@ -41,6 +42,8 @@ import io.epona.protocol.wire.SendDecoder;
 import io.epona.protocol.wire.SendRejectedDecoder;
 import io.epona.protocol.wire.SessionOpenedDecoder;
 import io.epona.protocol.wire.StartBranchDecoder;
+import io.epona.protocol.wire.SuspendConsumerDecoder;
+import io.epona.protocol.wire.TimeOutDeliveriesDecoder;
 import java.nio.ByteOrder;
 import java.util.function.IntUnaryOperator;
 import org.agrona.DirectBuffer;
@@ -77,6 +80,7 @@ public final class FrameSessions {
         switch (template(frame, offset)) {
             case LookDecoder.TEMPLATE_ID,
                     CloseConsumerDecoder.TEMPLATE_ID,
+                    TimeOutDeliveriesDecoder.TEMPLATE_ID,
                     RecoverDecoder.TEMPLATE_ID,
                     CloseSessionDecoder.TEMPLATE_ID,
                     CreateTemporaryDecoder.TEMPLATE_ID,
@@ -176,6 +180,9 @@ public final class FrameSessions {
             case ReleaseDecoder.TEMPLATE_ID -> ReleaseDecoder.consumerEncodingOffset();
             case FailDeliveriesDecoder.TEMPLATE_ID -> FailDeliveriesDecoder.consumerEncodingOffset();
             case ExpiredDecoder.TEMPLATE_ID -> ExpiredDecoder.consumerEncodingOffset();
+            case CheckAckTimeoutDecoder.TEMPLATE_ID -> CheckAckTimeoutDecoder.consumerEncodingOffset();
+            case SuspendConsumerDecoder.TEMPLATE_ID -> SuspendConsumerDecoder.consumerEncodingOffset();
+            case TimeOutDeliveriesDecoder.TEMPLATE_ID -> TimeOutDeliveriesDecoder.consumerEncodingOffset();
             default -> ABSENT;
         };
     }

@@ -91,6 +91,7 @@ export function destinationPage(uri) {
             tile("in per second", count(row.inRate)),
             tile("out per second", count(row.outRate)),
             tile("redelivered", count(row.redelivered)),
+            tile("ack timeouts", count(row.ackTimeouts)),
             tile("dead-lettered", count(row.deadLettered)),
             tile("evicted by limits", count(row.limited)),
             tile("expired", count(row.expired)),

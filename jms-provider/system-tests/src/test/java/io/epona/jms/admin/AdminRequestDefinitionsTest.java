@@ -56,6 +56,7 @@ class AdminRequestDefinitionsTest extends JmsTest {
             DestinationsListed MessagesHandled BackupBegun BackupRead Inspected BacklogTaken BacklogPut
             OpenSession CloseSession OpenConsumer CloseConsumer Look Recover Unsubscribe CheckDestination Browse
             BrowseSubscription StartBranch EndBranch CompleteBranch ListBranches CreateTemporary DeleteTemporary Load
+            TimeOutDeliveries
             """.split("\\s+"));
 
     /** The schema's administrative requests, by template id. */

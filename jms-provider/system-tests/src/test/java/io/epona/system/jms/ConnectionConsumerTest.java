@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.epona.jms.admin.EponaAdmin;
 import jakarta.jms.Connection;
 import jakarta.jms.ConnectionConsumer;
 import jakarta.jms.IllegalStateException;
@@ -25,6 +26,7 @@ import jakarta.jms.Topic;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -125,6 +127,39 @@ class ConnectionConsumerTest extends JmsTest {
             connection.createConnectionConsumer(connection.createSession().createQueue("spread"), "", pool, 1);
             assertEquals(new HashSet<>(texts(0, 2)), new HashSet<>(nextHeard(2)));
         }
+    }
+
+    @Test
+    void shouldTakeLoadedAndPrefetchedMessagesFromAHungPoolAtTheAcknowledgementTimeout() throws Exception {
+        CountDownLatch released = new CountDownLatch(1);
+        MessageListener hanging = message -> {
+            hear(message);
+            try {
+                assertTrue(released.await(TIMEOUT_MS, TimeUnit.MILLISECONDS));
+            } catch (InterruptedException e) {
+                throw new java.lang.IllegalStateException(e);
+            }
+        };
+        try (Connection connection = connect();
+                EponaAdmin admin = EponaAdmin.connect(uri());
+                TestServerSessionPool pool =
+                        new TestServerSessionPool(listening(connection, Session.AUTO_ACKNOWLEDGE, hanging))) {
+            send("hung", 0, 5);
+            Session session = connection.createSession();
+            connection.createConnectionConsumer(session.createQueue("hung"), null, pool, 2);
+            assertEquals("m0", nextHeard());
+            admin.setQueueProperties("hung", false, Map.of("ackTimeoutMs", "200"));
+            long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS);
+            while (admin.queue("hung").inFlight() > 0) {
+                assertTrue(System.nanoTime() - deadlineNs < 0, "messages are still in flight");
+            }
+            admin.setQueueProperties("hung", false, Map.of("ackTimeoutMs", "0"));
+
+            released.countDown();
+
+            assertEquals(texts(0, 5), nextHeard(5));
+        }
+        assertEmpty("hung");
     }
 
     @Test

@@ -12,7 +12,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Consumer;
@@ -55,6 +57,8 @@ class ClientBrokerSimulationTest {
             "commit OUTCOME_UNKNOWN",
             "acknowledge confirmed",
             "acknowledge OUTCOME_UNKNOWN",
+            "acknowledge ACK_TIMED_OUT",
+            "consumer hangs",
             "individual acknowledge confirmed",
             "automatic acknowledgements confirmed",
             "rollback",
@@ -122,6 +126,7 @@ class ClientBrokerSimulationTest {
             "exit ABRUPT with unread input",
             "exit HALF_CLOSE",
             "error BROKER_CLOSING",
+            "error CONSUMER_TIMED_OUT",
             "error NOT_AUTHORIZED",
             "error NOT_SUPPORTED",
             "error PEER_SILENT",

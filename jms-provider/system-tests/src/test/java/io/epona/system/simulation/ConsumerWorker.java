@@ -25,6 +25,8 @@ final class ConsumerWorker implements Worker {
     private long activeNs;
     private int untilSettlement;
     private int untilClose;
+    private boolean mayHang;
+    private boolean isHanging;
     private boolean isDone;
 
     ConsumerWorker(Workload workload, Source source) {
@@ -36,6 +38,7 @@ final class ConsumerWorker implements Worker {
         isListening = mode != Mode.XA && workload.uses(Feature.LISTENERS, 2);
         boolean isLimited = source == Source.REFUSING || source == Source.BLOCKING;
         maxProcessingNs = VirtualScheduler.ms(Scenario.oneOf(random, isLimited ? List.of(50, 600) : List.of(0, 0, 30)));
+        mayHang = workload.scenario.hasAckTimeout(source);
     }
 
     @Override
@@ -105,12 +108,15 @@ final class ConsumerWorker implements Worker {
                 throw new IllegalStateException("simulated failure of a listener");
             }
         });
-        // A move waits for unacknowledged messages, so a listener must not wait for the rest of its batch forever.
-        Coroutine.await(() -> isToClose(session)
-                || workload.scenario.has(Feature.SHARD_MOVES)
-                        && !workload.isDraining()
-                        && session.hasUnsettled()
-                        && workload.scheduler.nowNs() - activeNs > VirtualScheduler.ms(RECEIVE_TIMEOUT_MS));
+        Coroutine.await(() -> !isHanging && (isToClose(session) || isBatchOverdue(session)));
+    }
+
+    /** A move waits for unacknowledged messages, and they may time out, so a listener must not wait for the rest of its batch forever. */
+    private boolean isBatchOverdue(RecordingSession session) {
+        return (workload.scenario.has(Feature.SHARD_MOVES) || workload.scenario.hasAckTimeout(source))
+                && !workload.isDraining()
+                && session.hasUnsettled()
+                && workload.scheduler.nowNs() - activeNs > VirtualScheduler.ms(RECEIVE_TIMEOUT_MS);
     }
 
     /** Returns false if the listener is to throw. */
@@ -125,6 +131,7 @@ final class ConsumerWorker implements Worker {
             } else {
                 session.onReceived(reader, message);
             }
+            session.onListenerReturning();
         } catch (JMSException e) {
             workload.observer.onException("listener", source, e, false);
             session.giveUp();
@@ -148,9 +155,31 @@ final class ConsumerWorker implements Worker {
                 || mayFail && workload.uses(Feature.REQUEUING, 12)) {
             onRequeue();
             session.rollBack();
+        } else if (mayFail && mayHang && random.nextInt(6) == 0) {
+            hang(session);
         } else if (--untilSettlement <= 0) {
             untilSettlement = 1 + random.nextInt(6);
             commit(session);
+        }
+    }
+
+    /** Exceeds the acknowledgement timeout, once. Only an outage or a slow link may then keep the acknowledgement from failing. */
+    private void hang(RecordingSession session) throws JMSException {
+        mayHang = false;
+        isHanging = true;
+        onRequeue();
+        workload.observer.count("consumer hangs", mode.toString());
+        Coroutine.delay(workload.beginHang());
+        try {
+            Scenario scenario = workload.scenario;
+            boolean isUndisturbed =
+                    scenario.isHealthy() && !scenario.has(Feature.SHARD_MOVES) && !scenario.has(Feature.SLOW_MACHINE);
+            if (!mode.isAutomatic() && session.commit() && isUndisturbed) {
+                workload.observer.fail("acknowledgement has succeeded after its timeout: worker=" + this, null);
+            }
+        } finally {
+            activeNs = workload.scheduler.nowNs();
+            isHanging = false;
         }
     }
 

@@ -54,5 +54,7 @@ enum Feature {
     /** The consumed queues and the topic have a delivery rate that producers exceed. */
     DELIVERY_RATES,
     /** The brokers verify senders, and JMS producers also forge them. Only with users or anonymous clients with permissions. */
-    VERIFIED_SENDER
+    VERIFIED_SENDER,
+    /** Queues and the topic have an acknowledgement timeout, and consumers sometimes hang beyond it. */
+    ACK_TIMEOUT
 }

@@ -245,6 +245,12 @@ final class GatewayConnection {
         Coroutine.delay(durationNs);
     }
 
+    /** Stalls beyond the acknowledgement timeout. */
+    void hang() {
+        errors.allow(ErrorCode.CONSUMER_TIMED_OUT);
+        stall(workload.beginHang(), true);
+    }
+
     /** An open transaction is left to the gateway. */
     void close(Exit exit) throws IOException {
         workload.beforeCall();

@@ -35,6 +35,7 @@ final class GatewayConsumer implements GatewayWorker {
 
     private long activeNs;
     private boolean mayStallLong;
+    private boolean mayHang;
     private boolean isDone;
 
     GatewayConsumer(Workload workload, Source source) {
@@ -49,6 +50,7 @@ final class GatewayConsumer implements GatewayWorker {
         maxMessagesPerSubscription = source == Source.JOBS ? 4 : Scenario.oneOf(random, List.of(5, 30));
         maxProcessingNs = VirtualScheduler.ms(Scenario.oneOf(random, List.of(0, 2, 50)));
         mayStallLong = random.nextInt(8) == 0;
+        mayHang = workload.scenario.hasAckTimeout(source);
     }
 
     @Override
@@ -162,7 +164,10 @@ final class GatewayConsumer implements GatewayWorker {
     }
 
     private void takeTime(GatewayConnection connection, boolean mayStall) {
-        if (mayStall && random.nextInt(30) == 0) {
+        if (mayStall && mayHang && !subscription.isAutomatic() && random.nextInt(6) == 0) {
+            mayHang = false;
+            connection.hang();
+        } else if (mayStall && random.nextInt(30) == 0) {
             connection.stall(mayStallLong ? LONG_STALL_NS : random.nextLong(SHORT_STALL_NS), mayStallLong);
             mayStallLong = false;
         } else if (maxProcessingNs > 0) {

@@ -23,6 +23,7 @@ final class Observer {
             ErrorCode.TRANSACTION_ROLLED_BACK,
             ErrorCode.OUTCOME_UNKNOWN,
             ErrorCode.TAKEN_BY_OTHERS,
+            ErrorCode.ACK_TIMED_OUT,
             ErrorCode.INTERRUPTED,
             ErrorCode.FORGED_SENDER,
             ErrorCode.NOT_AUTHORIZED);
@@ -81,7 +82,10 @@ final class Observer {
             onForgotten(e);
         }
         boolean isUnknown = code == ErrorCode.OUTCOME_UNKNOWN || code == ErrorCode.INTERRUPTED;
-        if (!EXPLICABLE.contains(code) && !(code == ErrorCode.WRONG_SHARD && scenario.has(Feature.SHARD_MOVES))) {
+        if (e.getMessage().contains(ErrorCode.ACK_TIMED_OUT.label()) && !scenario.has(Feature.ACK_TIMEOUT)) {
+            fail("acknowledgement timed out without a timeout: call=" + call + " " + e.getMessage(), e);
+        } else if (!EXPLICABLE.contains(code)
+                && !(code == ErrorCode.WRONG_SHARD && scenario.has(Feature.SHARD_MOVES))) {
             fail("unexpected exception: call=" + call + " " + e.getMessage(), e);
         } else if (scenario.isHealthy() && (isUnknown || !mayBeRejected) && !hasMissedFence(e)) {
             fail("call failed without a fault: call=" + call + " " + e.getMessage(), e);

@@ -43,6 +43,8 @@ final class RecordingSession {
     private boolean mayBeRejected;
     private boolean hasReliableAcknowledgements = true;
     private boolean isInDoubt;
+    /** When the application received the oldest of its unsettled messages or, in an automatic mode, the latest. */
+    private long receivedNs;
 
     private record Received(Message message, Work work) {}
 
@@ -154,9 +156,20 @@ final class RecordingSession {
         if (isDeadLetter) {
             workload.jobs.onDeadLettered(id, message.getLongProperty(DEAD_LETTER_TIME));
         }
+        receivedNs = unsettled.isEmpty() ? workload.scheduler.nowNs() : receivedNs;
         if (!mode.isAutomatic()) {
             unsettled.add(new Received(message, own));
         }
+    }
+
+    /** A listener is about to return. Its automatic acknowledgement is void after the timeout, which only the log says. */
+    void onListenerReturning() {
+        hasReliableAcknowledgements &= !mayHaveTimedOut();
+    }
+
+    private boolean mayHaveTimedOut() {
+        return workload.scenario.has(Feature.ACK_TIMEOUT)
+                && workload.scheduler.nowNs() - receivedNs >= VirtualScheduler.ms(Scenario.ACK_TIMEOUT_MS);
     }
 
     /** Records a message whose listener is about to throw, so that automatic acknowledgement must redeliver it. */
@@ -178,6 +191,7 @@ final class RecordingSession {
         work = null;
         unsettled.clear();
         workload.beforeCommit();
+        mayBeRejected |= !received.isEmpty() && mayHaveTimedOut();
         if (mode == Mode.INDIVIDUAL) {
             return acknowledgeEach(received);
         } else if (mode == Mode.XA) {
@@ -218,6 +232,9 @@ final class RecordingSession {
                 history.setOutcome(settled, Outcome.CONFIRMED);
             } catch (JMSException e) {
                 Outcome outcome = observer.onException(name, settled, e, mayBeRejected);
+                if (e.getMessage().contains(ErrorCode.ACK_TIMED_OUT.label()) && !mayHaveTimedOut()) {
+                    observer.fail("acknowledgement timed out early: work=" + settled, e);
+                }
                 boolean isRolledBack = Observer.codeOf(e) == ErrorCode.TRANSACTION_ROLLED_BACK;
                 history.setOutcome(settled, attempt == 1 || isRolledBack ? outcome : Outcome.UNKNOWN);
             }

@@ -37,6 +37,10 @@ record Scenario(
         int resumeTimeoutMs) {
     static final int KIB = 1024;
     static final int MIB = 1024 * KIB;
+    /** Longer than any batch of a consumer that does not hang. */
+    static final long ACK_TIMEOUT_MS = 60_000;
+
+    static final long HANG_MS = 100_000;
     private static final int PAGED_CHUNK_CAPACITY = 16;
     /** Of a {@link Feature#SLOW_MACHINE}; a large message takes longer than three heartbeats. */
     static final int SLOW_BYTES_PER_S = 300 * KIB;
@@ -143,6 +147,11 @@ record Scenario(
 
     boolean has(Feature feature) {
         return features.contains(feature);
+    }
+
+    boolean hasAckTimeout(Source source) {
+        return has(Feature.ACK_TIMEOUT)
+                && (source == Source.SOLO || source == Source.COMPETED || source == Source.NEWS_READER);
     }
 
     /** Whether disks and heap have room for a backlog that nobody consumes. */
@@ -258,7 +267,7 @@ record Scenario(
 
     CoreSettings drawCoreSettings(Random random) {
         DeliveryPolicy endless = new DeliveryPolicy(0, 0, 1, 0, 0, "", "");
-        DestinationSettings destinations = drawDeliveryRates(endless, random)
+        DestinationSettings destinations = drawConsumerLimits(endless, random)
                 .with(Source.REFUSING.label(), endless, limit(DestinationLimits.AtLimit.REFUSE))
                 .with(Source.BLOCKING.label(), endless, limit(DestinationLimits.AtLimit.BLOCK))
                 .with(Source.JOBS.label(), new DeliveryPolicy(JobLedger.MAX_DELIVERIES, 0, 1, 0, 0, "DLQ.*", ""))
@@ -290,13 +299,12 @@ record Scenario(
     }
 
     /** The lower rate has the smallest prefetch window, and still drains a queue within the consumers' timeouts. */
-    private DestinationSettings drawDeliveryRates(DeliveryPolicy policy, Random random) {
+    private DestinationSettings drawConsumerLimits(DeliveryPolicy policy, Random random) {
         DestinationSettings settings = DestinationSettings.DEFAULT;
-        if (has(Feature.DELIVERY_RATES)) {
-            for (String name : List.of(Source.SOLO.label(), Source.COMPETED.label(), "news")) {
-                settings = settings.with(new DestinationSettings.Rule(NamePattern.of(name), policy)
-                        .with(new ConsumerLimits(oneOf(random, List.of(8, 50)), 0)));
-            }
+        for (String name : List.of(Source.SOLO.label(), Source.COMPETED.label(), "news")) {
+            int rate = has(Feature.DELIVERY_RATES) ? oneOf(random, List.of(8, 50)) : 0;
+            settings = settings.with(new DestinationSettings.Rule(NamePattern.of(name), policy)
+                    .with(new ConsumerLimits(rate, has(Feature.ACK_TIMEOUT) ? ACK_TIMEOUT_MS : 0)));
         }
         return settings;
     }

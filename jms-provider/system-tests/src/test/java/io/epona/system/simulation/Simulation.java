@@ -22,6 +22,7 @@ import jakarta.jms.XAConnection;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -119,6 +120,7 @@ final class Simulation implements AutoCloseable {
             awaitLostConnections();
             operate("recovery", connection -> coordinator.recover(xaResource(connection), connection));
             shardOperator.finish();
+            await(List.of(), () -> !workload.hasHang());
             workload.startDraining();
             await(List.of(), () -> applications.stream().allMatch(Application::isDone));
             await(gateways::busyWorker);

@@ -34,6 +34,7 @@ final class Workload {
     private Runnable beforeCommit = () -> {};
     private int largeCount;
     private long drainingSinceNs = NOT_DRAINING;
+    private long hangsUntilNs;
 
     Workload(Scenario scenario, VirtualScheduler scheduler, Observer observer) {
         this.scenario = scenario;
@@ -98,6 +99,18 @@ final class Workload {
     }
 
     /** The faults have ended: from now on consumers acknowledge all that they receive. */
+    /** Notes that a consumer begins to hang, and returns for how long. */
+    long beginHang() {
+        long durationNs = VirtualScheduler.ms(Scenario.HANG_MS);
+        hangsUntilNs = scheduler.nowNs() + durationNs;
+        return durationNs;
+    }
+
+    /** A hang is a fault: its unconsumed queue can keep a disk full, and so a poison message from being dead-lettered. */
+    boolean hasHang() {
+        return scheduler.nowNs() < hangsUntilNs;
+    }
+
     void startDraining() {
         drainingSinceNs = scheduler.nowNs();
     }

@@ -109,7 +109,8 @@ final class BrokerStatusReport implements Report<StatusRow> {
                 pager == null ? 0L : pager.readCount(),
                 router.duplicates().droppedCount(),
                 gateways(sockets.gateways()),
-                destinations.addresses().conflictCount()));
+                destinations.addresses().conflictCount(),
+                exits.timedOut()));
     }
 
     private StatusRow.Budgets budgets(BrokerEventLoop.SocketUsage sockets) {

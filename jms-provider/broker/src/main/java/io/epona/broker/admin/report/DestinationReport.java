@@ -132,7 +132,8 @@ final class DestinationReport implements Report<DestinationRow> {
                 window,
                 destinations.duplicateIds().effectiveWindow(queue.number(), window),
                 deliveryRate(queue.fullName()),
-                rates.isThrottled(queue)));
+                rates.isThrottled(queue),
+                exits.timedOut()));
     }
 
     private void add(ReportPageBuilder<DestinationRow> page, Topic topic) {
@@ -147,6 +148,7 @@ final class DestinationReport implements Report<DestinationRow> {
         long deadLettered = ended.deadLettered();
         long limited = ended.evicted();
         long expired = ended.expired();
+        long timedOut = ended.timedOut();
         for (int i = 0; i < subscriptions.size(); i++) {
             QueueStatistics each = QueueStatistics.of(subscriptions.get(i));
             DequeueCounters exits = statistics.of(subscriptions.get(i));
@@ -156,6 +158,7 @@ final class DestinationReport implements Report<DestinationRow> {
             deadLettered += exits.deadLettered();
             limited += exits.evicted();
             expired += exits.expired();
+            timedOut += exits.timedOut();
         }
         page.add(new DestinationRow(
                 "topic://" + topic.name(),
@@ -185,7 +188,8 @@ final class DestinationReport implements Report<DestinationRow> {
                 window,
                 destinations.duplicateIds().effectiveWindow(topic.number(), window),
                 deliveryRate(QueueName.ofTopic(topic.name())),
-                subscriptions.stream().anyMatch(rates::isThrottled)));
+                subscriptions.stream().anyMatch(rates::isThrottled),
+                timedOut));
     }
 
     private String deliveryRate(QueueName name) {

@@ -55,6 +55,7 @@ public final class ClientRequestDecoder {
     private final QueueBrowseHandler browseHandler;
     private final TemporaryDestinationHandler temporaryRequests;
     private final GatewayRequestDecoder gatewayRequests;
+    private final AckTimeoutRequestDecoder ackTimeoutRequests;
     private final ServerSessionTransferHandler loadHandler;
     private final XaRequestDecoder xaRequests;
     private final AdminRequestDecoder adminRequests;
@@ -87,6 +88,7 @@ public final class ClientRequestDecoder {
             TemporaryDestinationHandler temporaryRequests,
             ResponseSender responses,
             GatewayRequestDecoder gatewayRequests,
+            AckTimeoutRequestDecoder ackTimeoutRequests,
             XaRequestDecoder xaRequests,
             AdminRequestDecoder adminRequests) {
         this.responses = responses;
@@ -95,6 +97,7 @@ public final class ClientRequestDecoder {
         this.temporaryRequests = temporaryRequests;
         this.loadHandler = new ServerSessionTransferHandler(responses);
         this.gatewayRequests = gatewayRequests;
+        this.ackTimeoutRequests = ackTimeoutRequests;
         this.xaRequests = xaRequests;
         this.adminRequests = adminRequests;
     }
@@ -158,7 +161,8 @@ public final class ClientRequestDecoder {
             }
             default -> {
                 if (!gatewayRequests.handle(connection, header, buffer, offset)
-                        && !xaRequests.handle(connection, header, buffer, offset)) {
+                        && !xaRequests.handle(connection, header, buffer, offset)
+                        && !ackTimeoutRequests.handle(connection, header, buffer, offset)) {
                     adminRequests.handle(connection, header, buffer, offset);
                 }
             }

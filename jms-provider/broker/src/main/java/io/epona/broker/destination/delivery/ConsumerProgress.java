@@ -20,6 +20,10 @@ public final class ConsumerProgress {
     /** The settlements of all consumers of one session. A worker that serves several queues leaves a job of each behind. */
     public static final class SessionCount {
         private long count;
+
+        public long count() {
+            return count;
+        }
     }
 
     public ConsumerProgress(SessionCount session, boolean isOfGateway) {

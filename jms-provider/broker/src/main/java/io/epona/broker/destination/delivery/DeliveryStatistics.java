@@ -55,6 +55,12 @@ public final class DeliveryStatistics {
         all.onRedelivered(count);
     }
 
+    /** Deliveries were revoked at the acknowledgement timeout. */
+    public void onTimedOut(MessageQueue queue, int count) {
+        at(queue).onTimedOut(count);
+        all.onTimedOut(count);
+    }
+
     void onDeadLettered(MessageQueue queue, DeadLetterMover.DeadLetterCause cause) {
         at(queue).onDeadLettered(cause);
         all.onDeadLettered(cause);

@@ -8,9 +8,14 @@ public final class DequeueCounters {
     private long expired;
     private long taken;
     private long acknowledged;
+    private long timedOut;
 
     void onRedelivered(int count) {
         redelivered += count;
+    }
+
+    void onTimedOut(int count) {
+        timedOut += count;
     }
 
     /** Counts a dead-lettered message, even if it was dropped for lack of a dead-letter queue. */
@@ -36,11 +41,17 @@ public final class DequeueCounters {
         evicted += other.evicted;
         expired += other.expired;
         taken += other.taken;
+        timedOut += other.timedOut;
         acknowledged += other.acknowledged(removed);
     }
 
     public long redelivered() {
         return redelivered;
+    }
+
+    /** Deliveries that were revoked at the acknowledgement timeout. */
+    public long timedOut() {
+        return timedOut;
     }
 
     /** Messages that reached the delivery limit or were rejected. */

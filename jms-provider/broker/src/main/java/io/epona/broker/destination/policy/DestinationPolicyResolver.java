@@ -37,6 +37,9 @@ public final class DestinationPolicyResolver {
     /** The configured retention policies; null if they must be recomputed. */
     private List<Retention> retentions;
 
+    /** See {@link #shortestAckTimeoutMs()}; negative if it must be recomputed. */
+    private long shortestAckTimeoutMs = -1;
+
     /** For each indexed property, how many rules and destinations declare it. */
     private final Map<String, Integer> indexCounts = new TreeMap<>();
 
@@ -221,6 +224,22 @@ public final class DestinationPolicyResolver {
         return own == null ? settings.consumerLimits(queue.destination()) : own.consumerLimits();
     }
 
+    /** The shortest acknowledgement timeout of any rule or destination; 0 if there is none. */
+    public long shortestAckTimeoutMs() {
+        if (consumerLimitCount == 0) {
+            return 0;
+        } else if (shortestAckTimeoutMs < 0) {
+            shortestAckTimeoutMs = Stream.concat(
+                            settings.rules().stream().map(DestinationSettings.Rule::consumerLimits),
+                            overrides.values().stream().map(PolicyOverride::consumerLimits))
+                    .mapToLong(ConsumerLimits::ackTimeoutMs)
+                    .filter(timeoutMs -> timeoutMs > 0)
+                    .min()
+                    .orElse(0);
+        }
+        return shortestAckTimeoutMs;
+    }
+
     private static int count(ConsumerLimits limits) {
         return limits.equals(ConsumerLimits.NONE) ? 0 : 1;
     }
@@ -264,6 +283,7 @@ public final class DestinationPolicyResolver {
                             properties.over(settings.consumerLimits(name))));
         }
         routes.set(key(name, isTopic), properties);
+        shortestAckTimeoutMs = -1;
         deadLetterQueues = null;
         onChange.accept(key(name, isTopic));
     }

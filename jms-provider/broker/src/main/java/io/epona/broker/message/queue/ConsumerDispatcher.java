@@ -202,15 +202,21 @@ final class ConsumerDispatcher {
         onWork.run();
     }
 
+    /** Passes an exclusive queue on if this consumer owns it, once its messages are settled. */
+    void dropExclusive(QueueConsumer consumer) {
+        exclusiveConsumer = exclusiveConsumer == consumer ? null : exclusiveConsumer;
+        chooseExclusiveConsumer();
+    }
+
     /** Chooses the next exclusive consumer: the highest priority, and among equals the first attached. */
-    private void chooseExclusiveConsumer() {
+    void chooseExclusiveConsumer() {
         if (!isExclusive || exclusiveConsumer != null || lockedCount > 0) {
             return;
         }
         for (QueueConsumer each : attached) {
-            exclusiveConsumer = exclusiveConsumer == null || each.priority() > exclusiveConsumer.priority()
-                    ? each
-                    : exclusiveConsumer;
+            if (!each.isSuspended() && (exclusiveConsumer == null || each.priority() > exclusiveConsumer.priority())) {
+                exclusiveConsumer = each;
+            }
         }
         if (exclusiveConsumer != null && add(exclusiveConsumer)) {
             onWork.run();

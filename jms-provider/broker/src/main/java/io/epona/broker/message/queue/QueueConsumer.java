@@ -43,6 +43,8 @@ public final class QueueConsumer {
 
     /** Whether the consumer receives from its queue, and not only from other consumers. */
     private boolean isAttached;
+    /** Whether its application has stalled. It has no credit then, and cannot own an exclusive queue. */
+    private boolean isSuspended;
 
     /** The consumer's number in the group table; 0 until it owns a group. */
     private int groupOwner;
@@ -104,6 +106,10 @@ public final class QueueConsumer {
         creditMessages = Math.min(inFlightLimit, creditMessages + messages);
         windowMessages = Math.max(windowMessages, creditMessages);
         creditBytes = Math.min(Integer.MAX_VALUE, creditBytes + bytes);
+        if (isSuspended) {
+            isSuspended = false;
+            queue.dispatcher().chooseExclusiveConsumer();
+        }
         queue.enqueueConsumer(this);
     }
 
@@ -146,6 +152,22 @@ public final class QueueConsumer {
         creditMessages = 0;
         creditBytes = 0;
         overdraft = 0;
+    }
+
+    /**
+     * Revokes all credit and the ownership of an exclusive queue, until the next grant.
+     *
+     * @param deliveryId the lowest id for later deliveries
+     */
+    public void suspend(long deliveryId) {
+        clearCredit();
+        nextDeliveryId = Math.max(nextDeliveryId, deliveryId);
+        isSuspended = true;
+        queue.dispatcher().dropExclusive(this);
+    }
+
+    boolean isSuspended() {
+        return isSuspended;
     }
 
     /** Sets the next delivery id of a resuming consumer. */

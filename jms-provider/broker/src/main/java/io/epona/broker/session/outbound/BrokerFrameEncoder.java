@@ -16,6 +16,7 @@ import io.epona.protocol.wire.BranchResponseEncoder;
 import io.epona.protocol.wire.BrowseResponseEncoder;
 import io.epona.protocol.wire.BrowsedEncoder;
 import io.epona.protocol.wire.ChallengeEncoder;
+import io.epona.protocol.wire.CheckAckTimeoutEncoder;
 import io.epona.protocol.wire.ConsumerOpenedEncoder;
 import io.epona.protocol.wire.DestinationCheckedEncoder;
 import io.epona.protocol.wire.DestinationKind;
@@ -261,6 +262,17 @@ public final class BrokerFrameEncoder {
             group.next().deliveryId(refused.getLong(i));
         }
         socket.end(HEADER + consumerOpened.encodedLength());
+    }
+
+    public void checkAckTimeout(ClientSocket socket, long consumer, long timeoutMs, boolean hasBranchTimedOut) {
+        int length = HEADER + CheckAckTimeoutEncoder.BLOCK_LENGTH;
+        MutableDirectBuffer buffer = socket.begin(length);
+        new CheckAckTimeoutEncoder()
+                .wrapAndApplyHeader(buffer, socket.offset(), header)
+                .consumer(consumer)
+                .timeoutMs(timeoutMs)
+                .branchTimedOut((short) (hasBranchTimedOut ? 1 : 0));
+        socket.end(length);
     }
 
     /** Rejects some of the deliveries that a resuming client has just claimed, while more claims are to follow. */

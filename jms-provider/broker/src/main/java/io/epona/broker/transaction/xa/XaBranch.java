@@ -176,7 +176,7 @@ public final class XaBranch {
     }
 
     /** Whether a session has ever been associated with the branch. */
-    boolean involves(long producerId) {
+    public boolean involves(long producerId) {
         return producers.contains(producerId);
     }
 

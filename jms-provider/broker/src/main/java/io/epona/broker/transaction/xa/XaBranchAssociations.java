@@ -244,6 +244,11 @@ public final class XaBranchAssociations {
         }
     }
 
+    /** Rolls back an unprepared branch that has kept consumed messages beyond their acknowledgement timeout. */
+    public void onAckTimeout(XaBranch branch, String reason) {
+        rollBack(branch, XAException.XA_RBTIMEOUT, ErrorCode.ACK_TIMED_OUT.label() + " " + reason);
+    }
+
     /** Rolls back an unprepared branch without a request from the transaction manager. */
     void rollBack(XaBranch branch, int code, String reason) {
         LOGGER.warn(

@@ -143,8 +143,7 @@ public final class XaBranchCompleter {
         if (!request.isFirstPhase() || branch == null || !branch.is(XaBranch.XaBranchState.ACTIVE)) {
             return false;
         }
-        DestinationSendGate closed = branch.work().closedGate();
-        return closed != null && !closed.isRejecting();
+        return branch.work().waitsForDestination();
     }
 
     /**

@@ -1,0 +1,45 @@
+package io.epona.broker.core.inbound;
+
+import io.epona.broker.session.AckTimeoutHandler;
+import io.epona.broker.session.BrokerConnection;
+import io.epona.broker.transaction.DeliveryIdRange;
+import io.epona.protocol.wire.MessageHeaderDecoder;
+import io.epona.protocol.wire.SuspendConsumerDecoder;
+import io.epona.protocol.wire.TimeOutDeliveriesDecoder;
+import java.util.ArrayList;
+import java.util.List;
+import org.agrona.DirectBuffer;
+
+/** Decodes the frames with which a client applies the acknowledgement timeout. Event loop only. */
+public final class AckTimeoutRequestDecoder {
+    private final AckTimeoutHandler handler;
+
+    public AckTimeoutRequestDecoder(AckTimeoutHandler handler) {
+        this.handler = handler;
+    }
+
+    /** @return false if the frame is of another kind */
+    boolean handle(BrokerConnection connection, MessageHeaderDecoder header, DirectBuffer buffer, int offset) {
+        switch (header.templateId()) {
+            case SuspendConsumerDecoder.TEMPLATE_ID -> {
+                SuspendConsumerDecoder frame = new SuspendConsumerDecoder().wrapAndApplyHeader(buffer, offset, header);
+                handler.suspend(connection, (int) frame.consumer(), frame.firstUnreceivedId(), frame.nextDeliveryId());
+            }
+            case TimeOutDeliveriesDecoder.TEMPLATE_ID ->
+                timeOut(connection, new TimeOutDeliveriesDecoder().wrapAndApplyHeader(buffer, offset, header));
+            default -> {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private void timeOut(BrokerConnection connection, TimeOutDeliveriesDecoder frame) {
+        int consumer = (int) frame.consumer();
+        List<DeliveryIdRange> ranges = new ArrayList<>();
+        for (TimeOutDeliveriesDecoder.RangesDecoder range : frame.ranges()) {
+            ranges.add(new DeliveryIdRange(consumer, range.from(), range.to()));
+        }
+        handler.timeOut(connection, frame.request(), consumer, ranges);
+    }
+}

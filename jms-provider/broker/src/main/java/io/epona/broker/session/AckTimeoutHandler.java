@@ -1,0 +1,96 @@
+package io.epona.broker.session;
+
+import io.epona.broker.destination.delivery.DeliveryStatistics;
+import io.epona.broker.destination.delivery.RedeliveryHandler.RequeueReason;
+import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.message.queue.QueueName;
+import io.epona.broker.runtime.ProtocolViolationException;
+import io.epona.broker.transaction.DeliveryIdRange;
+import io.epona.logging.AsyncLogger;
+import io.epona.protocol.ErrorCode;
+import java.util.List;
+
+/**
+ * Takes deliveries back at the acknowledgement timeout, and counts and logs them. A client that applies the timeout itself has already made
+ * their acknowledgement fail. Any other could still acknowledge them, so its connection is closed. Event loop only.
+ */
+public final class AckTimeoutHandler {
+    private static final AsyncLogger LOGGER = AsyncLogger.of(AckTimeoutHandler.class);
+
+    private final ConnectionRegistry connections;
+    private final DeliveryStatistics statistics;
+    private final ResponseSender responses;
+
+    public AckTimeoutHandler(ConnectionRegistry connections, DeliveryStatistics statistics, ResponseSender responses) {
+        this.connections = connections;
+        this.statistics = statistics;
+        this.responses = responses;
+    }
+
+    /** Stops delivery to a stalled consumer until its next grant of credit, and requeues what was on its way. */
+    public void suspend(BrokerConnection connection, int number, long firstUnreceivedId, long nextDeliveryId) {
+        if (nextDeliveryId > ConsumerRequestHandler.MAX_DELIVERY_ID) {
+            throw new ProtocolViolationException(
+                    ErrorCode.PROTOCOL_VIOLATION,
+                    "delivery id is out of range: consumer=" + number + " nextDeliveryId=" + nextDeliveryId);
+        }
+        BrokerConsumer consumer = connection.consumers().find(number);
+        if (consumer != null && !consumer.isClosed()) {
+            consumer.queueConsumer().suspend(nextDeliveryId);
+            consumer.requeueUndelivered(firstUnreceivedId, Long.MAX_VALUE);
+        }
+    }
+
+    /** Requeues the deliveries that a client has taken from its application. A resuming client may repeat the request. */
+    public void timeOut(BrokerConnection connection, long request, int number, List<DeliveryIdRange> ranges) {
+        BrokerConsumer consumer = connection.consumers().find(number);
+        if (consumer != null) {
+            long before = consumer.unacknowledgedCount();
+            ranges.forEach(range -> consumer.fail(range.from(), range.to(), RequeueReason.DELIVERED));
+            int count = (int) (before - consumer.unacknowledgedCount());
+            if (count > 0) {
+                record(consumer, count, "messages are requeued");
+            }
+            connection.consumers().removeIfSettled(consumer);
+        }
+        responses.done(connection, request);
+    }
+
+    /** Closes the connection of an overdue consumer. Only that consumer's oldest delivery can count as failed. */
+    void closeConnection(BrokerConnection connection, BrokerConsumer overdue, long timeoutMs) {
+        record(overdue, 1, "connection is closed");
+        // The client may be healthy, and have the message in its prefetch buffer.
+        long oldest = overdue.queueConsumer().firstInFlight(Long.MIN_VALUE);
+        overdue.requeue(oldest, oldest, RequeueReason.SUSPECTED);
+        connection.consumers().all().forEach(consumer -> consumer.requeueAll(RequeueReason.PREFETCHED));
+        String reason = describe(overdue.queue(), timeoutMs);
+        if (connection.isGateway()) {
+            connections.close(connection, ErrorCode.CONSUMER_TIMED_OUT, reason);
+        } else {
+            // An older client does not know that code.
+            connections.close(
+                    connection, ErrorCode.CLOSED_BY_ADMINISTRATOR, ErrorCode.CONSUMER_TIMED_OUT.label() + " " + reason);
+        }
+    }
+
+    private void record(BrokerConsumer consumer, int count, String effect) {
+        statistics.onTimedOut(consumer.queue(), count);
+        LOGGER.warn(
+                "acknowledgement timeout, {}: {} messages={} consumer={} {}",
+                effect,
+                describe(consumer.queue().fullName()),
+                count,
+                consumer.number(),
+                consumer.describeClient());
+    }
+
+    /** The reason that a client is given. */
+    static String describe(MessageQueue queue, long timeoutMs) {
+        return "acknowledgement timeout: " + describe(queue.fullName()) + " ackTimeoutMs=" + timeoutMs;
+    }
+
+    private static String describe(QueueName name) {
+        return "destination=" + name.uri()
+                + (name.subscription().isEmpty() ? "" : " subscription=" + name.subscription());
+    }
+}

@@ -1,0 +1,243 @@
+package io.epona.broker.session;
+
+import io.epona.broker.destination.DestinationListener;
+import io.epona.broker.destination.TemporaryDestinations;
+import io.epona.broker.destination.delivery.DeliveryStatistics;
+import io.epona.broker.destination.policy.DestinationPolicyResolver;
+import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.message.queue.QueueName;
+import io.epona.broker.runtime.BrokerEventLoop;
+import io.epona.broker.session.outbound.BrokerFrameEncoder;
+import io.epona.broker.transaction.xa.XaBranch;
+import io.epona.broker.transaction.xa.XaBranchAssociations;
+import io.epona.protocol.ErrorCode;
+import io.epona.protocol.Protocol;
+import io.epona.protocol.XidFormat;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Finds the consumers and XA branches that exceed an acknowledgement timeout. It samples them periodically, so a delivery needs no timestamp,
+ * and has no timer while no destination has a timeout. Event loop only.
+ *
+ * <p>Only a client knows whether a delivery is with its application or in its prefetch buffer. So a current JMS client is asked to apply the
+ * timeout itself. For any other, an {@link AckTimeoutClock} infers it.
+ */
+public final class AckTimeoutSweeper implements DestinationListener {
+    private static final int SAMPLES_PER_TIMEOUT = 8;
+    private static final long MIN_INTERVAL_MS = 20;
+    private static final long MAX_INTERVAL_MS = 1_000;
+
+    private final DestinationPolicyResolver policies;
+    private final ConnectionRegistry connections;
+    private final XaBranchAssociations branches;
+    private final AckTimeoutHandler handler;
+    private final DeliveryStatistics statistics;
+    private final BrokerFrameEncoder frames;
+    private final BrokerEventLoop loop;
+
+    // Each sweep carries over only what it visits, which drops what has been settled or closed.
+    private Map<BrokerConsumer, AckTimeoutClock> clocks = Map.of();
+    private Map<XaBranch, Long> branchAgesMs = Map.of();
+
+    /** The interval of the sweep that is scheduled; 0 if there is none. */
+    private long intervalMs;
+
+    private long sweptNs;
+
+    public AckTimeoutSweeper(
+            DestinationPolicyResolver policies,
+            ConnectionRegistry connections,
+            XaBranchAssociations branches,
+            AckTimeoutHandler handler,
+            DeliveryStatistics statistics,
+            BrokerFrameEncoder frames,
+            BrokerEventLoop loop) {
+        this.policies = policies;
+        this.connections = connections;
+        this.branches = branches;
+        this.handler = handler;
+        this.statistics = statistics;
+        this.frames = frames;
+        this.loop = loop;
+    }
+
+    @Override
+    public void onDefined(int number) {
+        schedule();
+    }
+
+    /** Schedules the next sweep, unless there is one or no destination has a timeout. */
+    public void schedule() {
+        if (intervalMs == 0 && policies.shortestAckTimeoutMs() > 0) {
+            long wantedMs = policies.shortestAckTimeoutMs() / SAMPLES_PER_TIMEOUT;
+            intervalMs = Math.max(MIN_INTERVAL_MS, Math.min(MAX_INTERVAL_MS, wantedMs));
+            sweptNs = loop.nanoTime();
+            loop.schedule(intervalMs, this::sweep);
+        }
+    }
+
+    private void sweep() {
+        // After a pause of the broker, acknowledgements may wait unread in the sockets, so the pause does not count.
+        long elapsedMs = Math.min(2 * intervalMs, TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - sweptNs));
+        Map<BrokerConsumer, AckTimeoutClock> former = clocks;
+        clocks = new IdentityHashMap<>();
+        for (BrokerConnection connection : List.copyOf(connections.from(0))) {
+            sweep(connection, former, elapsedMs);
+        }
+        sweepBranches(elapsedMs);
+        if (!clocks.isEmpty()) {
+            loop.requestCycle();
+        }
+        intervalMs = 0;
+        schedule();
+    }
+
+    /** Returns 0 for none. Nobody else could take over the messages of a temporary queue or an unshared non-durable subscription. */
+    private long timeoutMs(MessageQueue queue) {
+        QueueName name = queue.fullName();
+        boolean isPrivate =
+                name.isTopic() ? name.subscription().isEmpty() : TemporaryDestinations.isTemporary(name.destination());
+        return isPrivate ? 0 : policies.consumerLimits(name).ackTimeoutMs();
+    }
+
+    private void sweep(BrokerConnection connection, Map<BrokerConsumer, AckTimeoutClock> former, long elapsedMs) {
+        BrokerConsumer overdue = null;
+        // A gateway's client has one stream for all its sessions, so an acknowledgement may wait behind a send of any.
+        // The collection of sessions reuses its iterator, so this must not move into the loop.
+        boolean isStreamBlocked =
+                connection.isGateway() && connection.sessions().stream().anyMatch(BrokerSession::isUnderBackpressure);
+        for (BrokerSession session : connection.sessions()) {
+            long inFlightCount = connection.isGateway() ? inFlightCount(session) : 0;
+            for (BrokerConsumer consumer : session.consumers().values()) {
+                long timeoutMs = consumer.unacknowledgedCount() == 0 ? 0 : timeoutMs(consumer.queue());
+                if (timeoutMs == 0) {
+                    continue;
+                }
+                AckTimeoutClock clock = former.get(consumer);
+                long oldest = consumer.queueConsumer().firstInFlight(Long.MIN_VALUE);
+                long settledCount = session.settlements().count();
+                if (clock == null || clock.deliveryId() != oldest) {
+                    clock = new AckTimeoutClock(oldest, settledCount, aheadCount(connection, consumer, inFlightCount));
+                } else if (connection.isUp()) {
+                    clock.advance(elapsedMs, settledCount);
+                    if (!appliesTimeout(connection) && (isStreamBlocked || session.isUnderBackpressure())) {
+                        clock.restart();
+                    }
+                    overdue = isOverdue(connection, consumer, clock, timeoutMs) ? consumer : overdue;
+                }
+                clocks.put(consumer, clock);
+            }
+        }
+        if (overdue != null) {
+            onOverdue(connection, overdue);
+        }
+    }
+
+    private static long inFlightCount(BrokerSession session) {
+        long count = 0;
+        for (BrokerConsumer consumer : session.consumers().values()) {
+            count += consumer.unacknowledgedCount();
+        }
+        return count;
+    }
+
+    /**
+     * How many deliveries the application may process before a consumer's oldest. A gateway's client may serve all its consumers with one
+     * thread, in the order of arrival. An older JMS client reorders by priority, but a session that settles anything does not hang.
+     */
+    private static long aheadCount(BrokerConnection connection, BrokerConsumer consumer, long inFlightCount) {
+        if (connection.isGateway()) {
+            return inFlightCount - consumer.unacknowledgedCount();
+        }
+        return appliesTimeout(connection) ? 0 : Long.MAX_VALUE;
+    }
+
+    private static boolean appliesTimeout(BrokerConnection connection) {
+        return !connection.isGateway() && connection.protocolVersion() >= Protocol.ACK_TIMEOUT_VERSION;
+    }
+
+    /** Always false for a client that applies the timeout itself, which is asked to instead. */
+    private boolean isOverdue(
+            BrokerConnection connection, BrokerConsumer consumer, AckTimeoutClock clock, long timeoutMs) {
+        if (!appliesTimeout(connection)) {
+            return clock.elapsedMs() >= timeoutMs;
+        } else if (clock.elapsedMs() + intervalMs > timeoutMs / SAMPLES_PER_TIMEOUT && consumer.isWritable()) {
+            clock.restart();
+            frames.checkAckTimeout(connection.clientSocket(), consumer.number(), timeoutMs, false);
+        }
+        return false;
+    }
+
+    /** An older client with {@code DUPS_OK_ACKNOWLEDGE} may only have batched its acknowledgements. A resume flushes them. */
+    private void onOverdue(BrokerConnection connection, BrokerConsumer consumer) {
+        long timeoutMs = timeoutMs(consumer.queue());
+        if (!connection.isGateway() && clocks.get(consumer).tryForceResume()) {
+            connections.interrupt(
+                    connection, ErrorCode.PEER_SILENT, AckTimeoutHandler.describe(consumer.queue(), timeoutMs));
+            connection.awaitResume();
+        } else {
+            handler.closeConnection(connection, consumer, timeoutMs);
+        }
+    }
+
+    /** A branch has the messages of its ended parts. Those of an active part are still their consumer's. */
+    private void sweepBranches(long elapsedMs) {
+        Map<XaBranch, Long> former = branchAgesMs;
+        branchAgesMs = new IdentityHashMap<>();
+        for (XaBranch branch : List.copyOf(branches.store().all())) {
+            MessageQueue queue = isTimed(branch) ? withShortestTimeout(branch) : null;
+            if (queue == null || branch.work().waitsForDestination()) {
+                continue;
+            }
+            long ageMs = former.containsKey(branch) ? former.get(branch) + elapsedMs : 0;
+            if (ageMs < timeoutMs(queue)) {
+                branchAgesMs.put(branch, ageMs);
+            } else {
+                rollBack(branch, queue);
+            }
+        }
+    }
+
+    /** A local transaction has a branch only once the application has committed it. That may wait for a destination of another shard. */
+    private static boolean isTimed(XaBranch branch) {
+        return branch.is(XaBranch.XaBranchState.ACTIVE) && !XidFormat.isCrossShard(branch.xid());
+    }
+
+    /** Returns null if none of the queues that the branch has consumed from has a timeout. */
+    private MessageQueue withShortestTimeout(XaBranch branch) {
+        MessageQueue found = null;
+        for (MessageQueue queue : branch.work().consumed().keySet()) {
+            if (timeoutMs(queue) > 0 && (found == null || timeoutMs(queue) < timeoutMs(found))) {
+                found = queue;
+            }
+        }
+        return found;
+    }
+
+    private void rollBack(XaBranch branch, MessageQueue overdue) {
+        branch.work().consumed().forEach((queue, messages) -> {
+            if (timeoutMs(queue) > 0) {
+                statistics.onTimedOut(queue, messages.count());
+            }
+        });
+        for (BrokerConnection connection : connections.from(0)) {
+            if (appliesTimeout(connection) && connection.isUp()) {
+                connection.consumers().all().forEach(consumer -> checkIfInvolved(connection, consumer, branch));
+            }
+        }
+        branches.onAckTimeout(branch, AckTimeoutHandler.describe(overdue, timeoutMs(overdue)));
+        loop.requestCycle();
+    }
+
+    /** Otherwise the consumer of a hung application would prefetch the branch's messages again. */
+    private void checkIfInvolved(BrokerConnection connection, BrokerConsumer consumer, XaBranch branch) {
+        if (branch.involves(consumer.session().producerId())
+                && branch.work().consumed().containsKey(consumer.queue())
+                && timeoutMs(consumer.queue()) > 0) {
+            frames.checkAckTimeout(connection.clientSocket(), consumer.number(), timeoutMs(consumer.queue()), true);
+        }
+    }
+}

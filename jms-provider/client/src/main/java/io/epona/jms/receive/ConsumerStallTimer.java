@@ -1,0 +1,42 @@
+package io.epona.jms.receive;
+
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Measures how long a consumer's application has kept one message unacknowledged or, if it has none, has left the prefetch buffer alone. It
+ * compares samples, so it costs nothing per message, and never overestimates. Guarded by the session lock.
+ */
+final class ConsumerStallTimer {
+    private static final long NONE = 0;
+
+    private long deliveryId = NONE;
+    private boolean isReceived;
+    private long listenerCalls;
+    private long sinceNs;
+
+    /** Returns the milliseconds since the first sample that has found the consumer in its present state. */
+    long sample(ClientConsumer consumer, long nowNs) {
+        ConsumerDeliveryTracker deliveries = consumer.deliveries();
+        if (deliveries.hasUnacknowledged()) {
+            if (!isReceived || !deliveries.isUnacknowledged(deliveryId)) {
+                restart(deliveries.firstUnacknowledgedId(), true, nowNs);
+            }
+        } else {
+            long next = deliveries.hasPrefetched()
+                    ? deliveries.firstPrefetched(1).get(0).id()
+                    : NONE;
+            // A listener may only be waiting for its turn behind the session's other listeners.
+            if (next == NONE || next != deliveryId || consumer.listenerCalls() != listenerCalls) {
+                restart(next, false, nowNs);
+                listenerCalls = consumer.listenerCalls();
+            }
+        }
+        return TimeUnit.NANOSECONDS.toMillis(nowNs - sinceNs);
+    }
+
+    private void restart(long newDeliveryId, boolean isNowReceived, long nowNs) {
+        deliveryId = newDeliveryId;
+        isReceived = isNowReceived;
+        sinceNs = nowNs;
+    }
+}

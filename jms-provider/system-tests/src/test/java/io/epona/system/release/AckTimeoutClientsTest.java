@@ -1,0 +1,118 @@
+package io.epona.system.release;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.epona.broker.EponaBroker;
+import io.epona.demo.ReleasedClient;
+import io.epona.jms.EponaConnectionFactory;
+import io.epona.jms.admin.EponaAdmin;
+import jakarta.jms.Connection;
+import jakarta.jms.ConnectionFactory;
+import jakarta.jms.JMSConsumer;
+import jakarta.jms.JMSContext;
+import jakarta.jms.JMSException;
+import jakarta.jms.Message;
+import jakarta.jms.Session;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.apache.qpid.jms.JmsConnectionFactory;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The acknowledgement timeout over real sockets, for clients that do not apply it themselves: the first release, and Qpid JMS. */
+class AckTimeoutClientsTest {
+    private static final long DEADLINE_MS = 30_000;
+
+    @TempDir
+    private Path directory;
+
+    private EponaBroker broker;
+    private JMSContext current;
+
+    @BeforeEach
+    void start() throws Exception {
+        broker = EponaBroker.builder().inMemory().port(0).amqpPort(0).start();
+        current = new EponaConnectionFactory(broker.uri() + "?prefetchMessages=0").createContext();
+    }
+
+    @AfterEach
+    void stop() {
+        current.close();
+        broker.close();
+    }
+
+    private void send(String... texts) {
+        for (String text : texts) {
+            current.createProducer().send(current.createQueue("orders"), text);
+        }
+    }
+
+    /** Call once the consumer has got where it is to hang. */
+    private void setTimeout() throws JMSException {
+        try (EponaAdmin admin = EponaAdmin.connect(broker.uri())) {
+            admin.setQueueProperties("orders", true, Map.of("ackTimeoutMs", "200"));
+        }
+    }
+
+    private void assertRedeliversAndFailsTheCommit(ConnectionFactory factory) throws Exception {
+        send("first", "second");
+        BlockingQueue<JMSException> failures = new LinkedBlockingQueue<>();
+        try (Connection connection = factory.createConnection()) {
+            connection.setExceptionListener(failures::add);
+            connection.start();
+            Session session = connection.createSession(Session.SESSION_TRANSACTED);
+            Message held = session.createConsumer(session.createQueue("orders")).receive(DEADLINE_MS);
+            session.createProducer(session.createQueue("out")).send(held);
+            setTimeout();
+
+            JMSException failure = failures.poll(DEADLINE_MS, TimeUnit.MILLISECONDS);
+            assertTrue(failure.getMessage().contains("EPONA-3006"), failure.getMessage());
+            assertThrows(JMSException.class, session::commit);
+        }
+        JMSConsumer other = current.createConsumer(current.createQueue("orders"));
+        Message again = other.receive(DEADLINE_MS);
+        assertEquals("first", again.getBody(String.class));
+        assertEquals(2, again.getIntProperty("JMSXDeliveryCount"));
+        assertEquals("second", other.receiveBody(String.class, DEADLINE_MS));
+        assertNull(current.createConsumer(current.createQueue("out")).receiveNoWait());
+    }
+
+    @Test
+    void shouldCloseAHungClientOfTheFirstRelease() throws Exception {
+        try (ReleasedClient released = ReleasedClient.first(directory)) {
+            assertRedeliversAndFailsTheCommit(released.factory(broker.uri()));
+        }
+    }
+
+    @Test
+    void shouldCloseAHungQpidClient() throws Exception {
+        assertRedeliversAndFailsTheCommit(new JmsConnectionFactory("amqp://127.0.0.1:" + broker.amqpPort()));
+    }
+
+    @Test
+    void shouldFlushTheBatchedAcknowledgementsOfTheFirstReleaseInsteadOfClosingIt() throws Exception {
+        send("only");
+        try (ReleasedClient released = ReleasedClient.first(directory);
+                JMSContext lazy = released.factory(broker.uri()).createContext(JMSContext.DUPS_OK_ACKNOWLEDGE);
+                EponaAdmin admin = EponaAdmin.connect(broker.uri())) {
+            JMSConsumer consumer = lazy.createConsumer(lazy.createQueue("orders"));
+            assertEquals("only", consumer.receive(DEADLINE_MS).getBody(String.class));
+            assertEquals(1, admin.queue("orders").inFlight());
+            setTimeout();
+
+            long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(DEADLINE_MS);
+            while (admin.queue("orders").messages() > 0) {
+                assertTrue(System.nanoTime() - deadlineNs < 0, "message is not acknowledged");
+            }
+            assertNull(consumer.receiveNoWait());
+        }
+    }
+}

@@ -1,0 +1,217 @@
+package io.epona.system.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.epona.jms.EponaConnectionFactory;
+import io.epona.jms.EponaXAConnectionFactory;
+import io.epona.jms.SimulatedRuntimes;
+import io.epona.jms.admin.EponaAdmin;
+import io.epona.jms.admin.Paused;
+import io.epona.jms.admin.SimulatedAdmins;
+import io.epona.jms.link.Credentials;
+import io.epona.protocol.Durability;
+import io.epona.system.simulation.gateway.ClientWire;
+import io.epona.system.simulation.gateway.ProtocolClient;
+import io.epona.system.simulation.world.Coroutine;
+import io.epona.system.simulation.world.NetworkPath;
+import io.epona.system.simulation.world.SimulatedBroker;
+import io.epona.system.simulation.world.SimulatedClientPlatform;
+import io.epona.system.simulation.world.SimulatedGateways;
+import io.epona.system.simulation.world.SimulatedNetwork;
+import io.epona.system.simulation.world.SimulatedProcess;
+import io.epona.system.simulation.world.SimulatedSocket;
+import io.epona.system.simulation.world.VirtualScheduler;
+import io.epona.testing.Seeds;
+import io.epona.testing.production.ProductionConditions;
+import jakarta.jms.Connection;
+import jakarta.jms.JMSContext;
+import jakarta.jms.JMSException;
+import jakarta.jms.Message;
+import jakarta.jms.MessageConsumer;
+import jakarta.jms.Session;
+import jakarta.jms.XAConnection;
+import jakarta.jms.XASession;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+
+/** Two brokers on a simulated clock and network, of which the first has a queue with an acknowledgement timeout. */
+final class AckTimeoutFixture implements AutoCloseable {
+    static final String QUEUE = "orders";
+    static final long TIMEOUT_MS = 10_000;
+    /** The manual promises the timeout by then. */
+    static final long LATEST_MS = TIMEOUT_MS * 3 / 2;
+
+    private final Random random = new Random(Seeds.any());
+    private final VirtualScheduler scheduler = new VirtualScheduler(random);
+    private final SimulatedNetwork network = new SimulatedNetwork(scheduler);
+    private final NetworkPath path =
+            new NetworkPath(scheduler, 1_000_000, 64 * Scenario.KIB, NetworkPath.FAST_BYTES_PER_S);
+    private final SimulatedProcess process = new SimulatedProcess(scheduler);
+    private final Scenario scenario =
+            new Scenario(Set.of(Feature.NO_LOGINS), Set.of(), Durability.FSYNC, 30_000, 5_000, 0);
+    private final List<SimulatedBroker> brokers = new ArrayList<>();
+    private EponaAdmin admin;
+    private Session sending;
+
+    record GatewayClient(ProtocolClient client, ClientWire wire) {}
+
+    AckTimeoutFixture() {
+        for (int shard = 0; shard < 2; shard++) {
+            brokers.add(new SimulatedBroker(
+                    scheduler,
+                    network,
+                    Scenario.port(shard),
+                    scenario.drawCoreSettings(random),
+                    scenario.drawJournalConfig(random),
+                    0,
+                    false));
+        }
+        broker().host(new SimulatedGateways(
+                scheduler,
+                network,
+                new TreeMap<>(Map.of("stomp", GatewayProtocol.STOMP.port(0), "amqp", GatewayProtocol.AMQP.port(0))),
+                ProductionConditions.HEAP_BUDGET,
+                Scenario.MESSAGE_SIZE_LIMIT));
+        brokers.forEach(SimulatedBroker::start);
+    }
+
+    void run(Coroutine.Body script) {
+        Coroutine thread = Coroutine.start(process, "client", () -> {
+            admin = SimulatedAdmins.connect(scenario.uri(0, ""), Credentials.ANONYMOUS, newPlatform());
+            set(QUEUE, "ackTimeoutMs", TIMEOUT_MS);
+            script.run();
+        });
+        assertTrue(scheduler.runUntil(thread::isOver, TimeUnit.HOURS.toNanos(2)), "client does not end");
+    }
+
+    @Override
+    public void close() {
+        scheduler.close();
+    }
+
+    SimulatedBroker broker() {
+        return brokers.get(0);
+    }
+
+    EponaAdmin admin() {
+        return admin;
+    }
+
+    String secondAddress() {
+        return scenario.address(1);
+    }
+
+    List<SimulatedSocket> sockets() {
+        return network.socketsOf(process);
+    }
+
+    private SimulatedClientPlatform newPlatform() {
+        return new SimulatedClientPlatform(process, network, path);
+    }
+
+    static void pass(long durationMs) {
+        Coroutine.delay(VirtualScheduler.ms(durationMs));
+    }
+
+    void restartBroker() {
+        broker().stop(SimulatedBroker.Stop.KILL);
+        pass(500);
+        scheduler.after(0, broker()::start);
+    }
+
+    void set(String queue, String key, Object value) throws JMSException {
+        admin.setQueueProperties(queue, true, Map.of(key, value.toString()));
+    }
+
+    /** Blocks the sends to a queue for a while, and returns at once. */
+    void pauseProducers(String queue, long durationMs) throws JMSException {
+        admin.pauseQueue(queue, Paused.SENDERS, "test");
+        Coroutine.start(process, "operator", () -> {
+            pass(durationMs);
+            admin.resumeQueue(queue);
+        });
+    }
+
+    /** Returns a column of a destination's row. */
+    long count(String destination, String column) throws JMSException {
+        long[] value = {-1};
+        admin.forEachRow("destinations", destination, row -> value[0] = (Long) row.get(column));
+        return value[0];
+    }
+
+    long timeouts() throws JMSException {
+        return count("queue://" + QUEUE, "ackTimeouts");
+    }
+
+    Session session(int mode, String options) throws JMSException {
+        Connection connection = new EponaConnectionFactory(scenario.uri(0, options))
+                .with(SimulatedRuntimes.on(newPlatform()))
+                .createConnection();
+        connection.start();
+        return connection.createSession(mode);
+    }
+
+    JMSContext context(int mode) {
+        return new EponaConnectionFactory(scenario.uri(0, ""))
+                .with(SimulatedRuntimes.on(newPlatform()))
+                .createContext(mode);
+    }
+
+    XASession xaSession() throws JMSException {
+        XAConnection connection = new EponaXAConnectionFactory(scenario.uri(0, ""))
+                .with(SimulatedRuntimes.on(newPlatform()))
+                .createXAConnection();
+        connection.start();
+        return connection.createXASession();
+    }
+
+    GatewayClient connect(GatewayProtocol protocol) throws IOException {
+        ClientWire wire =
+                new ClientWire(network.connect(path, process, protocol.port(0)), scheduler, ClientWire.FOREVER_NS);
+        ProtocolClient client = protocol.newClient(wire, random, false);
+        client.open(null, 0);
+        return new GatewayClient(client, wire);
+    }
+
+    /** Sends the texts 0, 1, 2 and so on, in one group. */
+    void fill(String queue, int count) throws JMSException {
+        sending = sending == null ? session(Session.AUTO_ACKNOWLEDGE, "") : sending;
+        for (int i = 0; i < count; i++) {
+            Message message = sending.createTextMessage(Integer.toString(i));
+            message.setStringProperty("JMSXGroupID", "group");
+            sending.createProducer(sending.createQueue(queue)).send(message);
+        }
+    }
+
+    static MessageConsumer consumer(Session session) throws JMSException {
+        return session.createConsumer(session.createQueue(QUEUE));
+    }
+
+    MessageConsumer competitor() throws JMSException {
+        return consumer(session(Session.AUTO_ACKNOWLEDGE, ""));
+    }
+
+    /** Returns the text and the delivery count, as in {@code 0#2}. */
+    static String describe(Message message) {
+        try {
+            return message.getBody(String.class) + "#" + message.getIntProperty("JMSXDeliveryCount");
+        } catch (JMSException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    /** Describes the messages that a consumer can receive now. */
+    static List<String> drain(MessageConsumer consumer) throws JMSException {
+        List<String> received = new ArrayList<>();
+        for (Message next = consumer.receive(100); next != null; next = consumer.receive(100)) {
+            received.add(describe(next));
+        }
+        return received;
+    }
+}
