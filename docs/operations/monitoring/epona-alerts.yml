@@ -259,6 +259,28 @@ groups:
           severity: warning
         annotations:
           summary: "the nodes have run different versions for an hour: finish the upgrade"
+  - name: epona-quotas
+    rules:
+      - alert: EponaQuotaNearlyUsed
+        expr: epona_quota_used{quota!="sendBytesPerSecond"} > 0.8 * epona_quota_limit
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "user {{ $labels.user }} is near the quota {{ $labels.quota }} on {{ $labels.instance }}"
+      - alert: EponaQuotaExceeded
+        expr: increase(epona_quota_rejections_total[10m]) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} rejects requests of user {{ $labels.user }} for the quota {{ $labels.quota }}"
+      - alert: EponaUserThrottled
+        expr: rate(epona_quota_throttled_seconds_total[5m]) > 0.5
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} throttles the producers of user {{ $labels.user }}"
   # If one job scrapes several sharded deployments, give the targets of each a label `deployment`.
   - name: epona-shards
     rules:

@@ -45,6 +45,8 @@
         <!-- 0: declared, 1: created on first use, 2: the same, and a consumer has asked for auto-delete -->
         <field name="origin" id="4" type="uint8" sinceVersion="18" />
         <data name="name" id="3" type="shortText" />
+        <!-- The user against whose quota it counts; empty: nobody -->
+        <data name="creator" id="5" type="shortText" sinceVersion="20" />
     </sbe:message>
     <!-- A durable subscription exists; its queue has a number from the same range as destinations. -->
     <sbe:message name="SubscriptionCreated" id="2">
@@ -55,6 +57,7 @@
         <data name="clientId" id="3" type="shortText" />
         <data name="name" id="4" type="shortText" />
         <data name="selector" id="5" type="shortText" />
+        <data name="creator" id="8" type="shortText" sinceVersion="20" />
     </sbe:message>
     <sbe:message name="SubscriptionDeleted" id="3">
         <field name="queue" id="1" type="uint32" />

@@ -250,6 +250,13 @@
         <field name="session" id="1" type="uint32" />
         <field name="bytes" id="2" type="int64" />
     </sbe:message>
+    <sbe:message name="SendRateLimit" id="250" sinceVersion="25">
+        <field name="session" id="1" type="uint32" />
+        <!-- The quota of the session's user; 0: none -->
+        <field name="bytesPerSecond" id="2" type="int64" />
+        <!-- 1: the quota withholds the session's credit, or has done so within the last second -->
+        <field name="throttled" id="3" type="uint8" />
+    </sbe:message>
 
     <!-- Consumers -->
     <sbe:message name="OpenConsumer" id="20">
@@ -262,6 +269,8 @@
         <field name="heldMore" id="11" type="uint32" />
         <field name="priority" id="12" type="int32" sinceVersion="10" />
         <field name="from" id="13" type="int64" sinceVersion="11" />
+        <!-- 1: no broker has confirmed the consumer yet, so it is new for a quota even if it is resumed -->
+        <field name="unconfirmed" id="14" type="uint8" sinceVersion="25" />
         <group name="held" id="7" dimensionType="groupSizeEncoding">
             <field name="deliveryId" id="1" type="int64" />
             <field name="messageNumber" id="2" type="int64" />

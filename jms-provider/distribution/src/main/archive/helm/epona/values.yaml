@@ -22,6 +22,8 @@ users:
   secret: ""
   # Whether that Secret also has a permissions file, with the key rights.txt.
   permissions: false
+  # Whether it also has a quota file, with the key quotas.txt.
+  quotas: false
   # Required for several shards: a Secret with the keys username and password of an administrator, who joins them.
   adminSecret: ""
   # A Secret with the same keys, for the user as whom the shards log in to each other. If empty, adminSecret.
@@ -43,7 +45,7 @@ stomp:
   # The web pages that may open a WebSocket, such as https://shop.example.com, or "*" for all; empty: pages of the same host.
   origins: []
 
-# Further settings, as in a configuration file. The chart sets host, port, data, users, rights, probe.*, amqp.*, stomp.*, the
+# Further settings, as in a configuration file. The chart sets host, port, data, users, rights, quotas, probe.*, amqp.*, stomp.*, the
 # certificates, and cluster.members, cluster.node and cluster.mtu.
 config: ""
 

@@ -50,6 +50,7 @@ public final class BrokerBuilder {
     private int busyPollUs;
     private Path users;
     private Path rights;
+    private Path quotas;
     private DirectoryAuthenticator directoryLogins;
     private Boolean isAnonymousAllowed;
     private boolean verifiesSenders;
@@ -195,7 +196,7 @@ public final class BrokerBuilder {
                 new BrokerConfig.Storage(
                         directory, isInMemory, isShardRequired, durability, scrubRate, journalSettings),
                 new ListenerConfig(host, port, usesTcp, tls, tlsPort, vmName, gateways),
-                new BrokerConfig.Access(users, rights, isAnonymousAllowed, directoryLogins, verifiesSenders),
+                new BrokerConfig.Access(users, rights, quotas, isAnonymousAllowed, directoryLogins, verifiesSenders),
                 destinations,
                 limits,
                 budgets,
@@ -295,6 +296,12 @@ public final class BrokerBuilder {
      */
     public BrokerBuilder rights(Path file) {
         rights = file;
+        return this;
+    }
+
+    /** Limits each user's connections, consumers, destinations and send rate by this quota file; requires a users file. */
+    public BrokerBuilder quotas(Path file) {
+        quotas = file;
         return this;
     }
 

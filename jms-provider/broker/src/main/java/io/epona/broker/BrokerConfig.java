@@ -51,6 +51,7 @@ record BrokerConfig(
     record Access(
             Path users,
             Path rights,
+            Path quotas,
             Boolean isAnonymousAllowed,
             DirectoryAuthenticator directoryLogins,
             boolean verifiesSenders) {}
@@ -95,6 +96,7 @@ record BrokerConfig(
         return UserAndPermissionFiles.of(
                 Optional.ofNullable(access.users()),
                 access.rights(),
+                access.quotas(),
                 Optional.ofNullable(access.isAnonymousAllowed()),
                 access.directoryLogins(),
                 access.verifiesSenders());

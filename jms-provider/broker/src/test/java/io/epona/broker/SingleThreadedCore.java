@@ -54,13 +54,17 @@ public final class SingleThreadedCore implements BrokerEventLoop, DurabilityList
 
     /** @param faults wraps the journal */
     public SingleThreadedCore(DestinationSettings destinations, UnaryOperator<Journal> faults) throws Exception {
+        this(destinations, faults, Users.none());
+    }
+
+    SingleThreadedCore(DestinationSettings destinations, UnaryOperator<Journal> faults, Users users) throws Exception {
         CoreSettings settings = new CoreSettings(
                 Limits.defaults(),
                 CoreSettings.DEFAULT_GRACE_MS,
                 false,
                 Durability.MEMORY,
                 destinations,
-                Users.none(),
+                users,
                 CoreSettings.XaSettings.DEFAULT);
         core = new BrokerCore(settings, recovery -> faults.apply(new VolatileJournal(this)), this, this::time);
         core.start();
@@ -72,8 +76,15 @@ public final class SingleThreadedCore implements BrokerEventLoop, DurabilityList
 
     /** Connects a new client and opens session 1. */
     public Socket connect(String clientId) throws IOException {
+        return connect(clientId, false);
+    }
+
+    /** @param isResuming whether the client says that it has been connected before */
+    Socket connect(String clientId, boolean isResuming) throws IOException {
         Socket socket = new Socket();
-        socket.client.hello(++lastConnection, false, clientId, HEARTBEAT_MS).openSession(1, lastConnection);
+        socket.client
+                .hello(++lastConnection, isResuming, clientId, HEARTBEAT_MS)
+                .openSession(1, lastConnection);
         socket.take();
         return socket;
     }

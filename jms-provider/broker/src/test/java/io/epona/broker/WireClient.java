@@ -185,6 +185,7 @@ public final class WireClient implements AutoCloseable {
                 .destinationKind(source.kind())
                 .nextDeliveryId(nextDeliveryId)
                 .heldMore(heldMore)
+                .unconfirmed((short) (nextDeliveryId > 1 ? 0 : 1))
                 .priority(0)
                 .from(0);
         frame.flags()

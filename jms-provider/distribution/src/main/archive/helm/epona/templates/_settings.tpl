@@ -23,6 +23,9 @@ EPONA_USERS: /etc/epona/users/users.txt
 {{- if .Values.users.permissions }}
 EPONA_RIGHTS: /etc/epona/users/rights.txt
 {{- end }}
+{{- if .Values.users.quotas }}
+EPONA_QUOTAS: /etc/epona/users/quotas.txt
+{{- end }}
 {{- if include "epona.supervisorSecret" . }}
 EPONA_SHARDS_PASSWORD_FILE: /etc/epona/supervisor/password
 {{- end }}
@@ -115,6 +118,8 @@ imagePullSecrets:
 {{- fail "set users.secret to a Secret with users.txt, or users.enabled=false to give everyone full access" -}}
 {{- else if and .Values.users.permissions (not .Values.users.enabled) -}}
 {{- fail "users.permissions requires users.enabled" -}}
+{{- else if and .Values.users.quotas (not .Values.users.enabled) -}}
+{{- fail "users.quotas requires users.enabled" -}}
 {{- else if and .Values.tls.enabled (not .Values.tls.secret) -}}
 {{- fail "set tls.secret to a Secret with tls.crt, tls.key and ca.crt, or tls.enabled=false for plaintext" -}}
 {{- else if and .Values.metrics.podMonitor (not .Values.metrics.enabled) -}}

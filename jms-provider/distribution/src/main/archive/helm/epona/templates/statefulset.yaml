@@ -74,7 +74,7 @@ spec:
               {{- .Root.Files.Get "files/start.sh" | trim | nindent 14 }}
             - start.sh
           args:
-            - "uri={{ include "epona.uri" . }} users={{ .Values.users.enabled }} permissions={{ .Values.users.permissions }}"
+            - "uri={{ include "epona.uri" . }} users={{ .Values.users.enabled }} permissions={{ .Values.users.permissions }}{{ if .Values.users.quotas }} quotas=true{{ end }}"
             - {{ include "epona.secretVariables" . | quote }}
             {{- if $isCluster }}
             - --cluster-node=$(POD_INDEX)

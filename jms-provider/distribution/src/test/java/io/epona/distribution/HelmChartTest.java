@@ -30,7 +30,7 @@ class HelmChartTest {
                 "updatePartition=2,arbitraryUserId=true,cluster.zoneSpread=required,users.adminSecret=a,join.podLabels.a=b",
                 "shards=2,users.adminSecret=a,image.pullSecrets={a},nodeSelector.a=b,metrics.enabled=true,metrics.podMonitor=true",
                 "replicas=1,users.enabled=false,tls.enabled=false,networkPolicy.enabled=false",
-                "replicas=7,amqp.enabled=true,stomp.enabled=true,stomp.origins={*},users.permissions=true,metrics.enabled=true,metrics.podMonitor=true,podLabels.a=b,"
+                "replicas=7,amqp.enabled=true,stomp.enabled=true,stomp.origins={*},users.permissions=true,users.quotas=true,metrics.enabled=true,metrics.podMonitor=true,podLabels.a=b,"
                         + "metrics.podMonitorLabels.a=b,podAnnotations.a=b,service.annotations.a=b,nodeSelector.a=b,"
                         + "cluster.antiAffinity=preferred,storage.className=fast,image.pullSecrets={a},"
                         + "tolerations[0].key=a,priorityClassName=a,networkPolicy.clientsFrom[0].podSelector.matchLabels.a=b"

@@ -208,7 +208,7 @@ public final class GatewaySocket {
     private void awaitSends() {
         long position = core.sendPosition();
         setDeadline(CLOSE_TIMEOUT_MS, () -> {
-            if (core.sendPosition() == position) {
+            if (core.sendPosition() == position && !core.isThrottled()) {
                 fail(ErrorCode.SEND_TIMED_OUT, "sends are still blocked: waitedMs=" + CLOSE_TIMEOUT_MS);
             } else {
                 awaitSends();

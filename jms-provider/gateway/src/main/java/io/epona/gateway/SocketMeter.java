@@ -127,6 +127,11 @@ final class SocketMeter implements Peer {
     }
 
     @Override
+    public boolean isThrottled() {
+        return core().isThrottled();
+    }
+
+    @Override
     public boolean isCongested() {
         return core().isCongested() || socket.handler().isCongested();
     }

@@ -32,6 +32,7 @@ public enum ConnectionEnding {
                     CREDIT_EXCEEDED,
                     PROTOCOL_VIOLATION,
                     CLOSED_BY_ADMINISTRATOR,
+                    QUOTA_EXCEEDED,
                     AUTHENTICATION_FAILED,
                     AUTHENTICATION_REQUIRED -> FAILED;
             default -> RESUMABLE;

@@ -66,6 +66,8 @@ public enum ErrorCode {
     DESTINATION_DELETED(2009),
     /** A destination property is unknown, or its value is invalid. */
     INVALID_PROPERTY(2010),
+    /** The user has as many connections, consumers or destinations as a quota allows. */
+    QUOTA_EXCEEDED(2011),
 
     /** The durable subscription has an active consumer. */
     SUBSCRIPTION_IN_USE(3001),

@@ -84,6 +84,9 @@ public final class Protocol {
     /** The first version whose clients apply the acknowledgement timeout themselves. */
     public static final int ACK_TIMEOUT_VERSION = 25;
 
+    /** The first version with the error code and the frame of quotas. */
+    public static final int QUOTA_VERSION = 25;
+
     /** The maximum number of connections that share a socket. */
     public static final int MAX_LINKS = 1_000;
     /** Length of the length field in front of each frame. */

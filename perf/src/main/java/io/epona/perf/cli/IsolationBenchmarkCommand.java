@@ -6,12 +6,17 @@ import io.epona.perf.isolation.IsolationRow;
 import io.epona.perf.load.LoadRun;
 import io.epona.perf.provider.BenchmarkTarget;
 import io.epona.perf.workload.BenchmarkWorkload;
+import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -23,8 +28,9 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "isolation",
         sortOptions = false,
-        description = "Starts an Epona broker and measures the latency of a bystander, first idle, then beside a full"
-                + " queue, a slow consumer or a large message. The p99 should stay within 3 times its idle value.")
+        description =
+                "Starts an Epona broker and measures the latency of a bystander, first idle, then beside a full"
+                        + " queue, a slow consumer, a large message or a flood. The p99 should stay within 3 times its idle value.")
 final class IsolationBenchmarkCommand implements Callable<Integer> {
     private static final double MIN_S = 0.001;
     private static final int MAX_S = 3_600;
@@ -44,7 +50,7 @@ final class IsolationBenchmarkCommand implements Callable<Integer> {
             paramLabel = "ROW",
             split = ",",
             description =
-                    "Some of full-queue, catch-up, large-message, large-fan-out and slow-subscriber (default: all).")
+                    "Some of full-queue, catch-up, large-message, large-fan-out, slow-subscriber and quota-flood (default: all).")
     private List<String> rowIds = new ArrayList<>();
 
     @Option(
@@ -90,14 +96,33 @@ final class IsolationBenchmarkCommand implements Callable<Integer> {
         requireSeconds("duration", durationS, MIN_S);
         requireSeconds("timeout", timeoutS, MIN_S);
         List<IsolationRow> rows = rows();
-        Map<String, String> settings = new LinkedHashMap<>();
-        rows.forEach(row -> settings.putAll(row.brokerSettings()));
-        PrintWriter out = spec.commandLine().getOut();
+        Map<String, IsolationResult> results = new LinkedHashMap<>();
+        Map<String, Object> description = null;
+        for (List<IsolationRow> group : rows.stream()
+                .collect(Collectors.partitioningBy(IsolationRow::needsUsers))
+                .values()) {
+            if (!group.isEmpty()) {
+                Map<String, Object> described = runOnOneBroker(group, results);
+                description = description == null ? described : description;
+            }
+        }
         Map<String, Object> figures = new LinkedHashMap<>();
-        boolean isComplete = true;
-        try (BenchmarkTarget opened = target.open(settings, List.of("-XX:MaxDirectMemorySize=" + directMemory))) {
+        results.forEach((id, result) -> figures.put(id, result.toMap()));
+        output.write("epona-perf-isolation/1", spec, figures, description, target.data());
+        return results.values().stream().allMatch(IsolationResult::isComplete)
+                ? PerfExitCode.DONE
+                : PerfExitCode.NOT_VERIFIED;
+    }
+
+    /** Returns the description of the broker. */
+    private Map<String, Object> runOnOneBroker(List<IsolationRow> rows, Map<String, IsolationResult> results)
+            throws Exception {
+        Path files = Files.createTempDirectory("perf-isolation-");
+        try (BenchmarkTarget opened =
+                target.open(settings(rows, files), List.of("-XX:MaxDirectMemorySize=" + directMemory))) {
             warmUp(opened);
             IsolationBenchmark benchmark = new IsolationBenchmark(opened, durationS, Math.round(timeoutS * MS_PER_S));
+            PrintWriter out = spec.commandLine().getOut();
             for (IsolationRow row : rows) {
                 IsolationResult result = benchmark.run(row);
                 for (int retry = 0; retry < stealRetries && result.hasSteal(); retry++) {
@@ -105,12 +130,29 @@ final class IsolationBenchmarkCommand implements Callable<Integer> {
                 }
                 out.println(row.id() + ": " + result.text());
                 out.flush();
-                figures.put(row.id(), result.toMap());
-                isComplete &= result.isComplete();
+                results.put(row.id(), result);
             }
-            output.write("epona-perf-isolation/1", spec, figures, opened.describe(), target.data());
+            return opened.describe();
+        } finally {
+            delete(files);
         }
-        return isComplete ? PerfExitCode.DONE : PerfExitCode.NOT_VERIFIED;
+    }
+
+    private static Map<String, String> settings(List<IsolationRow> rows, Path files) throws IOException {
+        Map<String, String> settings = new LinkedHashMap<>();
+        for (IsolationRow row : rows) {
+            settings.putAll(row.brokerSettings(files));
+        }
+        return settings;
+    }
+
+    private static void delete(Path directory) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
+            for (Path file : files.toList()) {
+                Files.delete(file);
+            }
+        }
+        Files.delete(directory);
     }
 
     private static void requireSeconds(String name, double value, double minimum) throws PerfCommandException {

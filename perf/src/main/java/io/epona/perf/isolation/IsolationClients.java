@@ -54,6 +54,11 @@ final class IsolationClients {
         return start(direct.connect());
     }
 
+    /** Returns a started connection of a user. */
+    Connection connectAs(String user, String password) throws JMSException, ProviderException {
+        return start(target.connector(options, user, password).connect());
+    }
+
     /** Returns a started connection over a new slow link. */
     Connection connect(LinkSpeed speed, String... furtherOptions) throws JMSException, ProviderException {
         List<String> all = new ArrayList<>(List.of(furtherOptions));

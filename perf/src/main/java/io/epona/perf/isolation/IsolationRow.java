@@ -1,5 +1,7 @@
 package io.epona.perf.isolation;
 
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Map;
@@ -10,7 +12,8 @@ public enum IsolationRow {
     CATCH_UP,
     LARGE_MESSAGE,
     LARGE_FAN_OUT,
-    SLOW_SUBSCRIBER;
+    SLOW_SUBSCRIBER,
+    QUOTA_FLOOD;
 
     /** @throws IllegalArgumentException if no row has this id */
     public static IsolationRow of(String id) {
@@ -28,9 +31,22 @@ public enum IsolationRow {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** The settings that the broker must have for this row. */
-    public Map<String, String> brokerSettings() {
-        return this == FULL_QUEUE ? FullQueueDisturbance.BROKER_SETTINGS : Map.of();
+    /**
+     * The settings that the broker must have for this row.
+     *
+     * @param directory takes the files that they name
+     */
+    public Map<String, String> brokerSettings(Path directory) throws IOException {
+        return switch (this) {
+            case FULL_QUEUE -> FullQueueDisturbance.BROKER_SETTINGS;
+            case QUOTA_FLOOD -> QuotaFloodDisturbance.brokerSettings(directory);
+            default -> Map.of();
+        };
+    }
+
+    /** Whether the broker needs users. Such a row gets a broker of its own, so that the others measure the default settings. */
+    public boolean needsUsers() {
+        return this == QUOTA_FLOOD;
     }
 
     Disturbance newDisturbance(double durationS) {
@@ -40,6 +56,7 @@ public enum IsolationRow {
             case LARGE_MESSAGE -> new LargeMessageDisturbance();
             case LARGE_FAN_OUT -> new LargeFanOutDisturbance();
             case SLOW_SUBSCRIBER -> new SlowSubscriberDisturbance();
+            case QUOTA_FLOOD -> new QuotaFloodDisturbance();
         };
     }
 }

@@ -3,6 +3,7 @@ package io.epona.perf.provider;
 import io.epona.perf.driver.BenchmarkDriver;
 import io.epona.perf.driver.jms.JmsBenchmarkDriver;
 import io.epona.perf.workload.BenchmarkWorkload;
+import jakarta.jms.ConnectionFactory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -137,6 +138,12 @@ public final class BenchmarkTarget implements AutoCloseable {
      */
     public ConnectionSupplier connector(String option) throws ProviderException {
         return factory.withOption(option).create()::createConnection;
+    }
+
+    /** Like {@link #connector(String)}, for connections of a user. */
+    public ConnectionSupplier connector(String option, String user, String password) throws ProviderException {
+        ConnectionFactory created = factory.withOption(option).create();
+        return () -> created.createConnection(user, password);
     }
 
     /**

@@ -52,8 +52,12 @@ class IsolationBenchmarkTest {
 
     @BeforeEach
     void startBroker() throws Exception {
+        Map<String, String> files = IsolationRow.QUOTA_FLOOD.brokerSettings(directory);
         broker = EponaBroker.builder()
-                .dataDirectory(directory)
+                .users(Path.of(files.get("users")))
+                .quotas(Path.of(files.get("quotas")))
+                .anonymous(true)
+                .dataDirectory(directory.resolve("data"))
                 .durability(Durability.OS)
                 .port(0)
                 .start();

@@ -53,6 +53,7 @@ public final class AmqpErrors {
             case INVALID_MESSAGE, MALFORMED_FRAME -> AmqpError.DECODE_ERROR;
             case MESSAGE_TOO_LONG -> LinkError.MESSAGE_SIZE_EXCEEDED;
             case RESOURCES_EXHAUSTED,
+                    QUOTA_EXCEEDED,
                     SEND_TIMED_OUT,
                     TOO_MANY_CONNECTIONS,
                     TRANSACTION_TOO_LARGE,

@@ -36,6 +36,7 @@ final class IncomingLink implements Link {
     private int deliveryCount;
     private int credit;
     private int withoutOutcome;
+    private long completedCount;
     private long averageLength = ASSUMED_MESSAGE_LENGTH;
     /** Null unless the session's end waits for this link. */
     private Runnable afterOutcomes;
@@ -78,12 +79,24 @@ final class IncomingLink implements Link {
     }
 
     private void grantCredit() {
-        long bytes = Math.min(MAX_WINDOW_BYTES, MIN_WINDOW_BYTES + context.inputLimit());
-        int window = (int) Math.max(MIN_WINDOW, Math.min(MAX_WINDOW, bytes / (averageLength + 1)));
+        int window = (int) Math.max(MIN_WINDOW, Math.min(MAX_WINDOW, wantedWindow()));
         if (credit + withoutOutcome <= window / 2 && !endpoint.isDetached()) {
             credit = window - withoutOutcome;
             endpoint.flow(deliveryCount, credit, false);
         }
+    }
+
+    /**
+     * Under a quota the core's window is small, so the link's messages wait in the gateway. They must not fill its buffers, which would
+     * pause the connection with its dispositions. The window therefore also starts small, until the size of the messages is known.
+     */
+    private long wantedWindow() {
+        long rate = context.core().sendRateLimit();
+        if (rate == 0) {
+            return Math.min(MAX_WINDOW_BYTES, MIN_WINDOW_BYTES + context.inputLimit()) / (averageLength + 1);
+        }
+        long bytes = Math.min(Math.min(rate, MIN_WINDOW_BYTES), context.inputLimit() / 2);
+        return Math.min(completedCount, bytes / (averageLength + 1));
     }
 
     @Override
@@ -160,6 +173,7 @@ final class IncomingLink implements Link {
         Consumer<Outcome> outcome = outcomeOf((int) first.getDeliveryId(), isSettled, enclosing);
         end();
         withoutOutcome++;
+        completedCount++;
         averageLength += (payload.length - averageLength) / 8;
         if (state instanceof TransactionalState && (enclosing == null || enclosing.isDischarged())) {
             outcome.accept(Transactions.unknown());

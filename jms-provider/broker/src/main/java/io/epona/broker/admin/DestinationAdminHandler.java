@@ -23,6 +23,7 @@ import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.broker.storage.memory.HeapBudget;
 import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;
+import io.epona.broker.users.Quota;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.shard.DefinitionChange;
 import io.epona.protocol.shard.DefinitionKey;
@@ -122,12 +123,22 @@ public final class DestinationAdminHandler {
                     ErrorCode.INVALID_DESTINATION, "name is reserved for temporary destinations: name=" + name);
         }
         if (isNew) {
+            request.authorizer().quotas().check(Quota.DESTINATIONS, 1);
             request.authorizer().checkRoomFor(ObjectSizeEstimates.ofDestination(name));
         }
+        String creator = request.authorizer().creator();
         if (kind == DestinationKind.QUEUE) {
-            destinations.changeOrigin(destinations.createQueue(name).number(), DestinationOrigin.DECLARED);
+            destinations.changeOrigin(
+                    destinations
+                            .createQueue(name, DestinationOrigin.DECLARED, creator)
+                            .number(),
+                    DestinationOrigin.DECLARED);
         } else if (kind == DestinationKind.TOPIC) {
-            destinations.changeOrigin(destinations.createTopic(name).number(), DestinationOrigin.DECLARED);
+            destinations.changeOrigin(
+                    destinations
+                            .createTopic(name, DestinationOrigin.DECLARED, creator)
+                            .number(),
+                    DestinationOrigin.DECLARED);
         } else {
             throw new RequestRejectedException(
                     ErrorCode.INVALID_DESTINATION, "destination kind must be queue or topic: kind=" + kind);

@@ -1,5 +1,6 @@
 package io.epona.broker.admin;
 
+import io.epona.broker.destination.DestinationCreators;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.DurableSubscription;
 import io.epona.broker.destination.SelectorTextParser;
@@ -56,7 +57,8 @@ public final class SubscriptionAdminHandler {
             MessageQueue queue = catchUp.create(
                     wanted.key(),
                     new SubscriptionDefinition(topic, selector, wanted.isShared(), wanted.isNoLocal()),
-                    null);
+                    null,
+                    DestinationCreators.NONE);
             request.authorizer().auditSubscription("created", queue.fullName(), 0);
         }
         request.doneWhenDurable();

@@ -4,6 +4,7 @@ import io.epona.broker.destination.policy.DestinationPolicyResolver;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.settings.DestinationProperties;
 import io.epona.broker.storage.effect.DestinationOrigin;
+import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournaledState;
 import io.epona.broker.storage.effect.RewriteBudget;
@@ -37,6 +38,7 @@ final class DestinationRecordWriter implements JournaledState {
     /** By number; without those that are declared. */
     private final Int2ObjectHashMap<DestinationOrigin> origins = new Int2ObjectHashMap<>();
 
+    private final DestinationCreators creators = new DestinationCreators();
     private long rewriteBefore;
     private boolean areSubscriptionsListed;
 
@@ -63,6 +65,11 @@ final class DestinationRecordWriter implements JournaledState {
     void forget(int number) {
         recordedAt.remove(number);
         origins.remove(number);
+        creators.forget(number);
+    }
+
+    DestinationCreators creators() {
+        return creators;
     }
 
     DestinationOrigin origin(int number) {
@@ -99,7 +106,7 @@ final class DestinationRecordWriter implements JournaledState {
 
     /** Properties are written after their destination's creation record, which recovery must read first. */
     private long write(int number, String name, boolean isTopic, JournalEffectWriter effects) {
-        effects.destinationCreated(number, !isTopic, name, origin(number));
+        effects.destinationCreated(number, !isTopic, name, origin(number), creator(number, effects));
         long position = effects.lastPosition();
         DestinationProperties properties = policies.properties(name, isTopic);
         if (!properties.isEmpty()) {
@@ -108,17 +115,26 @@ final class DestinationRecordWriter implements JournaledState {
         return position;
     }
 
-    private static long write(DurableSubscription subscription, JournalEffectWriter effects) {
+    /** While a cluster has an older node, a creator is kept in memory only. */
+    private String creator(int number, JournalEffectWriter effects) {
+        return effects.versions().allows(EffectsSchemaVersions.CREATORS)
+                ? creators.of(number)
+                : DestinationCreators.NONE;
+    }
+
+    private long write(DurableSubscription subscription, JournalEffectWriter effects) {
         SubscriptionKey key = subscription.key();
         SubscriptionDefinition definition = subscription.definition();
-        effects.subscriptionCreated(new SubscriptionFields(
-                subscription.queue().number(),
-                definition.topic().number(),
-                definition.isShared(),
-                definition.isNoLocal(),
-                key.clientId(),
-                key.name(),
-                SelectorTextParser.text(definition.selector())));
+        effects.subscriptionCreated(
+                new SubscriptionFields(
+                        subscription.queue().number(),
+                        definition.topic().number(),
+                        definition.isShared(),
+                        definition.isNoLocal(),
+                        key.clientId(),
+                        key.name(),
+                        SelectorTextParser.text(definition.selector())),
+                creator(subscription.queue().number(), effects));
         return effects.lastPosition();
     }
 
@@ -167,7 +183,7 @@ final class DestinationRecordWriter implements JournaledState {
     @Override
     public long recordedLength() {
         // An estimate: a name plus the record overhead.
-        return 64L * recordedAt.size();
+        return 64L * recordedAt.size() + creators.recordedLength();
     }
 
     private void listDestinations(long position) {

@@ -89,6 +89,10 @@ public final class DestinationRegistry {
         return records;
     }
 
+    public DestinationCreators creators() {
+        return records.creators();
+    }
+
     public DuplicateIdStore duplicateIds() {
         return duplicateIds;
     }
@@ -141,7 +145,7 @@ public final class DestinationRegistry {
         if (queue == null) {
             checkCreation(name, true, authorizer);
         }
-        return queue == null ? createQueue(name, DestinationOrigin.FIRST_USE) : queue;
+        return queue == null ? createQueue(name, DestinationOrigin.FIRST_USE, authorizer.creator()) : queue;
     }
 
     public Topic topic(String name, DestinationAuthorizer authorizer) throws RequestRejectedException {
@@ -155,20 +159,24 @@ public final class DestinationRegistry {
                 checkCreation(name, false, authorizer);
             }
         }
-        return createTopic(name, DestinationOrigin.FIRST_USE);
+        return createTopic(
+                name,
+                DestinationOrigin.FIRST_USE,
+                NamePattern.isPattern(name) ? DestinationCreators.NONE : authorizer.creator());
     }
 
     /** Returns the topic, creating it if necessary even if auto-creation is disabled. */
     public Topic createTopic(String name) throws RequestRejectedException {
-        return createTopic(name, DestinationOrigin.DECLARED);
+        return createTopic(name, DestinationOrigin.DECLARED, DestinationCreators.NONE);
     }
 
-    /** @param origin applies only if the topic is new */
-    public Topic createTopic(String name, DestinationOrigin origin) throws RequestRejectedException {
+    /** The origin and the creator apply only if the topic is new. */
+    public Topic createTopic(String name, DestinationOrigin origin, String creator) throws RequestRejectedException {
         Topic topic = topics.get(name);
         if (topic == null) {
             DestinationNameValidator.check(name);
             topic = restoreTopic(lastNumber + 1, name, 0);
+            creators().set(topic.number(), creator);
             define(topic.number(), origin);
             onKindInDoubt(name);
         } else if (queues.containsKey(name)) {
@@ -186,15 +194,17 @@ public final class DestinationRegistry {
 
     /** Returns the queue, creating it if necessary even if auto-creation is disabled. */
     public MessageQueue createQueue(String name) throws RequestRejectedException {
-        return createQueue(name, DestinationOrigin.DECLARED);
+        return createQueue(name, DestinationOrigin.DECLARED, DestinationCreators.NONE);
     }
 
-    /** @param origin applies only if the queue is new */
-    public MessageQueue createQueue(String name, DestinationOrigin origin) throws RequestRejectedException {
+    /** The origin and the creator apply only if the queue is new. */
+    public MessageQueue createQueue(String name, DestinationOrigin origin, String creator)
+            throws RequestRejectedException {
         MessageQueue queue = queues.get(name);
         if (queue == null) {
             DestinationNameValidator.check(name);
             queue = restoreQueue(lastNumber + 1, name, 0);
+            creators().set(queue.number(), creator);
             define(queue.number(), origin);
             if (topics.get(name) != null) {
                 onKindInDoubt(name);
@@ -314,24 +324,27 @@ public final class DestinationRegistry {
                                 + " clientIds=" + clientIds);
     }
 
-    public DurableSubscription createSubscription(SubscriptionKey key, SubscriptionDefinition definition)
-            throws RequestRejectedException {
+    public DurableSubscription createSubscription(
+            SubscriptionKey key, SubscriptionDefinition definition, String creator) throws RequestRejectedException {
         DestinationNameValidator.check(key.name());
         topics.checkRoom(definition.topic());
-        return addSubscription(key, definition);
+        return addSubscription(key, definition, creator);
     }
 
     /** Atomically replaces a subscription with an empty one. No limit applies, since their number stays the same. */
     public void recreateSubscription(DurableSubscription subscription) {
+        String creator = creators().of(subscription.queue().number());
         try (RecordGroup group = effects.openGroup()) {
             deleteSubscription(subscription);
-            addSubscription(subscription.key(), subscription.definition());
+            addSubscription(subscription.key(), subscription.definition(), creator);
             group.end();
         }
     }
 
-    private DurableSubscription addSubscription(SubscriptionKey key, SubscriptionDefinition definition) {
+    private DurableSubscription addSubscription(
+            SubscriptionKey key, SubscriptionDefinition definition, String creator) {
         DurableSubscription subscription = restoreSubscription(lastNumber + 1, key, definition, 0);
+        creators().set(subscription.queue().number(), creator);
         records.record(subscription, effects);
         return subscription;
     }

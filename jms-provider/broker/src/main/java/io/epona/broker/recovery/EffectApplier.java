@@ -309,6 +309,7 @@ final class EffectApplier implements EffectHandler {
         } else {
             destinations.restoreTopic(number, effect.name(), position);
         }
+        destinations.creators().set(number, effect.creator());
     }
 
     @Override
@@ -327,6 +328,7 @@ final class EffectApplier implements EffectHandler {
             adoptPlaceholder(destinations
                     .restoreSubscription(number, key, definition, position)
                     .queue());
+            destinations.creators().set(number, effect.creator());
         }
     }
 

@@ -10,6 +10,7 @@ import io.epona.broker.runtime.CoreSettings;
 import io.epona.broker.runtime.ObjectSizeEstimates;
 import io.epona.broker.runtime.ProtocolViolationException;
 import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.security.quota.ClientQuotas;
 import io.epona.broker.session.outbound.ClientSocket;
 import io.epona.broker.storage.effect.ConnectionId;
 import io.epona.broker.users.BuiltInMonitor;
@@ -77,6 +78,7 @@ public final class BrokerConnection implements SendingClient {
     /** Sets the version that was negotiated on the current socket. */
     public void setProtocolVersion(int version) {
         protocolVersion = version;
+        quotas().setProtocolVersion(version);
     }
 
     int protocolVersion() {
@@ -118,6 +120,15 @@ public final class BrokerConnection implements SendingClient {
             }
             throw e;
         }
+    }
+
+    ClientQuotas quotas() {
+        return authorizer.quotas();
+    }
+
+    /** Whether the client is still restoring what it had before a reconnect. */
+    boolean isResuming() {
+        return isResuming;
     }
 
     /** Returns null for an anonymous client. */

@@ -6,12 +6,14 @@ import io.epona.broker.destination.flow.FlowControl;
 import io.epona.broker.destination.flow.ProducerCredit;
 import io.epona.broker.destination.flow.SendCapacityCheck;
 import io.epona.broker.recovery.BrokerState;
+import io.epona.broker.security.quota.SessionSendRate;
 import io.epona.broker.session.outbound.BrokerFrameEncoder;
 import io.epona.broker.session.outbound.ResponsesAwaitingDurability;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.transaction.TransactionSendBuffer;
 import io.epona.broker.transaction.xa.CrossShardKeyHolds;
 import io.epona.broker.transaction.xa.XaBranchAssociations;
+import io.epona.protocol.Protocol;
 import java.util.function.Supplier;
 
 /** Assembles the parts of a session. Event loop only. */
@@ -54,8 +56,7 @@ public final class BrokerSessionFactory implements BrokerConnection.SessionFacto
     public BrokerSession create(BrokerConnection connection, int number, long producerId) {
         JournalEffectWriter effects = state.effects();
         TransactionSendBuffer transaction = transactions.get();
-        ProducerCredit credit =
-                flow.newCredit(bytes -> connection.write(socket -> frames.producerCredit(socket, number, bytes)));
+        ProducerCredit credit = newCredit(connection, number);
         BlockedSendQueue blocked = flow.newBlockedSendQueue();
         SessionConfirmationSender confirmer = new SessionConfirmationSender(
                 connection.socket(),
@@ -94,6 +95,16 @@ public final class BrokerSessionFactory implements BrokerConnection.SessionFacto
                 acknowledger,
                 sendPipeline,
                 committer);
+    }
+
+    private ProducerCredit newCredit(BrokerConnection connection, int number) {
+        SessionSendRate rate =
+                new SessionSendRate(connection.quotas(), connection::isResuming, (bytesPerSecond, isThrottled) -> {
+                    if (connection.protocolVersion() >= Protocol.QUOTA_VERSION) {
+                        connection.write(socket -> frames.sendRateLimit(socket, number, bytesPerSecond, isThrottled));
+                    }
+                });
+        return flow.newCredit(rate, bytes -> connection.write(socket -> frames.producerCredit(socket, number, bytes)));
     }
 
     private SendAdmission newAdmission(

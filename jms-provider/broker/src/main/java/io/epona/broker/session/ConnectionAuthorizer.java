@@ -1,6 +1,7 @@
 package io.epona.broker.session;
 
 import io.epona.broker.destination.AddressResolver;
+import io.epona.broker.destination.DestinationCreators;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.DurableSubscription;
 import io.epona.broker.destination.SubscriptionKey;
@@ -11,12 +12,14 @@ import io.epona.broker.runtime.ObjectSizeEstimates;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.runtime.report.ReportAuthorizer;
 import io.epona.broker.security.access.AccessControl;
+import io.epona.broker.security.quota.ClientQuotas;
 import io.epona.broker.storage.effect.DestinationOrigin;
 import io.epona.broker.storage.memory.HeapBudget;
 import io.epona.broker.storage.reserve.DiskReserve;
 import io.epona.broker.users.AuthorizationDecision;
 import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;
+import io.epona.broker.users.Quota;
 import io.epona.broker.users.SecurityAuditLog;
 import io.epona.broker.users.User;
 import io.epona.protocol.ErrorCode;
@@ -25,7 +28,7 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/** Checks the permissions of one connection's user, and audits denials. Event loop only. */
+/** Checks the permissions and quotas of one connection's user, and audits denials. Event loop only. */
 public final class ConnectionAuthorizer implements DestinationAuthorizer, ReportAuthorizer {
     /** The maximum size of each cache. */
     private static final int CACHE_LIMIT = 1_000;
@@ -35,6 +38,7 @@ public final class ConnectionAuthorizer implements DestinationAuthorizer, Report
     private final DiskReserve reserve;
     private final ShardAccess shards;
     private final AddressResolver addresses;
+    private final ClientQuotas quotas;
     private final CurrentConnectionSocket socket;
     private final Supplier<String> description = this::describe;
     private User user;
@@ -52,7 +56,9 @@ public final class ConnectionAuthorizer implements DestinationAuthorizer, Report
             ShardAccess shards,
             AddressResolver addresses,
             User user,
+            ClientQuotas quotas,
             CurrentConnectionSocket socket) {
+        this.quotas = quotas;
         this.reserve = reserve;
         this.shards = shards;
         this.access = access;
@@ -65,6 +71,10 @@ public final class ConnectionAuthorizer implements DestinationAuthorizer, Report
     /** The connection's restrictions on this shard. */
     public ShardAccess shards() {
         return shards;
+    }
+
+    public ClientQuotas quotas() {
+        return quotas;
     }
 
     /** Returns null for an anonymous client. */
@@ -80,6 +90,7 @@ public final class ConnectionAuthorizer implements DestinationAuthorizer, Report
      */
     boolean change(User newUser) {
         user = newUser;
+        quotas.changeUser(access.users(), user);
         boolean hasLostQueue = sendQueues.removeIf(name -> !has(Permission.SEND, PermissionScope.queue(name)));
         boolean hasLostTopic = sendTopics.removeIf(name -> !has(Permission.SEND, PermissionScope.topic(name)));
         auditedDenials.clear();
@@ -261,7 +272,37 @@ public final class ConnectionAuthorizer implements DestinationAuthorizer, Report
 
     @Override
     public void checkCreation(String name, boolean isQueue) throws RequestRejectedException {
+        admitCreation(name, isQueue, false);
+    }
+
+    @Override
+    public String creator() {
+        return quotas.creator();
+    }
+
+    /** Authorizes a resumed consumer, whose destination may be created again over the quota. */
+    DestinationAuthorizer forResume() {
+        return new DestinationAuthorizer() {
+            @Override
+            public void checkSend(String name, boolean isQueue) throws RequestRejectedException {
+                ConnectionAuthorizer.this.checkSend(name, isQueue);
+            }
+
+            @Override
+            public void checkCreation(String name, boolean isQueue) throws RequestRejectedException {
+                admitCreation(name, isQueue, true);
+            }
+
+            @Override
+            public String creator() {
+                return quotas.creator();
+            }
+        };
+    }
+
+    private void admitCreation(String name, boolean isQueue, boolean isResumed) throws RequestRejectedException {
         requireCreate(name, isQueue);
+        quotas.check(Quota.DESTINATIONS, 1, isResumed);
         checkRoomFor(ObjectSizeEstimates.ofDestination(name));
         audit("created", "destination", isQueue ? PermissionScope.queue(name) : PermissionScope.topic(name));
     }
@@ -284,9 +325,9 @@ public final class ConnectionAuthorizer implements DestinationAuthorizer, Report
                 && (isQueue ? destinations.findQueue(name) : destinations.findTopic(name)) == null) {
             checkRoomFor(ObjectSizeEstimates.ofDestination(name));
             if (isQueue) {
-                destinations.createQueue(name, DestinationOrigin.FIRST_USE);
+                destinations.createQueue(name, DestinationOrigin.FIRST_USE, DestinationCreators.NONE);
             } else {
-                destinations.createTopic(name, DestinationOrigin.FIRST_USE);
+                destinations.createTopic(name, DestinationOrigin.FIRST_USE, DestinationCreators.NONE);
             }
         }
     }

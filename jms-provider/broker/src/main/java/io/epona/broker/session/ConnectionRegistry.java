@@ -8,6 +8,8 @@ import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.CoreSettings;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.security.access.AccessControl;
+import io.epona.broker.security.quota.ClientQuotas;
+import io.epona.broker.security.quota.QuotaAccounts;
 import io.epona.broker.session.outbound.BrokerFrameEncoder;
 import io.epona.broker.session.outbound.ClientSocket;
 import io.epona.broker.storage.effect.ConnectionId;
@@ -17,6 +19,7 @@ import io.epona.broker.storage.effect.RewriteBudget;
 import io.epona.broker.storage.memory.HeapBudget;
 import io.epona.broker.storage.memory.ReferenceCountCheck;
 import io.epona.broker.transaction.TransactionSendBuffer;
+import io.epona.broker.users.Quota;
 import io.epona.broker.users.User;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.ConnectionEnding;
@@ -59,6 +62,7 @@ public final class ConnectionRegistry implements JournaledState {
     private final Map<ConnectionId, BrokerConnection> byId = new HashMap<>();
     private final AllConnectionsTotals totals;
     private final RedeliveryMarks marks;
+    private final QuotaAccounts quotaAccounts;
     private final Map<String, BrokerConnection> byClientId = new HashMap<>();
     private final NavigableMap<Integer, BrokerConnection> byNumber = new TreeMap<>();
     private final Map<BrokerConnection, BrokerEventLoop.Timer> graceTimers = new HashMap<>();
@@ -91,6 +95,12 @@ public final class ConnectionRegistry implements JournaledState {
         this.sessionFactory = sessionFactory;
         this.totals = new AllConnectionsTotals(this::slowestAt, heap, loop::nanoTime);
         this.marks = new RedeliveryMarks(effects);
+        this.quotaAccounts =
+                new QuotaAccounts(access, loop, destinations.creators().counts());
+    }
+
+    public QuotaAccounts quotaAccounts() {
+        return quotaAccounts;
     }
 
     public RedeliveryMarks redeliveryMarks() {
@@ -122,9 +132,16 @@ public final class ConnectionRegistry implements JournaledState {
      *
      * @param user null for an anonymous client
      * @param name the name that the client gave the connection
+     * @param version the protocol version that was negotiated
      */
     public AdmittedConnection admit(
-            ClientSocket clientSocket, User user, ConnectionId id, String clientId, String name, boolean isResuming)
+            ClientSocket clientSocket,
+            User user,
+            ConnectionId id,
+            String clientId,
+            String name,
+            boolean isResuming,
+            int version)
             throws RequestRejectedException {
         BrokerConnection known = byId.get(id);
         if (known != null && !User.isSame(known.user(), user)) {
@@ -153,9 +170,11 @@ public final class ConnectionRegistry implements JournaledState {
             if (!isSupervisor) {
                 checkRoom(clientSocket.isGateway());
             }
+            ClientQuotas quotas = admitToQuota(user, clientId, isResuming, version);
             totals.admitConnection(user, clientSocket);
             freeClientId(clientId);
-            BrokerConnection connection = newConnection(user, id, clientId, clientSocket.gatewayProtocol());
+            BrokerConnection connection = newConnection(user, quotas, id, clientId, clientSocket.gatewayProtocol());
+            quotas.add(Quota.CONNECTIONS, 1);
             gatewayCount += connection.isGateway() ? 1 : 0;
             if (isSupervisor) {
                 supervisors.add(connection);
@@ -177,13 +196,25 @@ public final class ConnectionRegistry implements JournaledState {
         return new AdmittedConnection(known, true);
     }
 
+    private ClientQuotas admitToQuota(User user, String clientId, boolean isResuming, int version)
+            throws RequestRejectedException {
+        ClientQuotas quotas = quotaAccounts.login(user);
+        quotas.setProtocolVersion(version);
+        // A restarted application replaces the detached connection that has its client id.
+        BrokerConnection holder = byClientId.get(clientId);
+        boolean replacesOwn = holder != null && holder.quotas().creator().equals(quotas.creator());
+        quotas.check(Quota.CONNECTIONS, replacesOwn ? 0 : 1, isResuming);
+        return quotas;
+    }
+
     /** Returns the user of a connection, attached or detached; null if there is no such connection, or it is anonymous. */
     public User userOf(ConnectionId id) {
         BrokerConnection connection = byId.get(id);
         return connection == null ? null : connection.user();
     }
 
-    private BrokerConnection newConnection(User user, ConnectionId id, String clientId, String gatewayProtocol) {
+    private BrokerConnection newConnection(
+            User user, ClientQuotas quotas, ConnectionId id, String clientId, String gatewayProtocol) {
         CurrentConnectionSocket socket = new CurrentConnectionSocket(gatewayProtocol);
         return new BrokerConnection(
                 ++lastNumber,
@@ -197,6 +228,7 @@ public final class ConnectionRegistry implements JournaledState {
                         new ShardAccess(destinations.policies()),
                         destinations.addresses(),
                         user,
+                        quotas,
                         socket),
                 new ConsumedQueueRecorder(socket.isGateway() ? id.asGateway() : id, marks, effects, destinations),
                 totals,
@@ -305,8 +337,9 @@ public final class ConnectionRegistry implements JournaledState {
         dropPreviousSocket(connection);
         connection.close(isOrderly);
         temporaryRequests.deleteAllOf(connection);
-        if (byId.remove(connection.id(), connection) && connection.isGateway()) {
-            gatewayCount--;
+        if (byId.remove(connection.id(), connection)) {
+            gatewayCount -= connection.isGateway() ? 1 : 0;
+            connection.quotas().add(Quota.CONNECTIONS, -1);
         }
         supervisors.remove(connection);
         byNumber.remove(connection.number(), connection);
@@ -415,6 +448,7 @@ public final class ConnectionRegistry implements JournaledState {
      * password changed.
      */
     public void onUsersChanged() {
+        quotaAccounts.onUsersChanged();
         for (BrokerConnection connection : List.copyOf(byId.values())) {
             String reason = connection.onUsersChanged(access.users());
             if (reason != null) {
@@ -464,7 +498,15 @@ public final class ConnectionRegistry implements JournaledState {
     public void audit(ReferenceCountCheck check) {
         long sessionCount = 0;
         long consumerCount = 0;
+        long quotaCount = 0;
         for (BrokerConnection connection : byId.values()) {
+            if (connection.quotas().isCounted()) {
+                quotaCount += 1
+                        + connection.temporaries().size()
+                        + connection.consumers().all().stream()
+                                .filter(consumer -> !consumer.isClosed())
+                                .count();
+            }
             for (BrokerSession session : connection.sessions()) {
                 session.transaction().audit(check);
                 session.blocked().audit(check);
@@ -473,6 +515,7 @@ public final class ConnectionRegistry implements JournaledState {
                 consumerCount += session.consumers().size();
             }
         }
+        check.compare("quota usage differs:", quotaAccounts.heldCount(), quotaCount);
         check.compare("session total differs:", totals.sessions(), sessionCount);
         check.compare("consumer total differs:", totals.consumers(), consumerCount);
     }

@@ -4,6 +4,7 @@ import io.epona.broker.destination.delivery.RedeliveryHandler.RequeueReason;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.runtime.CoreSettings;
 import io.epona.broker.runtime.ProtocolViolationException;
+import io.epona.broker.users.Quota;
 import io.epona.protocol.ErrorCode;
 import io.epona.shaded.org.agrona.collections.Int2IntCounterMap;
 import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
@@ -55,6 +56,7 @@ public final class ConsumerRegistry {
     /** Adds a new consumer and, for a durable queue, journals that the connection may hold its messages. */
     void add(BrokerConsumer consumer, boolean isResumed) {
         register(consumer);
+        connection.quotas().add(Quota.CONSUMERS, 1);
         MessageQueue queue = consumer.queue();
         if (queue.isDurable()) {
             consumersByQueue.incrementAndGet(queue.number());
@@ -96,6 +98,7 @@ public final class ConsumerRegistry {
     public void close(BrokerConsumer consumer, long deliveredTo) {
         if (!consumer.isClosed()) {
             consumer.close(deliveredTo);
+            connection.quotas().add(Quota.CONSUMERS, -1);
             if (consumer.queue().isDurable()) {
                 consumersByQueue.decrementAndGet(consumer.queue().number());
             }

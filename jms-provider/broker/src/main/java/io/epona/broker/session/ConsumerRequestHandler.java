@@ -9,6 +9,7 @@ import io.epona.broker.destination.TemporaryDestinations;
 import io.epona.broker.destination.Topic;
 import io.epona.broker.destination.delivery.DeliveryScheduler;
 import io.epona.broker.destination.flow.ConsumerBackpressure;
+import io.epona.broker.destination.policy.DestinationAuthorizer;
 import io.epona.broker.history.catchup.SubscriptionCatchUpCoordinator;
 import io.epona.broker.history.search.MessageHistoryReader;
 import io.epona.broker.message.queue.MessageQueue;
@@ -24,6 +25,7 @@ import io.epona.broker.storage.effect.DestinationOrigin;
 import io.epona.broker.transaction.xa.XaBranchAssociations;
 import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;
+import io.epona.broker.users.Quota;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.shard.DefinitionChange;
@@ -90,6 +92,7 @@ public final class ConsumerRequestHandler {
     /**
      * A request to open a consumer.
      *
+     * @param isInUse whether it is resumed, and the application had it before the reconnect
      * @param heldMore how many more unacknowledged deliveries the client lists in subsequent frames
      */
     public record OpenRequest(
@@ -99,6 +102,7 @@ public final class ConsumerRequestHandler {
             ConsumerKind kind,
             DispatchOptions options,
             boolean isResumed,
+            boolean isInUse,
             long nextDeliveryId,
             long heldMore,
             String destination,
@@ -256,6 +260,7 @@ public final class ConsumerRequestHandler {
 
     private BrokerConsumer add(BrokerConnection connection, BrokerSession session, OpenRequest request)
             throws RequestRejectedException {
+        connection.quotas().check(Quota.CONSUMERS, 1, request.isInUse());
         admitConsumer(connection, request.kind().isTopic(), request.selector());
         BrokerConsumer.ConsumerSource source = source(connection, request);
         QueueName name = source.queue().fullName();
@@ -319,7 +324,7 @@ public final class ConsumerRequestHandler {
         }
         if (!kind.isTopic()) {
             requireNow(request);
-            MessageQueue queue = destinations.queue(request.destination(), connection.authorizer());
+            MessageQueue queue = destinations.queue(request.destination(), creator(connection, request));
             if (kind.isAutoDelete() && connection.authorizer().mayCreate(PermissionScope.queue(queue.name()))) {
                 destinations.changeOrigin(queue.number(), DestinationOrigin.AUTO_DELETE);
             }
@@ -328,7 +333,7 @@ public final class ConsumerRequestHandler {
         if (kind.isDurable()) {
             return new BrokerConsumer.ConsumerSource(subscription(connection, request, selector), null, selector, null);
         }
-        Topic topic = topic(connection, request.destination());
+        Topic topic = topic(connection, request);
         if (kind.isShared()) {
             SubscriptionKey key = connection.subscriptionKey(request.subscription());
             return BrokerConsumer.ConsumerSource.of(volatileSubscriptions.share(key, topic, selector, kind.from()));
@@ -339,11 +344,30 @@ public final class ConsumerRequestHandler {
     }
 
     /** A wildcard needs no permission to be created, but it is stored like a topic. */
-    private Topic topic(BrokerConnection connection, String name) throws RequestRejectedException {
+    private Topic topic(BrokerConnection connection, OpenRequest request) throws RequestRejectedException {
+        String name = request.destination();
         if (NamePattern.isPattern(name) && destinations.findTopic(name) == null) {
             connection.authorizer().checkRoomFor(ObjectSizeEstimates.ofDestination(name));
         }
-        return destinations.topic(name, connection.authorizer());
+        return destinations.topic(name, creator(connection, request));
+    }
+
+    private static DestinationAuthorizer creator(BrokerConnection connection, OpenRequest request) {
+        return request.isInUse() ? connection.authorizer().forResume() : connection.authorizer();
+    }
+
+    /** Checks a new durable subscription together with its topic, so that a rejection leaves neither behind. */
+    private void checkQuota(BrokerConnection connection, OpenRequest request, DurableSubscription replaced)
+            throws RequestRejectedException {
+        String topic = request.destination();
+        boolean isTopicNew = destinations.findTopic(topic) == null && !NamePattern.isPattern(topic);
+        boolean replacesOwn = replaced != null
+                && destinations
+                        .creators()
+                        .of(replaced.queue().number())
+                        .equals(connection.quotas().creator());
+        int count = (isTopicNew ? 1 : 0) + (replacesOwn ? 0 : 1);
+        connection.quotas().check(Quota.DESTINATIONS, count, request.isInUse());
     }
 
     private static void requireNow(OpenRequest request) throws RequestRejectedException {
@@ -398,17 +422,22 @@ public final class ConsumerRequestHandler {
         if (known != null) {
             connection.authorizer().shards().checkRead(known.topic().name(), false);
         }
+        checkQuota(connection, request, known);
         connection
                 .authorizer()
                 .checkRoomFor(ObjectSizeEstimates.ofDestination(key.name())
                         + ObjectSizeEstimates.ofSelector(request.selector()));
-        Topic topic = topic(connection, request.destination());
+        Topic topic = topic(connection, request);
         MessageHistoryReader history =
                 catchUp.openHistory(topic, selector, request.kind().from());
         if (known != null) {
             delete(connection, known);
         }
-        return catchUp.create(key, new SubscriptionDefinition(topic, selector, isShared, isNoLocal), history);
+        return catchUp.create(
+                key,
+                new SubscriptionDefinition(topic, selector, isShared, isNoLocal),
+                history,
+                connection.quotas().creator());
     }
 
     private static void checkFree(BrokerConnection connection, OpenRequest request, DurableSubscription known)

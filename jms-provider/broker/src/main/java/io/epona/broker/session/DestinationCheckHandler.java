@@ -10,6 +10,7 @@ import io.epona.broker.settings.NamePattern;
 import io.epona.broker.storage.effect.DestinationOrigin;
 import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;
+import io.epona.broker.users.Quota;
 import io.epona.protocol.wire.DestinationKind;
 import java.util.BitSet;
 
@@ -103,6 +104,7 @@ public final class DestinationCheckHandler implements DestinationListener {
         if (!addresses.exists(name, isQueue)) {
             destinations.checkAutoCreation(name, isQueue);
             authorizer.requireCreate(name, isQueue);
+            authorizer.quotas().check(Quota.DESTINATIONS, 1);
         }
     }
 }

@@ -317,6 +317,10 @@ public final class SendPipeline {
             router.logRejection(sender.name(), reason);
             if (reason.code() == ErrorCode.NOT_AUTHORIZED) {
                 confirmer.reportDenied(reason.getMessage());
+            } else if (reason.code() == ErrorCode.QUOTA_EXCEEDED || reason.code() == ErrorCode.RESOURCES_EXHAUSTED) {
+                // If the destination was deleted after the client's first send to it, a quota would drop the
+                // next send too. An older client gets the second code for that.
+                confirmer.requireConfirmations();
             }
         } else if (isLateReply) {
             router.logRejection(sender.name(), reason);

@@ -95,6 +95,7 @@ final class SessionConfirmationSender implements ResponsesAwaitingDurability.Lis
         afterDurable(clientSocket -> {
             frames.sessionOpened(clientSocket, request, number, creditBytes, outcomes);
             openGeneration = socket.generation();
+            credit.onOpenConfirmed();
         });
     }
 

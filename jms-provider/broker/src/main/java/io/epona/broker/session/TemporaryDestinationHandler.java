@@ -8,6 +8,7 @@ import io.epona.broker.destination.policy.DestinationNameValidator;
 import io.epona.broker.runtime.CoreSettings;
 import io.epona.broker.runtime.ObjectSizeEstimates;
 import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.users.Quota;
 import io.epona.protocol.ErrorCode;
 
 /** Creates and deletes temporary destinations. Event loop only. */
@@ -24,7 +25,8 @@ public final class TemporaryDestinationHandler {
         return destinations.temporaries();
     }
 
-    public void create(BrokerConnection connection, String name, boolean isQueue) throws RequestRejectedException {
+    public void create(BrokerConnection connection, String name, boolean isQueue, boolean isInUse)
+            throws RequestRejectedException {
         if (connection.temporaries().size() >= CoreSettings.MAX_PER_CONNECTION) {
             throw new RequestRejectedException(
                     ErrorCode.RESOURCES_EXHAUSTED,
@@ -33,9 +35,12 @@ public final class TemporaryDestinationHandler {
         DestinationNameValidator.check(name);
         connection.authorizer().shards().checkRead(name, isQueue);
         if (all().find(name, isQueue) == null) {
+            connection.quotas().check(Quota.DESTINATIONS, 1, isInUse && connection.isResuming());
             connection.admit(ObjectSizeEstimates.ofDestination(name));
         }
-        connection.temporaries().add(all().create(connection.sender(), name, isQueue));
+        if (connection.temporaries().add(all().create(connection.sender(), name, isQueue))) {
+            connection.quotas().add(Quota.DESTINATIONS, 1);
+        }
     }
 
     public void delete(BrokerConnection connection, String name, boolean isQueue) throws RequestRejectedException {
@@ -50,12 +55,14 @@ public final class TemporaryDestinationHandler {
             connection.consumers().requeueAllOf(temporary.queue());
         }
         connection.temporaries().remove(temporary);
+        connection.quotas().add(Quota.DESTINATIONS, -1);
         end(temporary);
     }
 
     /** Deletes the temporary destinations of a closed connection, whose consumers are already closed. */
     void deleteAllOf(BrokerConnection connection) {
         connection.temporaries().forEach(this::end);
+        connection.quotas().add(Quota.DESTINATIONS, -connection.temporaries().size());
         connection.temporaries().clear();
     }
 

@@ -38,6 +38,10 @@ public final class PermissionChangeAuditor {
         names.addAll(after.names());
         names.forEach(name -> noteUser(before.user(name), after.user(name), trigger));
         noteRules(before.rules(), after.rules(), trigger);
+        if (!before.quotaTexts().equals(after.quotaTexts())) {
+            SecurityAuditLog.log(
+                    "quotas changed", null, trigger, "rules", after.quotaTexts().size());
+        }
         String fingerprint = fingerprint(after);
         if (!fingerprint.equals(fingerprint(before))) {
             SecurityAuditLog.log("access changed", null, trigger, "fingerprint", fingerprint);
@@ -103,6 +107,7 @@ public final class PermissionChangeAuditor {
                     .append('\n');
         }
         users.rules().forEach(rule -> text.append(rule.text()).append('\n'));
+        users.quotaTexts().forEach(rule -> text.append(rule).append('\n'));
         try {
             byte[] digest =
                     MessageDigest.getInstance("SHA-256").digest(text.toString().getBytes(StandardCharsets.UTF_8));

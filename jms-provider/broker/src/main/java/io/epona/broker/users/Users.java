@@ -28,6 +28,9 @@ public final class Users {
     /** Null if there is no permissions file. */
     private final PermissionRules permissionRules;
 
+    /** Null if there is no quota file. */
+    private final QuotaRules quotaRules;
+
     private final ScramUnknownUserDecoys decoys;
 
     /** Null if there is no directory. */
@@ -40,8 +43,10 @@ public final class Users {
             boolean isConfigured,
             boolean isAnonymousAllowed,
             PermissionRules permissionRules,
+            QuotaRules quotaRules,
             DirectoryAuthenticator directory,
             boolean verifiesSenders) {
+        this.quotaRules = quotaRules;
         this.directory = directory;
         this.verifiesSenders = verifiesSenders;
         this.byName = byName;
@@ -64,7 +69,7 @@ public final class Users {
 
     /** Returns the configuration without users, in which every client is accepted and has all permissions. */
     public static Users none() {
-        return new Users(Map.of(), false, true, null, null, false);
+        return new Users(Map.of(), false, true, null, null, null, false);
     }
 
     /**
@@ -80,17 +85,19 @@ public final class Users {
                 isAnonymousAllowed,
                 permissionRules,
                 null,
+                null,
                 false);
     }
 
     /** Returns a copy that also accepts the users of directories; null for none. */
     public Users with(DirectoryAuthenticator newDirectory) {
-        return new Users(byName, isConfigured, isAnonymousAllowed, permissionRules, newDirectory, verifiesSenders);
+        return new Users(
+                byName, isConfigured, isAnonymousAllowed, permissionRules, quotaRules, newDirectory, verifiesSenders);
     }
 
     /** Returns a copy whose users' names are or are not stamped on their messages. */
     public Users withVerifiedSenders(boolean isEnabled) {
-        return new Users(byName, isConfigured, isAnonymousAllowed, permissionRules, directory, isEnabled);
+        return new Users(byName, isConfigured, isAnonymousAllowed, permissionRules, quotaRules, directory, isEnabled);
     }
 
     /** Whether {@code JMSXUserID} is the authenticated user. */
@@ -103,6 +110,45 @@ public final class Users {
         return Stream.of(Permission.values())
                 .filter(permission -> verifiesSenders || permission != Permission.IMPERSONATE)
                 .toList();
+    }
+
+    /** Returns a copy with these quotas; null for none. */
+    public Users withQuotas(QuotaRules newQuotas) {
+        return new Users(
+                byName, isConfigured, isAnonymousAllowed, permissionRules, newQuotas, directory, verifiesSenders);
+    }
+
+    /** Whether there is a quota file, even one without rules. */
+    public boolean hasQuotas() {
+        return quotaRules != null;
+    }
+
+    /** Returns the rules of the quota file as text, in evaluation order. */
+    public List<String> quotaTexts() {
+        return quotaRules == null ? List.of() : quotaRules.texts();
+    }
+
+    /**
+     * Whether no quota applies: to administrators of the broker, whom the shards' supervisors log in as, and to the broker's own monitor.
+     *
+     * @param user null for an anonymous client
+     */
+    public boolean isExemptFromQuotas(User user) {
+        return quotaRules == null
+                || user == BuiltInMonitor.USER
+                || decide(user, Permission.ADMINISTER, PermissionScope.BROKER).isAllowed();
+    }
+
+    /**
+     * Returns the quotas that limit a user.
+     *
+     * @param user null for an anonymous client
+     */
+    public Map<Quota, QuotaLimit> quotasOf(User user) {
+        if (isExemptFromQuotas(user)) {
+            return Map.of();
+        }
+        return user == null ? quotaRules.limitsOf(null, Set.of()) : quotaRules.limitsOf(user.name(), user.roles());
     }
 
     /** Whether a directory is configured for this mechanism. */
@@ -270,7 +316,7 @@ public final class Users {
         return permissionRules == null ? "" : permissionRules.suspectDenial();
     }
 
-    /** A hash of the names, roles and rules, by which shards are compared. It leaves out passwords, whose salts may differ. */
+    /** A hash of the names, roles, rules and quotas, by which shards are compared. It leaves out passwords, whose salts may differ. */
     public int accessHash() {
         int hash = Objects.hash(
                 isConfigured,
@@ -280,7 +326,8 @@ public final class Users {
                 rules().stream()
                         .map(rule -> rule.text().replaceAll("\\s+", " "))
                         .toList());
-        // Without the setting, the hash is that of older releases.
-        return verifiesSenders ? ~hash : hash;
+        // Without verified senders and quotas, the hash is that of older releases.
+        return (verifiesSenders ? ~hash : hash)
+                + (quotaTexts().isEmpty() ? 0 : quotaTexts().hashCode());
     }
 }

@@ -88,8 +88,8 @@ record ShardState(
         } else if (state.accessHash != member.accessHash && state.accessHash != 0 && member.accessHash != 0) {
             throw JmsExceptionFactory.of(
                     ErrorCode.ILLEGAL_STATE,
-                    "broker has other users, roles or permissions, give all shards the same files: address=" + address
-                            + " comparedWith=" + member.shard);
+                    "broker has other users, roles or permissions, give all shards the same files, also for quotas: address="
+                            + address + " comparedWith=" + member.shard);
         }
     }
 

@@ -36,8 +36,12 @@ public final class JmsExceptionFactory {
             case INVALID_DESTINATION, NO_SUCH_DESTINATION -> new InvalidDestinationException(reason, label);
             case TRANSACTION_IN_PROGRESS -> new TransactionInProgressException(reason, label);
             case TRANSACTION_ROLLED_BACK -> new TransactionRolledBackException(reason, label);
-            case RESOURCES_EXHAUSTED, SEND_TIMED_OUT, TOO_MANY_CONNECTIONS, TRANSACTION_TOO_LARGE, MESSAGE_TOO_LONG ->
-                new ResourceAllocationException(reason, label);
+            case RESOURCES_EXHAUSTED,
+                    QUOTA_EXCEEDED,
+                    SEND_TIMED_OUT,
+                    TOO_MANY_CONNECTIONS,
+                    TRANSACTION_TOO_LARGE,
+                    MESSAGE_TOO_LONG -> new ResourceAllocationException(reason, label);
             case CLIENT_ID_IN_USE -> new InvalidClientIDException(reason, label);
             case NO_SUCH_SUBSCRIPTION -> new InvalidDestinationException(reason, label);
             case CLOSED, ILLEGAL_STATE, DESTINATION_IN_USE, SUBSCRIPTION_IN_USE, CLIENT_ID_REQUIRED ->

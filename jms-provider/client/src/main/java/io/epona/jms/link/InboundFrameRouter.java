@@ -38,6 +38,7 @@ import io.epona.protocol.wire.ProducerCreditDecoder;
 import io.epona.protocol.wire.ResolveBranchDecoder;
 import io.epona.protocol.wire.ResponseDecoder;
 import io.epona.protocol.wire.SendConfirmedDecoder;
+import io.epona.protocol.wire.SendRateLimitDecoder;
 import io.epona.protocol.wire.SendRejectedDecoder;
 import io.epona.protocol.wire.SessionOpenedDecoder;
 import io.epona.protocol.wire.ShardMapChangedDecoder;
@@ -92,6 +93,8 @@ final class InboundFrameRouter {
             }
             case SendConfirmedDecoder.TEMPLATE_ID ->
                 onSendConfirmed(sendConfirmed.wrapAndApplyHeader(buffer, offset, header));
+            case SendRateLimitDecoder.TEMPLATE_ID ->
+                onSendRateLimit(new SendRateLimitDecoder().wrapAndApplyHeader(buffer, offset, header));
             case ProducerCreditDecoder.TEMPLATE_ID -> onCredit(credit.wrapAndApplyHeader(buffer, offset, header));
             case AcknowledgeConfirmedDecoder.TEMPLATE_ID ->
                 onAcknowledgeConfirmed(acknowledgeConfirmed.wrapAndApplyHeader(buffer, offset, header));
@@ -229,6 +232,13 @@ final class InboundFrameRouter {
         if (session != null) {
             session.events().onCredit(frame.bytes());
             afterResponse.run();
+        }
+    }
+
+    private void onSendRateLimit(SendRateLimitDecoder frame) {
+        ClientSession session = routingTable.session(frame.session());
+        if (session != null) {
+            session.events().onThrottled(frame.throttled() == 1 ? frame.bytesPerSecond() : 0);
         }
     }
 

@@ -162,6 +162,10 @@ final class SessionEventHandler {
         });
     }
 
+    void onThrottled(long bytesPerSecond) {
+        locked(() -> sends.setThrottledTo(bytesPerSecond));
+    }
+
     void onCredit(long bytes) {
         locked(() -> {
             sends.addCredit(bytes);

@@ -29,6 +29,7 @@ public final class TemporaryDestinationRegistry {
     private final UUID owner = UUID.randomUUID();
 
     private final AtomicLong lastNumber = new AtomicLong();
+    private final AtomicLong reopenCount = new AtomicLong();
     private final Set<Name> names = ConcurrentHashMap.newKeySet();
     private final ReentrantLock opening = new ReentrantLock();
     private ClientSession session;
@@ -56,14 +57,17 @@ public final class TemporaryDestinationRegistry {
      */
     public String create(DestinationKind kind) throws JMSException {
         Name name = new Name(kind, prefix() + lastNumber.incrementAndGet());
+        long reopensBefore = reopenCount.get();
+        // A resume must not list the name before a broker has accepted it, since it may exceed a quota with what it
+        // lists.
+        requestCreation(name);
         names.add(name);
         boolean isCreated = false;
         try {
-            session()
-                    .request(
-                            request -> SessionRequestEncoder.createTemporary(request, name.kind(), name.text()),
-                            "create temporary destination=" + name.text())
-                    .throwIfRejected();
+            if (reopenCount.get() != reopensBefore) {
+                // That resume may have come between the response and the addition.
+                requestCreation(name);
+            }
             isCreated = true;
             return name.text();
         } finally {
@@ -71,6 +75,14 @@ public final class TemporaryDestinationRegistry {
                 names.remove(name);
             }
         }
+    }
+
+    private void requestCreation(Name name) throws JMSException {
+        session()
+                .request(
+                        request -> SessionRequestEncoder.createTemporary(request, name.kind(), name.text()),
+                        "create temporary destination=" + name.text())
+                .throwIfRejected();
     }
 
     /** Deletes a temporary destination, unless it is already deleted. Blocks. */
@@ -116,6 +128,7 @@ public final class TemporaryDestinationRegistry {
 
     /** Recreates all destinations after a reconnect, before any frame that uses them. Event loop. */
     void reopen(FrameWriter writer) {
+        reopenCount.incrementAndGet();
         for (Name name : names) {
             writer.write(SessionRequestEncoder.createTemporary(NO_REQUEST, name.kind(), name.text()));
         }

@@ -89,6 +89,7 @@ public final class SessionRequestEncoder {
                     .destinationKind(spec.kind())
                     .nextDeliveryId(nextDeliveryId)
                     .heldMore(held.countBehind())
+                    .unconfirmed((short) (consumer.state() == ClientConsumer.State.OPENING ? 1 : 0))
                     .priority(uri.option(UriOption.CONSUMER_PRIORITY))
                     .from(options.startPosition().position());
             open.flags()

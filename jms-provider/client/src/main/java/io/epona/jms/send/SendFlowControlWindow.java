@@ -59,6 +59,9 @@ public final class SendFlowControlWindow {
 
     private ArrayDeque<UnconfirmedSendOrCommit> toReplay = new ArrayDeque<>();
     private long creditBytes;
+
+    /** The quota that slows the session down, in bytes per second; 0 if none does. */
+    private long throttledTo;
     /** The credit that the broker granted when the session was last opened. */
     private long windowBytes;
     /** How many more bytes may be buffered while disconnected. */
@@ -99,7 +102,16 @@ public final class SendFlowControlWindow {
         assert lock.isHeld();
         link.await(
                 () -> hasRoom() || link.action(LinkCall.SEND) == LinkAction.KEEP && hasRoomHere.getAsBoolean(),
-                SessionLink.Wait.ofSend(LinkCall.SEND, sendTimeoutMs, () -> "send destination=" + destination));
+                SessionLink.Wait.ofSend(LinkCall.SEND, sendTimeoutMs, () -> describeSend(destination)));
+    }
+
+    private String describeSend(String destination) {
+        return "send destination=" + destination
+                + (throttledTo == 0 ? "" : " quota=sendBytesPerSecond limit=" + throttledTo);
+    }
+
+    public void setThrottledTo(long bytesPerSecond) {
+        throttledTo = bytesPerSecond;
     }
 
     /**
@@ -212,6 +224,10 @@ public final class SendFlowControlWindow {
     /** @param started the batch that the message starts; null if it has joined one that the writer already has */
     private void write(SendBatch started, EncodedMessageSlice message, boolean isAwaited) {
         creditBytes -= started == null ? message.length() : writer.send(sessionNumber, started, isAwaited, lock);
+        if (creditBytes <= 0) {
+            // Transacted sends may still be buffered, and the broker grants credit only for what it has received.
+            writer.flushDeferred();
+        }
     }
 
     /** Frees the buffers of a closed session. */
@@ -281,6 +297,7 @@ public final class SendFlowControlWindow {
     /** Called when the link is lost. */
     public void onLost() {
         creditBytes = 0;
+        throttledTo = 0;
         isRejectionAnnounced = false;
         sequenceAfterUnconfirmed = 0;
         knownDestinations.clear();

@@ -27,10 +27,7 @@ import org.agrona.MutableDirectBuffer;
  */
 public final class FrameWriter {
 
-    /**
-     * The most transacted bytes to buffer. Well below a broker's minimum credit, which is replenished only for bytes
-     * received.
-     */
+    /** The most transacted bytes to buffer. A session that runs out of credit flushes them earlier. */
     private static final int GATHERED_LENGTH = 16 * 1024;
 
     private static final long QUIET_NS = TimeUnit.MICROSECONDS.toNanos(50);

@@ -127,8 +127,11 @@ final class InputPool {
      * behind that message, and may be what unblocks it.
      */
     private static boolean deservesTurn(Input input) {
-        return input.account.hasLogin()
-                && (input.account.hasUnsettled() || input.partial > 0 && !input.peer.isBlocked());
+        return input.account.hasLogin() && (mayUnblockItself(input) || input.partial > 0 && !input.peer.isBlocked());
+    }
+
+    private static boolean mayUnblockItself(Input input) {
+        return input.account.hasUnsettled() && !input.peer.isThrottled();
     }
 
     private void reviewTurn(boolean isBetweenMessages) {
@@ -137,7 +140,7 @@ final class InputPool {
         if (holder.held < Math.max(FLOOR, limit / 2)
                 || isTurnOver && (holder.held < limit || holder.held - holder.partial < FLOOR)) {
             holder = null;
-        } else if (isTurnOver && awaitingTurn.isEmpty() && holder.account.hasUnsettled()) {
+        } else if (isTurnOver && awaitingTurn.isEmpty() && mayUnblockItself(holder)) {
             isTurnOver = false;
         }
     }

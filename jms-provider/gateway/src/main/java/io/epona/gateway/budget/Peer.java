@@ -16,6 +16,9 @@ public interface Peer {
     /** Whether the core would not take the client's next message now, as when its destination is full. */
     boolean isBlocked();
 
+    /** Whether the client's messages wait for its user's send rate, which no acknowledgement raises. */
+    boolean isThrottled();
+
     /** Whether nothing should be read, whatever the budget allows. */
     boolean isCongested();
 

@@ -58,6 +58,7 @@ public final class CoreConnection {
     private int lastSession = CoreFrameWriter.CONSUMER_SESSION;
     private long bufferedBytes;
     private long messageCount;
+    private long sendRateLimit;
     private volatile boolean hasEnded;
 
     /** The client's socket. */
@@ -221,6 +222,20 @@ public final class CoreConnection {
         } else {
             end(null);
         }
+    }
+
+    /** The quota of the client's user in bytes per second, once a session is open; 0 for none. */
+    public long sendRateLimit() {
+        return sendRateLimit;
+    }
+
+    void setSendRateLimit(long bytesPerSecond) {
+        sendRateLimit = bytesPerSecond;
+    }
+
+    /** Whether a send waits for that quota, and so is certain to advance. */
+    public boolean isThrottled() {
+        return sessions.values().stream().anyMatch(CoreSession::isThrottled);
     }
 
     /** A number that changes whenever a send advances. */

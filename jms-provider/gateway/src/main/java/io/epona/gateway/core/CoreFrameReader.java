@@ -20,6 +20,7 @@ import io.epona.protocol.wire.MessageHeaderDecoder;
 import io.epona.protocol.wire.ProducerCreditDecoder;
 import io.epona.protocol.wire.ResponseDecoder;
 import io.epona.protocol.wire.SendConfirmedDecoder;
+import io.epona.protocol.wire.SendRateLimitDecoder;
 import io.epona.protocol.wire.SendRejectedDecoder;
 import io.epona.protocol.wire.SessionOpenedDecoder;
 import io.epona.protocol.wire.WelcomeDecoder;
@@ -45,6 +46,8 @@ final class CoreFrameReader {
                 on(new SendRejectedDecoder().wrapAndApplyHeader(buffer, offset, header));
             case ProducerCreditDecoder.TEMPLATE_ID ->
                 on(new ProducerCreditDecoder().wrapAndApplyHeader(buffer, offset, header));
+            case SendRateLimitDecoder.TEMPLATE_ID ->
+                on(new SendRateLimitDecoder().wrapAndApplyHeader(buffer, offset, header));
             case AcknowledgeConfirmedDecoder.TEMPLATE_ID ->
                 connection
                         .consumers()
@@ -143,6 +146,11 @@ final class CoreFrameReader {
 
     private void on(ProducerCreditDecoder frame) {
         connection.withSession(frame.session(), session -> session.onCredit(frame.bytes()));
+    }
+
+    private void on(SendRateLimitDecoder frame) {
+        connection.setSendRateLimit(frame.bytesPerSecond());
+        connection.withSession(frame.session(), session -> session.setThrottled(frame.throttled() == 1));
     }
 
     private void on(ResponseDecoder frame) {

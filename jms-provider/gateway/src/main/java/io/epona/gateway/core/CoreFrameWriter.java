@@ -234,6 +234,7 @@ final class CoreFrameWriter {
                 .destinationKind(spec.address().kind())
                 .nextDeliveryId(1)
                 .heldMore(0)
+                .unconfirmed((short) 1)
                 .priority(OpenConsumerEncoder.priorityNullValue())
                 .from(OpenConsumerEncoder.fromNullValue());
         frame.flags()

@@ -38,6 +38,7 @@ public final class CoreSession {
     private boolean isStopped;
     private boolean isResolving;
     private boolean isProcessing;
+    private boolean isThrottled;
     private long credit;
     private long settledSequence;
     private long confirmedSequence;
@@ -237,6 +238,15 @@ public final class CoreSession {
     void recover(int request, List<LoadedConsumer> consumers) {
         frames.recover(request, number, consumers);
         transactedSends = 0;
+    }
+
+    void setThrottled(boolean isCreditWithheld) {
+        isThrottled = isCreditWithheld;
+    }
+
+    /** Whether a send waits for credit that the user's quota withholds. */
+    boolean isThrottled() {
+        return isThrottled && credit <= 0 && !waiting.isEmpty();
     }
 
     void onCredit(long bytes) {

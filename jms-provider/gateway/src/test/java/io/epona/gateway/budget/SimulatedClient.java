@@ -26,6 +26,9 @@ final class SimulatedClient implements Peer {
     /** Until then the core takes none of its messages. */
     long blockedUntilMs;
 
+    /** Whether it is a quota that blocks them. */
+    boolean isThrottled;
+
     boolean isReading = true;
     int prefetch = 1_000;
     /** The client does not read during a job, unless it {@link #readsAhead}. */
@@ -201,6 +204,11 @@ final class SimulatedClient implements Peer {
     @Override
     public boolean isBlocked() {
         return gateway.nowMs < blockedUntilMs;
+    }
+
+    @Override
+    public boolean isThrottled() {
+        return isThrottled && isBlocked();
     }
 
     @Override

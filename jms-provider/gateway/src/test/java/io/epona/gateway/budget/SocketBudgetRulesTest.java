@@ -63,6 +63,18 @@ class SocketBudgetRulesTest {
     }
 
     @Test
+    void shouldReadLongMessagesWhileAConsumerIsThrottled() {
+        SimulatedClient throttled = gateway.connect(true).receive("jobs", true, 5, () -> 100);
+        throttled.jobMs = HOUR_MS;
+        gateway.runFor(1_000);
+        throttled.send(10_000, () -> 10_000).blockedUntilMs = HOUR_MS;
+        throttled.isThrottled = true;
+        gateway.runFor(5_000);
+
+        gateway.runUntil(gateway.connect(true).send(1, () -> 10 * MIB)::isDone, 2_000);
+    }
+
+    @Test
     void shouldKeepStalledClientsWhileNobodyNeedsTheirRoom() {
         connect(1, true, client -> client.send(1, () -> 16 * MIB).writeLimit = 15 * MIB);
         connect(3, true, client -> client.receive("feed", false, 500, () -> 10_000).isReading = false);

@@ -40,6 +40,7 @@ public record ReportType<R extends Row>(String name, Class<R> rowClass, Sharding
             new ReportType<>("consumers", ConsumerRow.class, Sharding.CONCATENATED);
     public static final ReportType<ConsumerRow> SLOW_CONSUMERS =
             new ReportType<>("slowConsumers", ConsumerRow.class, Sharding.CONCATENATED);
+    public static final ReportType<QuotaRow> QUOTAS = new ReportType<>("quotas", QuotaRow.class, Sharding.CONCATENATED);
     public static final ReportType<ScheduleRow> SCHEDULES =
             new ReportType<>("schedules", ScheduleRow.class, Sharding.CONCATENATED);
     public static final ReportType<ScheduleMessageRow> SCHEDULE_MESSAGE =
@@ -80,6 +81,7 @@ public record ReportType<R extends Row>(String name, Class<R> rowClass, Sharding
             CONNECTION,
             CONSUMERS,
             SLOW_CONSUMERS,
+            QUOTAS,
             SCHEDULES,
             SCHEDULE_MESSAGE,
             DELAYED_MESSAGES,

@@ -39,6 +39,7 @@ import io.epona.protocol.wire.ResponseDecoder;
 import io.epona.protocol.wire.SendBatchDecoder;
 import io.epona.protocol.wire.SendConfirmedDecoder;
 import io.epona.protocol.wire.SendDecoder;
+import io.epona.protocol.wire.SendRateLimitDecoder;
 import io.epona.protocol.wire.SendRejectedDecoder;
 import io.epona.protocol.wire.SessionOpenedDecoder;
 import io.epona.protocol.wire.StartBranchDecoder;
@@ -144,6 +145,7 @@ public final class FrameSessions {
             case SendConfirmedDecoder.TEMPLATE_ID -> SendConfirmedDecoder.sessionEncodingOffset();
             case SendRejectedDecoder.TEMPLATE_ID -> SendRejectedDecoder.sessionEncodingOffset();
             case ProducerCreditDecoder.TEMPLATE_ID -> ProducerCreditDecoder.sessionEncodingOffset();
+            case SendRateLimitDecoder.TEMPLATE_ID -> SendRateLimitDecoder.sessionEncodingOffset();
             case AcknowledgeDecoder.TEMPLATE_ID -> AcknowledgeDecoder.sessionEncodingOffset();
             case AcknowledgeConfirmedDecoder.TEMPLATE_ID -> AcknowledgeConfirmedDecoder.sessionEncodingOffset();
             case CommitDecoder.TEMPLATE_ID -> CommitDecoder.sessionEncodingOffset();

@@ -32,6 +32,7 @@ import io.epona.server.subscription.SubscriptionsCommand;
 import io.epona.server.text.InertLineWriter;
 import io.epona.server.text.SettingText;
 import io.epona.server.transaction.TxCommand;
+import io.epona.server.user.QuotasCommand;
 import io.epona.server.user.UsersCommand;
 import java.io.OutputStreamWriter;
 import java.io.PrintWriter;
@@ -170,6 +171,7 @@ public final class EponaCli implements StandardStreams.Owner {
         commands.put("definitions", DefinitionsCommand.class);
         commands.put("connections", ConnectionsCommand.class);
         commands.put("consumers", ConsumersCommand.class);
+        commands.put("quotas", QuotasCommand.class);
         commands.put("users", UsersCommand.class);
         commands.put("certificate", CertificateCommand.class);
         commands.put("backup", BackupCommand.class);

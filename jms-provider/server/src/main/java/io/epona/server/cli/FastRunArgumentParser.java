@@ -13,12 +13,20 @@ import java.util.Optional;
  */
 final class FastRunArgumentParser {
     private static final Map<String, ConfigKey> SETTINGS = Map.of(
-            "--data", ConfigKey.DATA,
-            "--host", ConfigKey.HOST,
-            "--port", ConfigKey.PORT,
-            "--durability", ConfigKey.DURABILITY,
-            "--users", ConfigKey.USERS,
-            "--rights", ConfigKey.RIGHTS);
+            "--data",
+            ConfigKey.DATA,
+            "--host",
+            ConfigKey.HOST,
+            "--port",
+            ConfigKey.PORT,
+            "--durability",
+            ConfigKey.DURABILITY,
+            "--users",
+            ConfigKey.USERS,
+            "--rights",
+            ConfigKey.RIGHTS,
+            "--quotas",
+            ConfigKey.QUOTAS);
 
     private static final String UNTIL_STDIN_ENDS = "--until-stdin-ends";
 

@@ -123,6 +123,15 @@ final class RunBrokerCommand implements Callable<Integer> {
     private Path rights;
 
     @Option(
+            names = "--quotas",
+            paramLabel = "FILE",
+            description = {
+                "With --users: quota file that limits each user's connections, consumers, destinations and send rate",
+                "(default: no quotas)."
+            })
+    private Path quotas;
+
+    @Option(
             names = "--anonymous",
             paramLabel = "true|false",
             arity = "1",
@@ -199,6 +208,7 @@ final class RunBrokerCommand implements Callable<Integer> {
                     .override(ConfigKey.SEGMENT_LENGTH, segmentLength)
                     .override(ConfigKey.USERS, users)
                     .override(ConfigKey.RIGHTS, rights)
+                    .override(ConfigKey.QUOTAS, quotas)
                     .override(ConfigKey.ANONYMOUS, isAnonymousAllowed)
                     .override(ConfigKey.CLUSTER_NODE, clusterNode)
                     .override(ConfigKey.CLUSTER_MEMBERS, clusterMembers)

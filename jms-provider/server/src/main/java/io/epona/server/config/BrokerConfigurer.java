@@ -57,6 +57,9 @@ public final class BrokerConfigurer {
         if (configuration.has(ConfigKey.RIGHTS)) {
             builder.rights(Path.of(configuration.text(ConfigKey.RIGHTS)));
         }
+        if (configuration.has(ConfigKey.QUOTAS)) {
+            builder.quotas(Path.of(configuration.text(ConfigKey.QUOTAS)));
+        }
         if (configuration.has(ConfigKey.ANONYMOUS)) {
             builder.anonymous(configuration.flag(ConfigKey.ANONYMOUS));
         }

@@ -13,7 +13,7 @@ import java.util.function.Supplier;
 
 /**
  * Supplies a hash of each setting that must be identical on all cluster nodes, so that they can detect configuration
- * drift. The users and permissions files are hashed by content, which may change at any time. Confined to one thread.
+ * drift. The users, permissions and quota files are hashed by content, which may change at any time. Confined to one thread.
  */
 final class ClusterSettingHashes implements Supplier<Map<String, Integer>> {
     /** Settings that may differ between nodes: addresses, paths, identity and certificates. */
@@ -52,7 +52,7 @@ final class ClusterSettingHashes implements Supplier<Map<String, Integer>> {
             ConfigKey.CLUSTER_NODE,
             ConfigKey.CLUSTER_MEMBERS);
 
-    private static final Set<ConfigKey> FILES = EnumSet.of(ConfigKey.USERS, ConfigKey.RIGHTS);
+    private static final Set<ConfigKey> FILES = EnumSet.of(ConfigKey.USERS, ConfigKey.RIGHTS, ConfigKey.QUOTAS);
 
     /** Older releases lack these. They are left out at their defaults, or every rolling upgrade would log a difference. */
     private static final Set<ConfigKey> ADDED = EnumSet.of(

@@ -106,6 +106,12 @@ public enum ConfigKey {
             "",
             ConfigValueRule.path(),
             "[permissions file](../operations/permissions.md); without it, every user may send to and receive from any destination"),
+    /** Quota file. */
+    QUOTAS(
+            "quotas",
+            "",
+            ConfigValueRule.path(),
+            "[quota file](../operations/quotas.md), which limits each user's connections, consumers, destinations and send rate"),
     /** Clients without a user. */
     ANONYMOUS(
             "anonymous",

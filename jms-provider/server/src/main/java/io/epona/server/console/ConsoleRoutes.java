@@ -89,6 +89,7 @@ public final class ConsoleRoutes {
         routes.add(new HttpRoute(GET, "/api/connections/details", broker::connection));
         routes.add(HttpRoute.post("/api/connections/close", broker::close, "connection"));
         routes.add(new HttpRoute(GET, "/api/consumers", reportByDestination(ReportType.CONSUMERS)));
+        routes.add(new HttpRoute(GET, "/api/quotas", report(ReportType.QUOTAS)));
         routes.add(new HttpRoute(GET, "/api/destinations", destinations::list, HttpRouteCategory.DESTINATIONS));
         routes.addAll(subscriptionRoutes(messages));
         routes.add(HttpRoute.post("/api/destinations/create", destinations::create, "destination"));

@@ -2,6 +2,7 @@ package io.epona.server.doctor;
 
 import io.epona.broker.EponaBroker;
 import io.epona.broker.users.PermissionRules;
+import io.epona.broker.users.QuotaRules;
 import io.epona.broker.users.UsersFile;
 import io.epona.protocol.tls.ServerTls;
 import io.epona.protocol.tls.TlsException;
@@ -36,6 +37,7 @@ final class SettingsCheck {
     /** @param isRunning whether a broker is running with this configuration, in which case its ports are in use */
     void run(boolean isRunning, Instant now) {
         checkUsers();
+        checkQuotas();
         checkDirectories();
         checkGateways();
         checkCertificate(now);
@@ -83,6 +85,16 @@ final class SettingsCheck {
         } catch (IOException | IllegalArgumentException e) {
             report.addFinding(
                     USERS, "or permissions file cannot be read: " + CommandErrorReporter.cause(e), "correct the file");
+        }
+    }
+
+    private void checkQuotas() {
+        try {
+            if (configuration.has(ConfigKey.QUOTAS)) {
+                QuotaRules.read(Path.of(configuration.text(ConfigKey.QUOTAS)));
+            }
+        } catch (IOException | IllegalArgumentException e) {
+            report.addFinding("quotas", "cannot be read: " + CommandErrorReporter.cause(e), "correct the file");
         }
     }
 

@@ -218,7 +218,9 @@ final class HttpUserConnectionCache implements AutoCloseable {
             status = HttpException.CONFLICT;
         } else if (code.equals(ErrorCode.INTERNAL_ERROR.label())) {
             status = HttpException.INTERNAL_ERROR;
-        } else if (code.startsWith("EPONA-1") || code.equals(ErrorCode.RESOURCES_EXHAUSTED.label())) {
+        } else if (code.startsWith("EPONA-1")
+                || code.equals(ErrorCode.RESOURCES_EXHAUSTED.label())
+                || code.equals(ErrorCode.QUOTA_EXCEEDED.label())) {
             status = HttpException.UNAVAILABLE;
         } else {
             status = HttpException.BAD_REQUEST;

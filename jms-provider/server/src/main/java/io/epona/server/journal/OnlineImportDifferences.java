@@ -49,6 +49,9 @@ final class OnlineImportDifferences {
         found.add(
                 "cross-shard transactions are lost on this shard: transactions=",
                 state.crossShardTransactions().size());
+        found.add(
+                "destinations and subscriptions no longer count against their creators' quotas: destinations=",
+                state.creators().size());
         found.add("retained messages that were consumed are lost: messages=", survey.consumedCount());
         found.add(
                 "subscriptions do not receive the history that they had yet to read: subscriptions=",

@@ -2,6 +2,7 @@ package io.epona.server.monitor;
 
 import io.epona.protocol.report.DestinationRow;
 import io.epona.protocol.report.ProtocolRow;
+import io.epona.protocol.report.QuotaRow;
 import io.epona.protocol.report.StatusRow;
 import io.epona.protocol.report.SubscriptionRow;
 import io.epona.protocol.row.Column;
@@ -30,6 +31,7 @@ record MetricGroup<R extends Row>(String prefix, Class<R> rowClass) {
     static final MetricGroup<BrokerTotalsRow> TOTALS = new MetricGroup<>("epona_", BrokerTotalsRow.class);
     static final MetricGroup<StatusRow> STATUS = new MetricGroup<>("epona_", StatusRow.class);
     static final MetricGroup<ProtocolRow> PROTOCOL = new MetricGroup<>("epona_protocol_", ProtocolRow.class);
+    static final MetricGroup<QuotaRow> QUOTA = new MetricGroup<>("epona_quota_", QuotaRow.class);
     static final MetricGroup<ShardMetricsRow> SHARD = new MetricGroup<>("epona_shard_", ShardMetricsRow.class);
     static final MetricGroup<NodeRow> NODE = new MetricGroup<>("epona_cluster_", NodeRow.class);
     static final MetricGroup<RoleRow> ROLE = new MetricGroup<>("epona_cluster_", RoleRow.class);
@@ -37,7 +39,7 @@ record MetricGroup<R extends Row>(String prefix, Class<R> rowClass) {
             new MetricGroup<>("epona_cluster_member_", MemberStatusRow.class);
 
     static final List<MetricGroup<?>> ALL =
-            List.of(DESTINATION, SUBSCRIPTION, TOTALS, STATUS, PROTOCOL, SHARD, NODE, ROLE, MEMBER);
+            List.of(DESTINATION, SUBSCRIPTION, TOTALS, STATUS, PROTOCOL, QUOTA, SHARD, NODE, ROLE, MEMBER);
 
     /** The metrics of a cluster node. */
     record NodeRow(

@@ -6,6 +6,7 @@ import io.epona.broker.replica.ClusterView.Role;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.protocol.report.DestinationRow;
 import io.epona.protocol.report.LatencyBucketRow;
+import io.epona.protocol.report.QuotaRow;
 import io.epona.protocol.report.ReportType;
 import io.epona.protocol.report.ShardRow;
 import io.epona.protocol.report.StageLatencyRow;
@@ -45,7 +46,7 @@ public final class PrometheusCollector {
     /**
      * Collects the metrics of a broker in this JVM, over a connection that does not route. Those of a shard carry its number. Blocks.
      *
-     * @param limit the maximum number of destinations with their own series, and likewise of durable subscriptions
+     * @param limit the maximum number of destinations with their own series, and likewise of durable subscriptions and users' quotas
      */
     public static List<MetricSnapshot> of(EponaAdmin admin, int limit) throws JMSException {
         BrokerStatusSnapshot status = BrokerStatusSnapshot.of(admin);
@@ -61,6 +62,9 @@ public final class PrometheusCollector {
         snapshots.addAll(MetricGroup.STATUS.snapshots(List.of(broker), row -> shard));
         snapshots.addAll(MetricGroup.PROTOCOL.snapshots(
                 BrokerReports.list(admin, ReportType.PROTOCOLS, ""), row -> shard.add("protocol", row.protocol())));
+        snapshots.addAll(MetricGroup.QUOTA.snapshots(
+                tightestQuotas(BrokerReports.list(admin, ReportType.QUOTAS, ""), limit),
+                row -> shard.add("user", row.user()).add("quota", row.quota())));
         if (!membership.map().isEmpty()) {
             snapshots.addAll(MetricGroup.SHARD.snapshots(List.of(ShardMetricsRow.of(membership)), row -> shard));
         }
@@ -142,6 +146,14 @@ public final class PrometheusCollector {
                 .toList()
                 .forEach(first::add);
         return List.copyOf(first);
+    }
+
+    /** Selects the quotas that an alert may be about: those that throttle, and then those of which most is used. */
+    static List<QuotaRow> tightestQuotas(List<QuotaRow> quotas, int limit) {
+        Comparator<QuotaRow> byPressure = Comparator.comparing(QuotaRow::isThrottled)
+                .thenComparingDouble(row -> (double) row.used() / Math.max(1, row.limit()))
+                .thenComparingLong(QuotaRow::rejections);
+        return quotas.stream().sorted(byPressure.reversed()).limit(limit).toList();
     }
 
     private static MetricSnapshot stages(List<StageLatencyRow> rows, Labels shard) {

@@ -13,7 +13,7 @@ record ShardMetricsRow(
         @Metric(name = "map_version", help = "Version of the shard map")
         long version,
 
-        @Metric(name = "access_hash", help = "Hash of the users, roles and permissions, without passwords")
+        @Metric(name = "access_hash", help = "Hash of the users, roles, permissions and quotas, without passwords")
         long accessHash,
 
         @Metric(name = "supervisor_connected", help = "1 while the shard's supervisor works, and reaches all shards")

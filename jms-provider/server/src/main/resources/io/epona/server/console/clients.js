@@ -1,6 +1,6 @@
 // The list of connections and consumers, and the page of one connection.
 import { me, needs } from "./access.js";
-import { action, callApi, confirmDialog, count, h, link, render, table, tile, time } from "./page.js";
+import { action, bytes, callApi, confirmDialog, count, h, link, render, table, tile, time } from "./page.js";
 
 /** The console's own connections are in-VM. */
 function addressOf(row) {
@@ -50,16 +50,37 @@ function closeButton(row) {
     }, "danger"));
 }
 
+const amount = (row, value) => row.quota === "sendBytesPerSecond" ? `${bytes(value)}/s` : count(value);
+const pressure = (row) => row.throttled ? Number.MAX_VALUE : row.used / Math.max(1, row.limit);
+
+function quotaState(row) {
+    const isReached = row.quota !== "sendBytesPerSecond" && row.used >= row.limit;
+    return row.throttled || isReached ? h("span", { class: "bad" }, isReached ? "at limit" : "throttled") : "ok";
+}
+
+const quotaColumns = [
+    { title: "User", name: true, show: (row) => row.user || h("i", {}, "anonymous clients") },
+    { title: "Quota", show: (row) => row.quota },
+    { title: "Used", number: true, show: (row) => amount(row, row.used) },
+    { title: "Limit", number: true, show: (row) => amount(row, row.limit) },
+    { title: "Rejections", number: true, show: (row) => count(row.rejections) },
+    { title: "State", show: quotaState },
+];
+
 export function clients() {
     const root = h("div");
     return { root, refresh: async () => {
         const connections = await callApi("connections");
         const consumers = await callApi("consumers");
+        // A shard of an older release has no such report.
+        const quotas = (await callApi("quotas").catch((error) => error.status === 400 ? { rows: [] } : Promise.reject(error))).rows;
         const slow = consumers.rows.filter((row) => row.slow);
         render(root,
             h("h1", {}, "Clients"),
             slow.length > 0 ? h("h2", { class: "bad" }, "Slow consumers") : null,
             slow.length > 0 ? table([destinationColumn, ...consumerColumns], slow) : null,
+            quotas.length > 0 ? h("h2", {}, "Quotas") : null,
+            quotas.length > 0 ? table(quotaColumns, quotas.sort((one, other) => pressure(other) - pressure(one)).slice(0, 500)) : null,
             h("h2", {}, "Connections"),
             needs("administerBroker", h("div", { class: "bar" }, action("Reload users and permissions", async () => {
                 await callApi("reload", {}, "POST");

@@ -42,7 +42,10 @@ final class Application {
 
     /** The user with the fewest permissions that will do. */
     private Login login() {
-        if (workers.stream().allMatch(ProducerWorker.class::isInstance)) {
+        if (workload.scenario.has(Feature.QUOTAS) && uri.endsWith(ProducerWorker.BYSTANDER_OPTIONS)) {
+            // An administrator is exempt, and must not notice that the others are throttled.
+            return Login.OPERATOR;
+        } else if (workers.stream().allMatch(ProducerWorker.class::isInstance)) {
             return Login.PRODUCER;
         }
         boolean onlyReceives = workers.stream().allMatch(ConsumerWorker.class::isInstance)

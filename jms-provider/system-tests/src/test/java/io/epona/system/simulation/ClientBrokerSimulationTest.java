@@ -12,9 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.EnumSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Consumer;
@@ -95,6 +93,9 @@ class ClientBrokerSimulationTest {
             "uncounted rollback",
             "resolved in doubt",
             "poison message dead-lettered",
+            "consumer over its quota",
+            "temporary queue over its quota",
+            "queue over its quota",
             "stomp SEND confirmed by a later receipt",
             "stomp error TAKEN_BY_OTHERS");
 

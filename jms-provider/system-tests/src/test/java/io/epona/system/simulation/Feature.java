@@ -56,5 +56,7 @@ enum Feature {
     /** The brokers verify senders, and JMS producers also forge them. Only with users or anonymous clients with permissions. */
     VERIFIED_SENDER,
     /** Queues and the topic have an acknowledgement timeout, and consumers sometimes hang beyond it. */
-    ACK_TIMEOUT
+    ACK_TIMEOUT,
+    /** The producers' users have a send rate, and without shards another user stays at its other quotas. Only with logins. */
+    QUOTAS
 }

@@ -31,8 +31,12 @@ final class Observer {
     private static final String FORGOTTEN = "no longer remembers it";
 
     /** Texts that tell apart the causes behind one code. */
-    static final List<String> CAUSES =
-            List.of("destination is full", "heap budget is exhausted", "disk is full", "not allowed:");
+    static final List<String> CAUSES = List.of(
+            "destination is full",
+            "heap budget is exhausted",
+            "disk is full",
+            "not allowed:",
+            "quota=sendBytesPerSecond");
 
     private final VirtualScheduler scheduler;
     private final Scenario scenario;

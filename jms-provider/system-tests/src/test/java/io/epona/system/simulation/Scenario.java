@@ -9,6 +9,7 @@ import io.epona.broker.settings.DestinationLimits;
 import io.epona.broker.settings.DestinationSettings;
 import io.epona.broker.settings.Limits;
 import io.epona.broker.settings.NamePattern;
+import io.epona.broker.users.QuotaRules;
 import io.epona.broker.users.Users;
 import io.epona.journal.DurabilityLevel;
 import io.epona.journal.JournalConfig;
@@ -118,6 +119,9 @@ record Scenario(
         }
         if (features.contains(Feature.NO_LOGINS) && !features.contains(Feature.PERMISSIONS)) {
             features.remove(Feature.VERIFIED_SENDER);
+        }
+        if (features.contains(Feature.NO_LOGINS) || features.contains(Feature.CATCH_UP)) {
+            features.remove(Feature.QUOTAS);
         }
     }
 
@@ -313,9 +317,18 @@ record Scenario(
         return new DestinationLimits(LIMITED_QUEUE_LENGTH, 0, 0, policy);
     }
 
-    /** See {@link Accounts#users}. */
+    /** @param isRevoked whether a fault has taken a permission away */
     Users users(boolean isRevoked) {
-        return accounts().users(isRevoked).withVerifiedSenders(has(Feature.VERIFIED_SENDER));
+        Users users = accounts().users(isRevoked).withVerifiedSenders(has(Feature.VERIFIED_SENDER));
+        if (!has(Feature.QUOTAS)) {
+            return users;
+        }
+        // A large message, or the backlog of the setup, must not put its user in debt for minutes.
+        boolean isBulky = !hasRoom() || has(Feature.LARGE_MESSAGES) || has(Feature.LARGE_SENDERS);
+        // The fault's reload also changes the rate.
+        int rate = (isBulky ? MIB : 8 * KIB) / (isRevoked ? 2 : 1);
+        return users.withQuotas(
+                QuotaRules.parse(List.of(QuotaHolder.RULE, "* sendBytesPerSecond=" + rate), "simulated"));
     }
 
     Accounts accounts() {

@@ -22,7 +22,6 @@ import jakarta.jms.XAConnection;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -53,6 +52,7 @@ final class Simulation implements AutoCloseable {
     private final List<SimulatedBroker> brokers = new ArrayList<>();
     private final ShardOperator shardOperator;
     private final ParkedWork parked;
+    private final QuotaHolder quotaHolder;
     private final Workload workload;
     private final XaCoordinator coordinator;
     private final GatewayApplications gateways;
@@ -93,6 +93,7 @@ final class Simulation implements AutoCloseable {
         operator = machine(100_000, NetworkPath.FAST_BYTES_PER_S);
         shardOperator = new ShardOperator(workload, operator, supervisors.isEnabled());
         parked = new ParkedWork(workload, operator);
+        quotaHolder = new QuotaHolder(workload);
         trace.accept(scenario + " " + settings.limits());
         scenario.features().forEach(feature -> occurred.add(feature.name()));
     }
@@ -108,6 +109,9 @@ final class Simulation implements AutoCloseable {
             brokers.forEach(SimulatedBroker::start);
             shardOperator.setUp();
             shardOperator.replaceOne(brokers);
+            if (quotaHolder.isEnabled()) {
+                operate("create queue", QuotaHolder.LOGIN, connection -> QuotaHolder.createQueue(connection.jms()));
+            }
             operate("setup", this::setUp);
             operate("park work", connection -> parked.create(connection.jms()));
             startApplications();
@@ -124,6 +128,7 @@ final class Simulation implements AutoCloseable {
             workload.startDraining();
             await(List.of(), () -> applications.stream().allMatch(Application::isDone));
             await(gateways::busyWorker);
+            await(quotaHolder::busyThread);
             check();
         } finally {
             workload.observer.trace("end events=" + scheduler.eventCount());
@@ -177,6 +182,9 @@ final class Simulation implements AutoCloseable {
         }
         List<Worker> workers = new ArrayList<>(producers);
         gateways.start(machines);
+        if (quotaHolder.isEnabled()) {
+            quotaHolder.start(Scenario.oneOf(random, machines));
+        }
         for (Source source : scenario.consumedSources()) {
             ClientMachine machine =
                     scenario.has(Feature.SLOW_MACHINE) ? machines.get(0) : Scenario.oneOf(random, machines);
@@ -254,6 +262,12 @@ final class Simulation implements AutoCloseable {
     private void check() {
         assertEquals(Set.of(), workload.uncompleted.keySet(), "completion listeners were not called");
         awaitLostConnections();
+        if (quotaHolder.isEnabled()) {
+            operate(
+                    "check quotas",
+                    QuotaHolder.LOGIN,
+                    connection -> QuotaHolder.takeAll(connection.jms().createSession()));
+        }
         if (!scenario.isHealthy() && scenario.durability() == Durability.FSYNC && random.nextBoolean()) {
             if (brokers.stream().anyMatch(SimulatedBroker::hasOmittedDeliveryCounts)) {
                 workload.history.onDeliveryCountsLost();
@@ -308,9 +322,12 @@ final class Simulation implements AutoCloseable {
 
     /** Runs a task as an application on the operator's machine, while the applications go on. */
     private void operate(String name, Task task) {
-        EponaXAConnectionFactory factory = scenario.accounts()
-                .xaFactory(scenario.uri(0, ""), Login.APPLICATION)
-                .with(operator.runtime());
+        operate(name, Login.APPLICATION, task);
+    }
+
+    private void operate(String name, Login login, Task task) {
+        EponaXAConnectionFactory factory =
+                scenario.accounts().xaFactory(scenario.uri(0, ""), login).with(operator.runtime());
         Coroutine thread = Coroutine.start(operator.process(), name, () -> {
             try (Connection connection = factory.createXAConnection()) {
                 connection.start();

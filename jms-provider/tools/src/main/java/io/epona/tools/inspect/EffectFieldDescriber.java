@@ -91,7 +91,12 @@ final class EffectFieldDescriber implements EffectHandler {
                 effect.destination(),
                 effect.kind().name(),
                 origin == DestinationOrigin.DECLARED ? null : origin.name(),
-                effect.name()));
+                effect.name(),
+                orNull(effect.creator())));
+    }
+
+    private static String orNull(String text) {
+        return text.isEmpty() ? null : text;
     }
 
     @Override
@@ -103,7 +108,8 @@ final class EffectFieldDescriber implements EffectHandler {
                 effect.noLocal() == 1,
                 effect.clientId(),
                 effect.name(),
-                effect.selector()));
+                effect.selector(),
+                orNull(effect.creator())));
     }
 
     @Override

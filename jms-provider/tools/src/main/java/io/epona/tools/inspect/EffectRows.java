@@ -24,7 +24,9 @@ final class EffectRows {
             long destination,
             String kind,
             @Column(omit = IF_NULL) String origin,
-            String name) implements EffectRow {}
+            String name,
+            @Column(omit = IF_NULL) String creator)
+            implements EffectRow {}
 
     record DestinationDeleted(long destination) implements EffectRow {}
 
@@ -37,7 +39,8 @@ final class EffectRows {
             @Column("noLocal") boolean isNoLocal,
             String clientId,
             String name,
-            String selector)
+            String selector,
+            @Column(omit = IF_NULL) String creator)
             implements EffectRow {
         @Override
         public List<Long> queueNumbers() {

@@ -1,5 +1,6 @@
 package io.epona.tools.offline;
 
+import io.epona.broker.destination.DestinationCreators;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.DurableSubscription;
 import io.epona.broker.destination.SelectorTextParser;
@@ -9,6 +10,7 @@ import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.settings.DestinationProperties;
 import io.epona.broker.storage.effect.CronScheduleRecordEncoder;
+import io.epona.broker.storage.effect.DestinationOrigin;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.RecordGroup;
 import io.epona.tools.transfer.BrokerDefinitions;
@@ -42,7 +44,7 @@ final class ImportedDefinitionsWriter {
         DefinitionsPlan plan = plan(source);
         for (DestinationDefinition destination : plan.changed(DestinationDefinition.class)) {
             DestinationUri uri = destination.uri();
-            int number = destinationNumber(uri);
+            int number = destinationNumber(uri, source.creators().getOrDefault(destination, DestinationCreators.NONE));
             DestinationProperties properties =
                     destinations.properties(uri.name(), !uri.isQueue()).with(destination.properties());
             if (!properties.isEmpty()) {
@@ -50,16 +52,24 @@ final class ImportedDefinitionsWriter {
             }
         }
         for (DurableSubscriptionDefinition subscription : plan.changed(DurableSubscriptionDefinition.class)) {
-            queueNumber(subscription.topic(), subscription);
+            subscriptionNumber(subscription, source.creators().getOrDefault(subscription, DestinationCreators.NONE));
         }
     }
 
     /** The number of a queue or topic, which is created if it is missing. */
     int destinationNumber(DestinationUri uri) throws InvalidImportException {
+        return destinationNumber(uri, DestinationCreators.NONE);
+    }
+
+    private int destinationNumber(DestinationUri uri, String creator) throws InvalidImportException {
         try {
             return uri.isQueue()
-                    ? destinations.createQueue(uri.name()).number()
-                    : destinations.createTopic(uri.name()).number();
+                    ? destinations
+                            .createQueue(uri.name(), DestinationOrigin.DECLARED, creator)
+                            .number()
+                    : destinations
+                            .createTopic(uri.name(), DestinationOrigin.DECLARED, creator)
+                            .number();
         } catch (RequestRejectedException e) {
             throw new InvalidImportException(e.getMessage());
         }
@@ -71,12 +81,13 @@ final class ImportedDefinitionsWriter {
      * @param wanted null for a queue
      */
     int queueNumber(DestinationUri destination, DurableSubscriptionDefinition wanted) throws InvalidImportException {
-        if (wanted == null) {
-            return destinationNumber(destination);
-        }
+        return wanted == null ? destinationNumber(destination) : subscriptionNumber(wanted, DestinationCreators.NONE);
+    }
+
+    private int subscriptionNumber(DurableSubscriptionDefinition wanted, String creator) throws InvalidImportException {
         DurableSubscription subscription = destinations.subscription(wanted.key());
         if (subscription == null) {
-            subscription = create(wanted);
+            subscription = create(wanted, creator);
         } else if (!subscription.topic().name().equals(wanted.topic().name())) {
             throw new InvalidImportException("durable subscription belongs to another topic: clientId="
                     + wanted.key().clientId() + " name=" + wanted.key().name() + " topic="
@@ -85,7 +96,8 @@ final class ImportedDefinitionsWriter {
         return subscription.queue().number();
     }
 
-    private DurableSubscription create(DurableSubscriptionDefinition wanted) throws InvalidImportException {
+    private DurableSubscription create(DurableSubscriptionDefinition wanted, String creator)
+            throws InvalidImportException {
         try {
             return destinations.createSubscription(
                     wanted.key(),
@@ -93,7 +105,8 @@ final class ImportedDefinitionsWriter {
                             destinations.createTopic(wanted.topic().name()),
                             SelectorTextParser.parse(wanted.selector()),
                             wanted.isShared(),
-                            wanted.isNoLocal()));
+                            wanted.isNoLocal()),
+                    creator);
         } catch (RequestRejectedException e) {
             throw new InvalidImportException(e.getMessage());
         }

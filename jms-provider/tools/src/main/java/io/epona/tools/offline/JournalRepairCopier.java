@@ -68,7 +68,7 @@ public final class JournalRepairCopier implements JournalVisitor, AutoCloseable 
             } else if (!queue.isNamed() && queue.name() != null && isFree(queue.name())) {
                 notes.add(
                         "queue name was restored from its messages: number=" + queue.queue() + " name=" + queue.name());
-                effects.destinationCreated((int) queue.queue(), true, queue.name(), DestinationOrigin.DECLARED);
+                effects.destinationCreated((int) queue.queue(), true, queue.name(), DestinationOrigin.DECLARED, "");
                 recordCount++;
             } else if (!queue.isNamed() && queue.liveCount() > 0) {
                 notes.add("messages belong to an unknown queue or subscription: number=" + queue.queue() + " topic="
@@ -99,7 +99,7 @@ public final class JournalRepairCopier implements JournalVisitor, AutoCloseable 
             leftOut.add(subscription.queue());
         } else {
             notes.add("topic name was restored from a subscription's messages: number=" + topic + " name=" + name);
-            effects.destinationCreated((int) topic, false, name, DestinationOrigin.DECLARED);
+            effects.destinationCreated((int) topic, false, name, DestinationOrigin.DECLARED, "");
             recordCount++;
             restored.add(topic);
         }

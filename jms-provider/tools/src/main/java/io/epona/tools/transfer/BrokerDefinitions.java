@@ -55,11 +55,11 @@ public final class BrokerDefinitions {
     }
 
     /**
-     * Validates and adds a definition.
+     * Validates, adds and returns a definition.
      *
      * @param kind one of {@link #KINDS}
      */
-    public void add(String kind, ImportedFields fields) throws InvalidImportException {
+    public BrokerDefinition add(String kind, ImportedFields fields) throws InvalidImportException {
         BrokerDefinition definition =
                 switch (kind) {
                     case "destination" -> DestinationDefinition.of(fields);
@@ -69,6 +69,7 @@ public final class BrokerDefinitions {
         if (put(definition) != null) {
             throw new InvalidImportException(kind + " is defined twice: " + definition.describe());
         }
+        return definition;
     }
 
     /** @param kind one of {@link #KINDS} */

@@ -1,11 +1,14 @@
 package io.epona.tools.transfer;
 
+import io.epona.broker.destination.DestinationCreators;
+import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.SubscriptionKey;
 import io.epona.broker.destination.policy.ShardMembership;
 import io.epona.broker.history.catchup.SubscriptionCatchUpProgress;
 import io.epona.broker.message.MessageNumbers;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.recovery.BrokerState;
+import io.epona.broker.security.quota.QuotaAccounts;
 import io.epona.broker.storage.archive.HistoryGaps;
 import io.epona.broker.storage.effect.ConnectionId;
 import io.epona.broker.transaction.xa.XaOutcomeTable;
@@ -14,6 +17,7 @@ import io.epona.protocol.row.Column;
 import io.epona.protocol.row.Inline;
 import io.epona.protocol.row.Row;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +39,7 @@ public final class ExportedBrokerState {
     private final List<CatchUp> catchUps = new ArrayList<>();
     private final List<ExportedProducer> producers = new ArrayList<>();
     private final List<AttachedConsumer> consumers = new ArrayList<>();
+    private final Map<BrokerDefinition, String> creators = new HashMap<>();
     private ExportedShard shard;
 
     /** How far a subscription has read its topic's history, as a message number. */
@@ -58,6 +63,8 @@ public final class ExportedBrokerState {
 
     private record ScheduleProgress(String name, long firedUntil) implements Row {}
 
+    private record Created(@Inline Row definition, String creator) implements Row {}
+
     /** A line of an export that is not a message. */
     public record Entry(@Column(RECORD) String kind, @Inline Row fields) implements Row {}
 
@@ -69,6 +76,7 @@ public final class ExportedBrokerState {
     /** Takes what belongs to the selected destinations from a recovered broker, except for XA and clients. */
     ExportedBrokerState(BrokerState state, Predicate<DestinationUri> isSelected) {
         definitions = BrokerDefinitions.of(state, isSelected);
+        addCreators(state.destinations());
         for (String name : definitions.schedules().keySet()) {
             long number = state.schedules().find(name).number();
             firedUntilMs.put(name, state.duplicateDetector().lastSequence(number));
@@ -81,6 +89,41 @@ public final class ExportedBrokerState {
                     catchUps.add(new CatchUp(QueueReference.of(queue), progress, number));
                 }
             }
+        }
+    }
+
+    private void addCreators(DestinationRegistry registry) {
+        for (DestinationDefinition destination : definitions.destinations().values()) {
+            String name = destination.uri().name();
+            int number = destination.uri().isQueue()
+                    ? registry.findQueue(name).number()
+                    : registry.findTopic(name).number();
+            setCreator(destination, registry.creators().of(number));
+        }
+        definitions
+                .subscriptions()
+                .forEach((key, subscription) -> setCreator(
+                        subscription,
+                        registry.creators()
+                                .of(registry.subscription(key).queue().number())));
+    }
+
+    private void setCreator(BrokerDefinition definition, String creator) {
+        if (!creator.equals(DestinationCreators.NONE)) {
+            creators.put(definition, creator);
+        }
+    }
+
+    private static String creator(ImportedFields fields) throws InvalidImportException {
+        String creator = fields.text("creator");
+        if (creator == null) {
+            return DestinationCreators.NONE;
+        }
+        try {
+            QuotaAccounts.checkName(creator);
+            return creator;
+        } catch (IllegalArgumentException e) {
+            throw new InvalidImportException("creator is invalid: " + e.getMessage());
         }
     }
 
@@ -127,7 +170,8 @@ public final class ExportedBrokerState {
     /** Validates and adds an entry. */
     public void add(String record, ImportedFields fields) throws InvalidImportException {
         switch (record) {
-            case "destination", "subscription", "schedule" -> definitions.add(record, fields);
+            case "destination", "subscription" -> setCreator(definitions.add(record, fields), creator(fields));
+            case "schedule" -> definitions.add(record, fields);
             case "branch" -> {
                 ExportedXaBranch branch = ExportedXaBranch.of(fields);
                 if (branches.put(branch.xid(), branch) != null) {
@@ -158,7 +202,11 @@ public final class ExportedBrokerState {
     public List<Entry> definitionEntries() {
         List<Entry> entries = new ArrayList<>();
         for (String kind : BrokerDefinitions.KINDS) {
-            definitions.ofKind(kind).forEach(definition -> entries.add(new Entry(kind, definition.row())));
+            for (BrokerDefinition definition : definitions.ofKind(kind)) {
+                String creator = creators.get(definition);
+                entries.add(
+                        new Entry(kind, creator == null ? definition.row() : new Created(definition.row(), creator)));
+            }
         }
         return entries;
     }
@@ -196,6 +244,11 @@ public final class ExportedBrokerState {
 
     public BrokerDefinitions definitions() {
         return definitions;
+    }
+
+    /** Those of the {@link #definitions} that count against a quota, with their users. */
+    public Map<BrokerDefinition, String> creators() {
+        return creators;
     }
 
     public Map<BranchXid, ExportedXaBranch> branches() {

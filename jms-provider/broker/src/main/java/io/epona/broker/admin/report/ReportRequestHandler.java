@@ -16,6 +16,7 @@ import io.epona.broker.runtime.report.ReportPageBuilder;
 import io.epona.broker.security.access.AccessControl;
 import io.epona.broker.security.access.EffectivePermissionReport;
 import io.epona.broker.security.access.UserListReport;
+import io.epona.broker.security.quota.QuotaReport;
 import io.epona.broker.session.ConnectionAuthorizer;
 import io.epona.broker.session.ConnectionDetailReport;
 import io.epona.broker.session.ConnectionRegistry;
@@ -75,6 +76,7 @@ public final class ReportRequestHandler {
         with(ReportType.PERMISSIONS, new EffectivePermissionReport(access));
         with(ReportType.CONNECTIONS, new ConnectionReport(connections));
         with(ReportType.CONNECTION, new ConnectionDetailReport(connections));
+        with(ReportType.QUOTAS, new QuotaReport(connections.quotaAccounts()));
         with(ReportType.PROTOCOLS, new ProtocolReport(connections));
         with(ReportType.CONSUMERS, new ConsumerReport(state, connections, false));
         with(ReportType.SLOW_CONSUMERS, new ConsumerReport(state, connections, true));

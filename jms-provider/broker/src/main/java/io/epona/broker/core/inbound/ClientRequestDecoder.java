@@ -261,6 +261,7 @@ public final class ClientRequestDecoder {
                 hasPriority,
                 frame.flags().batches());
         boolean isResumed = frame.flags().resumed();
+        boolean isInUse = isResumed && frame.unconfirmed() != 1;
         long nextDeliveryId = frame.nextDeliveryId();
         boolean namesAll = frame.heldMore() == OpenConsumerDecoder.heldMoreNullValue();
         long more = namesAll ? 0 : frame.heldMore();
@@ -282,6 +283,7 @@ public final class ClientRequestDecoder {
                     kind,
                     manner,
                     isResumed,
+                    isInUse,
                     nextDeliveryId,
                     more,
                     destination,
@@ -396,7 +398,8 @@ public final class ClientRequestDecoder {
         long request = frame.request();
         boolean isQueue = frame.destinationKindRaw() == DestinationKind.QUEUE.value();
         try {
-            temporaryRequests.create(connection, frame.destination(), isQueue);
+            // A resuming client awaits no response for a destination that it already had.
+            temporaryRequests.create(connection, frame.destination(), isQueue, request == 0);
             responses.done(connection, request);
         } catch (RequestRejectedException e) {
             responses.reject(connection, request, e);

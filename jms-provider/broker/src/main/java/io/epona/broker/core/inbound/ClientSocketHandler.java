@@ -278,7 +278,7 @@ public final class ClientSocketHandler {
 
         try {
             ConnectionRegistry.AdmittedConnection admission = acceptor.connections()
-                    .admit(socket, user, hello.id(), hello.clientId(), hello.name(), hello.isResuming());
+                    .admit(socket, user, hello.id(), hello.clientId(), hello.name(), hello.isResuming(), version);
             transitionTo(State.OPEN);
             acceptor.onHandshakeEnded(this);
             if (access.users().isConfigured()) {
@@ -316,6 +316,7 @@ public final class ClientSocketHandler {
         boolean hasMap = isRouting && shards.durableMap() != null;
         boolean checksSends = access.hasPermissionRules()
                 || access.users().verifiesSenders()
+                || access.users().hasQuotas()
                 || sendDestinations.mayReject()
                 || shards.isMissing()
                 || shards.isRestored()

@@ -2,6 +2,7 @@ package io.epona.broker.destination.flow;
 
 import io.epona.broker.destination.DestinationSendGate;
 import io.epona.broker.runtime.BrokerEventLoop;
+import io.epona.broker.security.quota.SessionSendRate;
 import java.util.function.LongConsumer;
 
 /** The flow control of one broker. Event loop only. */
@@ -29,8 +30,8 @@ public final class FlowControl {
     }
 
     /** @param grants passes credit, in bytes, to the session's client */
-    public ProducerCredit newCredit(LongConsumer grants) {
-        return new ProducerCredit(loop, throttle, producerWindow, grants, backpressure::forget);
+    public ProducerCredit newCredit(SessionSendRate rate, LongConsumer grants) {
+        return new ProducerCredit(loop, throttle, producerWindow, rate, grants, backpressure::forget);
     }
 
     public BlockedSendQueue newBlockedSendQueue() {

@@ -2,6 +2,7 @@ package io.epona.broker.destination.flow;
 
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.ProtocolViolationException;
+import io.epona.broker.security.quota.SessionSendRate;
 import io.epona.protocol.ErrorCode;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -11,7 +12,8 @@ import java.util.function.LongConsumer;
  * The credit of one session, in bytes. Event loop only.
  *
  * <p>Grants keep {@code credit + processing <= window}. A {@link Bottleneck} withholds a message's credit by shrinking the
- * window, so the credit of the session's other messages keeps circulating in what is left.
+ * window, so the credit of the session's other messages keeps circulating in what is left. A quota on the send rate caps
+ * {@code credit} itself, whatever the window.
  */
 public final class ProducerCredit implements ProducerThrottle.Waiter {
     /** A shrunken window doubles at this interval. Restoring it at once would let in a burst that delays all consumers. */
@@ -28,6 +30,7 @@ public final class ProducerCredit implements ProducerThrottle.Waiter {
     private final BrokerEventLoop loop;
     private final ProducerThrottle throttle;
     private final long fullWindow;
+    private final SessionSendRate rate;
     private final LongConsumer grants;
     private final Consumer<ProducerCredit> onRelease;
 
@@ -46,15 +49,20 @@ public final class ProducerCredit implements ProducerThrottle.Waiter {
     private boolean hasShrunk;
     private long steadySinceNs;
 
+    /** Whether grants are withheld because the initial credit is still to be sent, and would overwrite them in the client. */
+    private boolean isOpening;
+
     ProducerCredit(
             BrokerEventLoop loop,
             ProducerThrottle throttle,
             long fullWindow,
+            SessionSendRate rate,
             LongConsumer grants,
             Consumer<ProducerCredit> onRelease) {
         this.loop = loop;
         this.throttle = throttle;
         this.fullWindow = fullWindow;
+        this.rate = rate;
         this.grants = grants;
         this.onRelease = onRelease;
     }
@@ -62,10 +70,22 @@ public final class ProducerCredit implements ProducerThrottle.Waiter {
     /** Resets the window when the session opens, and returns the initial credit. */
     public long begin() {
         release();
-        credit = fullWindow;
+        // A resumed session keeps its unspent credit, so that the resend of what was lost in transit does not wait for
+        // a quota.
+        credit = Math.min(fullWindow, Math.max(rate.allowedCredit(), Math.min(credit, rate.maxCredit())));
         window = fullWindow;
         processing = 0;
+        // Only a session with less than the full window could be granted credit before its first send.
+        isOpening = credit < fullWindow;
         return credit;
+    }
+
+    /** Called once the client has been told its initial credit. */
+    public void onOpenConfirmed() {
+        if (isOpening) {
+            isOpening = false;
+            grantUnlessSaturated();
+        }
     }
 
     /** Whether the client may not send another message. */
@@ -78,6 +98,7 @@ public final class ProducerCredit implements ProducerThrottle.Waiter {
         if (isUsedUp()) {
             throw new ProtocolViolationException(ErrorCode.CREDIT_EXCEEDED, "send without credit: credit=" + credit);
         }
+        rate.charge(bytes, credit);
         credit -= bytes;
         processing += bytes;
         throttle.onMessage();
@@ -99,7 +120,7 @@ public final class ProducerCredit implements ProducerThrottle.Waiter {
     }
 
     private long grantable() {
-        return window - processing - credit;
+        return Math.min(window - processing, rate.maxCredit()) - credit;
     }
 
     private void growIfSteady() {
@@ -134,6 +155,10 @@ public final class ProducerCredit implements ProducerThrottle.Waiter {
     void widen(long bytes) {
         window += bytes;
         assert window <= fullWindow;
+        grantUnlessSaturated();
+    }
+
+    private void grantUnlessSaturated() {
         if (grantable() > 0 && !throttle.mustWait(this)) {
             grantCredit();
         }
@@ -141,8 +166,14 @@ public final class ProducerCredit implements ProducerThrottle.Waiter {
 
     @Override
     public void grantCredit() {
-        long bytes = grantable();
-        if (bytes > 0) {
+        if (isOpening || grantable() <= 0) {
+            return;
+        }
+        long allowed = rate.allowedCredit();
+        if (allowed == 0) {
+            rate.await(this::grantUnlessSaturated);
+        } else if (allowed > credit) {
+            long bytes = Math.min(window - processing, allowed) - credit;
             credit += bytes;
             grants.accept(bytes);
         }
@@ -151,6 +182,7 @@ public final class ProducerCredit implements ProducerThrottle.Waiter {
     /** Stops waiting for credit. */
     public void release() {
         throttle.forget(this);
+        rate.release();
         onRelease.accept(this);
     }
 }

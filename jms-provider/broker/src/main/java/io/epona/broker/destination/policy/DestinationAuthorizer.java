@@ -22,4 +22,9 @@ public interface DestinationAuthorizer {
 
     /** Rejects the request unless auto-creating this destination is permitted. */
     void checkCreation(String name, boolean isQueue) throws RequestRejectedException;
+
+    /** The user against whose quota a destination counts if this party creates it; empty for nobody. */
+    default String creator() {
+        return "";
+    }
 }

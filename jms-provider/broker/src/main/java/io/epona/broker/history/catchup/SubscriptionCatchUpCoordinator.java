@@ -175,15 +175,16 @@ public final class SubscriptionCatchUpCoordinator {
      *
      * @param history the history to start with; null to start with live messages
      */
-    public MessageQueue create(SubscriptionKey key, SubscriptionDefinition definition, MessageHistoryReader history)
+    public MessageQueue create(
+            SubscriptionKey key, SubscriptionDefinition definition, MessageHistoryReader history, String creator)
             throws RequestRejectedException {
         if (history == null) {
-            return destinations.createSubscription(key, definition).queue();
+            return destinations.createSubscription(key, definition, creator).queue();
         }
         // One record group: after a crash the subscription exists with its start position, or not at all.
         MessageQueue queue;
         try (RecordGroup group = effects.openGroup()) {
-            queue = destinations.createSubscription(key, definition).queue();
+            queue = destinations.createSubscription(key, definition, creator).queue();
             progress.record(SubscriptionCatchUpProgress.CAUGHT_UP, queue, history.number());
             group.end();
         }

@@ -2,6 +2,7 @@ package io.epona.broker.security.reload;
 
 import io.epona.broker.users.DirectoryAuthenticator;
 import io.epona.broker.users.PermissionRules;
+import io.epona.broker.users.QuotaRules;
 import io.epona.broker.users.User;
 import io.epona.broker.users.Users;
 import io.epona.broker.users.UsersFile;
@@ -14,19 +15,23 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * The users file and the permissions file of a broker. Any thread.
+ * The users file, the permissions file and the quota file of a broker. Any thread.
  *
  * @param rights null if there is no permissions file
+ * @param quotas null if there is no quota file
  * @param directory null if the users file has all users
  */
 public record UserAndPermissionFiles(
         Path users,
         Path rights,
+        Path quotas,
         boolean isAnonymousAllowed,
         DirectoryAuthenticator directory,
         boolean verifiesSenders) {
@@ -40,6 +45,7 @@ public record UserAndPermissionFiles(
     public static Optional<UserAndPermissionFiles> of(
             Optional<Path> users,
             Path rights,
+            Path quotas,
             Optional<Boolean> anonymous,
             DirectoryAuthenticator directory,
             boolean verifiesSenders) {
@@ -47,19 +53,22 @@ public record UserAndPermissionFiles(
             throw new IllegalArgumentException("no client could connect: anonymous=false and no users file");
         } else if (users.isEmpty() && rights != null) {
             throw new IllegalArgumentException("a permissions file requires a users file: rights=" + rights);
+        } else if (users.isEmpty() && quotas != null) {
+            throw new IllegalArgumentException("a quota file requires a users file: quotas=" + quotas);
         } else if (users.isEmpty() && directory != null) {
             throw new IllegalArgumentException("directory logins require a users file, which may be empty");
         } else if (users.isEmpty() && verifiesSenders) {
             throw new IllegalArgumentException("no sender could be verified: verifySender=true and no users file");
         }
-        return users.map(
-                file -> new UserAndPermissionFiles(file, rights, anonymous.orElse(false), directory, verifiesSenders));
+        return users.map(file ->
+                new UserAndPermissionFiles(file, rights, quotas, anonymous.orElse(false), directory, verifiesSenders));
     }
 
     /** Returns a value that changes when a file is modified, replaced, deleted or made readable. */
     List<Object> stamp() {
         List<Object> stamp = new ArrayList<>();
-        for (Path file : rights == null ? List.of(users) : List.of(users, rights)) {
+        for (Path file :
+                Stream.of(users, rights, quotas).filter(Objects::nonNull).toList()) {
             try {
                 BasicFileAttributes about = Files.readAttributes(file, BasicFileAttributes.class);
                 stamp.addAll(List.of(
@@ -91,6 +100,7 @@ public record UserAndPermissionFiles(
                 LOGGER.warn("users file is world-readable, which allows password guessing: file={}", users);
             }
             return Users.of(all, isAnonymousAllowed, rights == null ? null : rightsOf(all, former))
+                    .withQuotas(quotas == null ? null : quotasOf(all, former))
                     .with(directory)
                     .withVerifiedSenders(verifiesSenders);
         } catch (IOException e) {
@@ -122,6 +132,21 @@ public record UserAndPermissionFiles(
         } catch (IOException e) {
             throw new IllegalArgumentException(
                     "permissions file cannot be read: file=" + rights + " cause=" + FileErrors.describe(e), e);
+        }
+    }
+
+    private QuotaRules quotasOf(List<User> all, Users former) {
+        try {
+            QuotaRules read = QuotaRules.read(quotas);
+            rejectTruncation(quotas, !former.quotaTexts().isEmpty());
+            if (directory == null) {
+                read.unknownSubjects(all)
+                        .forEach(rule -> LOGGER.warn("quota rule matches no user: file={} {}", quotas, rule));
+            }
+            return read;
+        } catch (IOException e) {
+            throw new IllegalArgumentException(
+                    "quota file cannot be read: file=" + quotas + " cause=" + FileErrors.describe(e), e);
         }
     }
 }

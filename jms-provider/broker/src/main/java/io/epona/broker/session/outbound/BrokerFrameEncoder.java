@@ -28,6 +28,7 @@ import io.epona.protocol.wire.PrefetchLimitEncoder;
 import io.epona.protocol.wire.ProducerCreditEncoder;
 import io.epona.protocol.wire.ResponseEncoder;
 import io.epona.protocol.wire.SendConfirmedEncoder;
+import io.epona.protocol.wire.SendRateLimitEncoder;
 import io.epona.protocol.wire.SendRejectedEncoder;
 import io.epona.protocol.wire.SessionOpenedEncoder;
 import io.epona.protocol.wire.ShardMapChangedEncoder;
@@ -241,6 +242,16 @@ public final class BrokerFrameEncoder {
                 .session(session)
                 .bytes(bytes);
         socket.end(HEADER + producerCredit.encodedLength());
+    }
+
+    public void sendRateLimit(ClientSocket socket, long session, long bytesPerSecond, boolean isThrottled) {
+        MutableDirectBuffer buffer = socket.begin(HEADER + SendRateLimitEncoder.BLOCK_LENGTH);
+        new SendRateLimitEncoder()
+                .wrapAndApplyHeader(buffer, socket.offset(), header)
+                .session(session)
+                .bytesPerSecond(bytesPerSecond)
+                .throttled((short) (isThrottled ? 1 : 0));
+        socket.end(HEADER + SendRateLimitEncoder.BLOCK_LENGTH);
     }
 
     /**

@@ -25,19 +25,23 @@ final class DestinationRecordEncoder {
         this.sink = sink;
     }
 
-    void created(int destination, boolean isQueue, String name, DestinationOrigin origin) {
+    void created(int destination, boolean isQueue, String name, DestinationOrigin origin, String creator) {
+        byte[] encodedCreator = creator.getBytes(StandardCharsets.UTF_8);
         byte[] encodedName = name.getBytes(StandardCharsets.UTF_8);
         int length = HEADER
                 + DestinationCreatedEncoder.BLOCK_LENGTH
                 + DestinationCreatedEncoder.nameHeaderLength()
-                + encodedName.length;
+                + encodedName.length
+                + DestinationCreatedEncoder.creatorHeaderLength()
+                + encodedCreator.length;
         MutableDirectBuffer buffer = sink.claim(EffectType.DESTINATION_CREATED, length);
         destinationCreated
                 .wrapAndApplyHeader(buffer, sink.claimOffset(), header)
                 .destination(destination)
                 .kind(isQueue ? Kind.QUEUE : Kind.TOPIC)
                 .origin(origin.code)
-                .putName(encodedName, 0, encodedName.length);
+                .putName(encodedName, 0, encodedName.length)
+                .putCreator(encodedCreator, 0, encodedCreator.length);
     }
 
     void deleted(int destination) {
@@ -48,7 +52,8 @@ final class DestinationRecordEncoder {
                 .destination(destination);
     }
 
-    void subscriptionCreated(SubscriptionFields fields) {
+    void subscriptionCreated(SubscriptionFields fields, String creator) {
+        byte[] encodedCreator = creator.getBytes(StandardCharsets.UTF_8);
         byte[] encodedClientId = fields.clientId().getBytes(StandardCharsets.UTF_8);
         byte[] encodedName = fields.name().getBytes(StandardCharsets.UTF_8);
         byte[] encodedSelector = fields.selector().getBytes(StandardCharsets.UTF_8);
@@ -59,7 +64,9 @@ final class DestinationRecordEncoder {
                 + SubscriptionCreatedEncoder.nameHeaderLength()
                 + encodedName.length
                 + SubscriptionCreatedEncoder.selectorHeaderLength()
-                + encodedSelector.length;
+                + encodedSelector.length
+                + SubscriptionCreatedEncoder.creatorHeaderLength()
+                + encodedCreator.length;
         MutableDirectBuffer buffer = sink.claim(EffectType.SUBSCRIPTION_CREATED, length);
         subscriptionCreated
                 .wrapAndApplyHeader(buffer, sink.claimOffset(), header)
@@ -69,7 +76,8 @@ final class DestinationRecordEncoder {
                 .noLocal((short) (fields.isNoLocal() ? 1 : 0))
                 .putClientId(encodedClientId, 0, encodedClientId.length)
                 .putName(encodedName, 0, encodedName.length)
-                .putSelector(encodedSelector, 0, encodedSelector.length);
+                .putSelector(encodedSelector, 0, encodedSelector.length)
+                .putCreator(encodedCreator, 0, encodedCreator.length);
     }
 
     void subscriptionDeleted(int queue) {

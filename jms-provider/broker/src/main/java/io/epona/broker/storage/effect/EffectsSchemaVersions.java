@@ -53,6 +53,9 @@ public final class EffectsSchemaVersions implements JournaledState {
     /** The first version in which a shard records that it was backed up. */
     public static final int BACKUP_EPOCHS = 20;
 
+    /** The first version with the creator of a destination or durable subscription. */
+    public static final int CREATORS = 20;
+
     private int active = BASELINE;
     private long recordedAt;
 

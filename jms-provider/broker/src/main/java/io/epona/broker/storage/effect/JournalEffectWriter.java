@@ -332,14 +332,15 @@ public final class JournalEffectWriter {
     }
 
     /** Records that a queue or topic exists. */
-    public void destinationCreated(int destination, boolean isQueue, String name, DestinationOrigin origin) {
-        destinations.created(destination, isQueue, name, origin);
+    public void destinationCreated(
+            int destination, boolean isQueue, String name, DestinationOrigin origin, String creator) {
+        destinations.created(destination, isQueue, name, origin, creator);
         commit();
     }
 
     /** Records that a durable subscription exists. */
-    public void subscriptionCreated(SubscriptionFields fields) {
-        destinations.subscriptionCreated(fields);
+    public void subscriptionCreated(SubscriptionFields fields, String creator) {
+        destinations.subscriptionCreated(fields, creator);
         commit();
     }
 

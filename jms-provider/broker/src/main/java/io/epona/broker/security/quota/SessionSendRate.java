@@ -1,0 +1,120 @@
+package io.epona.broker.security.quota;
+
+import io.epona.broker.runtime.BrokerEventLoop;
+import java.util.function.BooleanSupplier;
+
+/** One session's part in its user's {@linkplain SendRateLimiter send rate}. Without a limit, it allows everything. Event loop only. */
+public final class SessionSendRate {
+    private static final long UNKNOWN_RATE = -1;
+
+    private final ClientQuotas quotas;
+    private final BooleanSupplier isResuming;
+    private final Listener client;
+    private Runnable onTurn;
+
+    /** The limiter at which the session waits, or null. A reload may take the client's limit away meanwhile. */
+    private SendRateLimiter awaited;
+
+    /** The session's share while it has its turn; otherwise 0. */
+    private long share;
+
+    /** Pending from the session's turn until it waits again, or no longer counts as throttled; otherwise null. */
+    private BrokerEventLoop.Timer endOfThrottling;
+
+    private long announcedRate;
+
+    /** Tells the session's client about the limit. */
+    @FunctionalInterface
+    public interface Listener {
+        /**
+         * @param bytesPerSecond 0 if the limit has ended
+         * @param isThrottled whether the limit withholds credit, or has done so within the last second
+         */
+        void onSendRate(long bytesPerSecond, boolean isThrottled);
+    }
+
+    /** @param isResuming whether the client is still restoring what it had before a reconnect */
+    public SessionSendRate(ClientQuotas quotas, BooleanSupplier isResuming, Listener client) {
+        this.isResuming = isResuming;
+        this.quotas = quotas;
+        this.client = client;
+    }
+
+    /** The most credit that the session may ever hold under the present limit. */
+    public long maxCredit() {
+        SendRateLimiter limiter = quotas.sendRate();
+        return limiter == null ? Long.MAX_VALUE : Math.max(quotas.minCredit(), limiter.maxCredit());
+    }
+
+    /** The most credit that the session may hold now; 0 if it must {@link #await} its turn. */
+    public long allowedCredit() {
+        SendRateLimiter limiter = quotas.sendRate();
+        long rate = limiter == null ? 0 : limiter.rate();
+        if (rate != announcedRate) {
+            announcedRate = rate;
+            client.onSendRate(rate, awaited != null || endOfThrottling != null);
+        }
+        if (limiter == null) {
+            return Long.MAX_VALUE;
+        } else if (isResuming.getAsBoolean() && limiter.allowsResend()) {
+            // All of the connection's acknowledgements and commits wait for the resend, so that is paid for afterwards.
+            return maxCredit();
+        }
+        long allowed = share > 0 ? Math.min(share, limiter.maxCredit()) : limiter.allowedCredit();
+        return allowed == 0 ? 0 : Math.max(quotas.minCredit(), allowed);
+    }
+
+    /** Runs the task once, when {@link #allowedCredit} is positive again. */
+    public void await(Runnable task) {
+        if (awaited == null) {
+            onTurn = task;
+            awaited = quotas.sendRate();
+            awaited.await(this);
+            if (endOfThrottling == null) {
+                client.onSendRate(announcedRate, true);
+            }
+            cancelEndOfThrottling();
+        }
+    }
+
+    private void cancelEndOfThrottling() {
+        if (endOfThrottling != null) {
+            endOfThrottling.cancel();
+            endOfThrottling = null;
+        }
+    }
+
+    void onTurn(long newShare) {
+        endOfThrottling = awaited.afterThrottling(() -> {
+            endOfThrottling = null;
+            client.onSendRate(announcedRate, false);
+        });
+        awaited = null;
+        share = newShare;
+        onTurn.run();
+        share = 0;
+    }
+
+    /**
+     * Charges a message. Credit above {@link #maxCredit} was granted before the limit was set or lowered, and is free: a whole window of
+     * debt would stall the user.
+     *
+     * @param credit the session's credit before the message
+     */
+    public void charge(long bytes, long credit) {
+        SendRateLimiter limiter = quotas.sendRate();
+        if (limiter != null) {
+            limiter.charge(Math.max(0, bytes - Math.max(0, credit - maxCredit())));
+        }
+    }
+
+    /** Stops waiting, because the session is closed or reopened. */
+    public void release() {
+        announcedRate = announcedRate == 0 ? 0 : UNKNOWN_RATE;
+        cancelEndOfThrottling();
+        if (awaited != null) {
+            awaited.forget(this);
+            awaited = null;
+        }
+    }
+}

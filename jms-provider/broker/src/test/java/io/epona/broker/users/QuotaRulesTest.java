@@ -1,0 +1,103 @@
+package io.epona.broker.users;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.epona.protocol.scram.ScramVerifier;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class QuotaRulesTest {
+    private static final ScramVerifier VERIFIER =
+            ScramVerifier.of("secret".toCharArray(), ScramVerifier.MIN_ITERATIONS);
+    private static final User ALICE = new User("alice", VERIFIER, Set.of("shop"));
+
+    private static Users with(String... lines) {
+        return Users.of(List.of(ALICE), true, null).withQuotas(QuotaRules.parse(List.of(lines), "quotas.txt"));
+    }
+
+    @Test
+    void shouldTakeEachQuotaFromTheFirstMatchingLineThatSetsIt() {
+        Users users = with(
+                "# comment",
+                "user:bob connections=1",
+                "user:alice destinations=unlimited",
+                "role:shop connections=2",
+                "anonymous consumers=0",
+                "*  connections=3  consumers=4  destinations=5");
+
+        assertEquals(
+                Map.of(Quota.CONNECTIONS, new QuotaLimit(2, 4), Quota.CONSUMERS, new QuotaLimit(4, 6)),
+                users.quotasOf(ALICE));
+        assertEquals(new QuotaLimit(0, 5), users.quotasOf(null).get(Quota.CONSUMERS));
+    }
+
+    @Test
+    void shouldExemptAdministratorsAndTheBuiltInMonitor() {
+        Users users = with("user:ops connections=0", "* connections=0");
+
+        assertEquals(Map.of(), users.quotasOf(new User("ops", VERIFIER, Set.of(User.ADMIN))));
+        assertEquals(Map.of(), users.quotasOf(BuiltInMonitor.USER));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "alice connections=1|must begin with",
+                "user: connections=1|user name",
+                "role:a,b connections=1|role must be",
+                "role:admin connections=1|exempt",
+                "*|at least one",
+                "* connections|quota=value",
+                "* sessions=1|no such quota",
+                "* connections=-1|range=0..",
+                "* connections=1k|range=0..",
+                "* sendBytesPerSecond=0|range=1..",
+                "* consumers=1000000000001|range=0..",
+                "* consumers=1 consumers=2|twice"
+            })
+    void shouldRejectAnInvalidLineWithItsNumber(String line, String reason) {
+        String message = assertThrows(IllegalArgumentException.class, () -> with("", line))
+                .getMessage();
+
+        assertTrue(message.contains("file=quotas.txt line=2 ") && message.contains(reason), message);
+    }
+
+    @Test
+    void shouldCompareShardsByTheirRulesAndNotByTheirLayout() {
+        assertEquals(
+                with("* connections=1").accessHash(),
+                with("# note", " *   connections=1").accessHash());
+        assertFalse(
+                with("* connections=1").accessHash() == with("* connections=2").accessHash());
+        assertEquals(Users.of(List.of(ALICE), true, null).accessHash(), with().accessHash());
+    }
+
+    @Test
+    void shouldGiveTheLimitsThatTheManualShows() throws IOException {
+        List<String> page = Files.readAllLines(Path.of("../../docs/operations/quotas.md"));
+        List<String> rest = page.subList(page.indexOf("```") + 1, page.size());
+
+        Map<Quota, QuotaLimit> limits = with(rest.subList(0, rest.indexOf("```"))
+                        .toArray(String[]::new))
+                .quotasOf(ALICE);
+
+        assertEquals(
+                page.stream().filter(line -> line.startsWith("quota=")).toList(),
+                limits.entrySet().stream()
+                        .map(each -> "quota=" + each.getKey().key() + " limit="
+                                + each.getValue().value() + " line="
+                                + each.getValue().line())
+                        .toList());
+    }
+}

@@ -1,0 +1,73 @@
+package io.epona.stomp;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.epona.broker.EponaBroker;
+import io.epona.protocol.ErrorCode;
+import io.epona.testing.production.ProductionConditions;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Quotas as a STOMP client meets them. */
+class QuotaTest {
+    @TempDir
+    private Path directory;
+
+    private EponaBroker start(String rules) throws Exception {
+        return EponaBroker.builder()
+                .inMemory()
+                .port(0)
+                .stompPort(0)
+                .users(ProductionConditions.usersFile())
+                .quotas(Files.writeString(directory.resolve("quotas.txt"), rules))
+                .start();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"consumers,SUBSCRIBE", "destinations,SUBSCRIBE", "destinations,SEND"})
+    void shouldNameTheQuotaInAnErrorFrame(String quota, String command) throws Exception {
+        try (EponaBroker broker = start("* " + quota + "=0");
+                RawClient client = new RawClient(broker.stompPort()).connect(TestBroker.LOGIN)) {
+            String error = client.post(command, "destination:/queue/q", "id:0")
+                    .expectError(ErrorCode.QUOTA_EXCEEDED)
+                    .text();
+
+            assertTrue(error.contains("quota=" + quota), error);
+        }
+    }
+
+    @Test
+    void shouldRejectAConnectionOverTheQuota() throws Exception {
+        try (EponaBroker broker = start("* connections=1");
+                RawClient first = new RawClient(broker.stompPort()).connect(TestBroker.LOGIN);
+                RawClient second = new RawClient(broker.stompPort())) {
+            String error = second.post("CONNECT", "accept-version:1.2", TestBroker.LOGIN)
+                    .expectError(ErrorCode.QUOTA_EXCEEDED)
+                    .text();
+
+            assertTrue(error.contains("quota=connections used=1"), error);
+            first.send("/queue/q", "text");
+        }
+    }
+
+    @Test
+    void shouldKeepTheThrottledSendsOfAClientThatHasClosedItsSocket() throws Exception {
+        String[] bodies = {"x".repeat(25_000), "second", "third"};
+        try (EponaBroker broker = start("* sendBytesPerSecond=20000");
+                RawClient consumer = new RawClient(broker.stompPort())
+                        .connect(TestBroker.LOGIN)
+                        .subscribe("/queue/q")) {
+            try (RawClient producer = new RawClient(broker.stompPort()).connect(TestBroker.LOGIN)) {
+                for (String body : bodies) {
+                    producer.write(RawClient.frame("SEND", body, "destination:/queue/q"));
+                }
+            }
+
+            consumer.messages(bodies);
+        }
+    }
+}

@@ -1,0 +1,132 @@
+package io.epona.system.simulation;
+
+import io.epona.protocol.ErrorCode;
+import io.epona.system.simulation.world.Coroutine;
+import io.epona.system.simulation.world.VirtualScheduler;
+import io.epona.testing.production.Login;
+import jakarta.jms.Connection;
+import jakarta.jms.JMSException;
+import jakarta.jms.MessageConsumer;
+import jakarta.jms.Session;
+import java.util.Optional;
+
+/**
+ * An application that uses all that its quotas allow, and keeps asking for more. Under every fault it must keep what it has, get nothing
+ * more, and get it all again once its lost connections are gone.
+ */
+final class QuotaHolder {
+    static final Login LOGIN = Login.CHECKING_APPLICATION;
+    static final String RULE = "user:" + LOGIN.user() + " connections=1 consumers=1 destinations=2";
+
+    private static final String OWN_QUEUE = "quota.own";
+    private static final long PAUSE_NS = VirtualScheduler.ms(300);
+
+    private final Workload workload;
+    private Coroutine thread;
+
+    private interface Request {
+        void run() throws JMSException;
+    }
+
+    QuotaHolder(Workload workload) {
+        this.workload = workload;
+    }
+
+    /** Each shard has its own counts, and a move would change them. */
+    boolean isEnabled() {
+        return workload.scenario.has(Feature.QUOTAS) && !workload.scenario.has(Feature.SHARDS);
+    }
+
+    /** Creates the queue that must count against the quota after every restart. */
+    static void createQueue(Connection connection) throws JMSException {
+        Session session = connection.createSession();
+        session.createProducer(session.createQueue(OWN_QUEUE)).send(session.createMessage());
+    }
+
+    /** Takes the one consumer and the one temporary queue that the quotas leave. */
+    static MessageConsumer takeAll(Session session) throws JMSException {
+        session.createTemporaryQueue();
+        return session.createConsumer(session.createQueue(OWN_QUEUE), "JMSPriority < 0");
+    }
+
+    void start(ClientMachine machine) {
+        machine.run(process -> thread = Coroutine.start(process, "quota holder", () -> {
+            while (!workload.isDraining()) {
+                connectAndHold(machine);
+                Coroutine.delay(PAUSE_NS);
+            }
+        }));
+    }
+
+    Optional<Coroutine> busyThread() {
+        return Optional.ofNullable(thread).filter(running -> !running.isOver());
+    }
+
+    private void connectAndHold(ClientMachine machine) {
+        Scenario scenario = workload.scenario;
+        String uri = scenario.uri(0, scenario.drawOptions(workload.random));
+        Connection connection = null;
+        boolean isHolding = false;
+        try {
+            connection = scenario.accounts()
+                    .factory(uri, LOGIN)
+                    .with(machine.runtime())
+                    .createConnection();
+            connection.setExceptionListener(
+                    e -> workload.observer.onException("exception listener", "quota holder", e, false));
+            Session session = connection.createSession();
+            MessageConsumer consumer = takeAll(session);
+            isHolding = true;
+            while (!workload.isDraining()) {
+                Coroutine.delay(PAUSE_NS);
+                askForMore(session, consumer);
+            }
+        } catch (JMSException e) {
+            // An earlier connection counts until the broker has given it up.
+            if (isHolding || scenario.isHealthy() || Observer.codeOf(e) != ErrorCode.QUOTA_EXCEEDED) {
+                workload.observer.onException("connection", "quota holder", e, false);
+            }
+        }
+        // Not in a finally block: that would also run in a killed process.
+        close(connection);
+    }
+
+    private void askForMore(Session session, MessageConsumer consumer) throws JMSException {
+        switch (workload.random.nextInt(3)) {
+            case 0 ->
+                expectRejection("consumer", consumer, () -> session.createConsumer(session.createQueue(OWN_QUEUE)));
+            case 1 -> expectRejection("temporary queue", consumer, session::createTemporaryQueue);
+            default ->
+                expectRejection(
+                        "queue",
+                        consumer,
+                        () -> session.createProducer(session.createQueue("quota.extra"))
+                                .send(session.createMessage()));
+        }
+    }
+
+    private void expectRejection(String what, MessageConsumer held, Request request) throws JMSException {
+        try {
+            request.run();
+        } catch (JMSException e) {
+            if (Observer.codeOf(e) != ErrorCode.QUOTA_EXCEEDED) {
+                throw e;
+            }
+            workload.observer.count(what + " over its quota", e.getMessage());
+            return;
+        }
+        // This throws if the consumer could not be resumed for another reason, which has freed its quota.
+        held.receiveNoWait();
+        workload.observer.fail("request over a quota has succeeded: request=" + what, null);
+    }
+
+    private void close(Connection connection) {
+        try {
+            if (connection != null) {
+                connection.close();
+            }
+        } catch (JMSException e) {
+            workload.observer.onException("connection", "quota holder", e, false);
+        }
+    }
+}
