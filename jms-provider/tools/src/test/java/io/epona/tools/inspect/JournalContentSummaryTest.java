@@ -34,7 +34,7 @@ class JournalContentSummaryTest {
     }
 
     private void addQueue(long number, String name) {
-        add(EffectType.DESTINATION_CREATED, new DestinationCreated(number, "QUEUE", null, name));
+        add(EffectType.DESTINATION_CREATED, new DestinationCreated(number, "QUEUE", null, name, null));
     }
 
     private void addMessage(long number, String kind, String destination, Long... targets) {
@@ -157,10 +157,10 @@ class JournalContentSummaryTest {
 
     @Test
     void shouldForgetWhatOnlyADeletedSubscriptionHad() {
-        add(EffectType.DESTINATION_CREATED, new DestinationCreated(TOPIC, "TOPIC", null, "prices"));
+        add(EffectType.DESTINATION_CREATED, new DestinationCreated(TOPIC, "TOPIC", null, "prices", null));
         add(
                 EffectType.SUBSCRIPTION_CREATED,
-                new SubscriptionCreated(SUBSCRIPTION, TOPIC, false, false, "client", "ticker", ""));
+                new SubscriptionCreated(SUBSCRIPTION, TOPIC, false, false, "client", "ticker", "", null));
         addMessage(7, "TOPIC", "prices", SUBSCRIPTION);
         add(EffectType.SUBSCRIPTION_DELETED, new SubscriptionDeleted(SUBSCRIPTION));
         addMessage(8, "TOPIC", "prices", SUBSCRIPTION);
@@ -172,7 +172,7 @@ class JournalContentSummaryTest {
 
     @Test
     void shouldForgetWhatADeletedQueueHad() {
-        add(EffectType.DESTINATION_CREATED, new DestinationCreated(TOPIC, "TOPIC", null, "prices"));
+        add(EffectType.DESTINATION_CREATED, new DestinationCreated(TOPIC, "TOPIC", null, "prices", null));
         addQueue(ORDERS, "orders");
         addQueue(BILLS, "bills");
         addMessage(7, "QUEUE", "orders", ORDERS, BILLS);
