@@ -255,9 +255,12 @@ class ShardCommitOrderTest extends ShardedJmsTest {
         prepareWithTwoSources(true, "first");
         publishOnlySends();
 
-        XAException result = assertThrows(XAException.class, () -> rollBackAsOperator(uri(1) + "?shardRouting=0"));
-
-        assertEquals(XAException.XA_HEURMIX, result.errorCode);
+        // A client in this process would know the branch's other shard from the worker.
+        try (EponaRuntime process = new EponaRuntime()) {
+            XAResource recovery = recoveryIn(process, uri(1) + "?shardRouting=0");
+            XAException result = assertThrows(XAException.class, () -> recovery.rollback(xid("first")));
+            assertEquals(XAException.XA_HEURMIX, result.errorCode);
+        }
         assertEquals(List.of("first"), receive(connect(uri(0)).createSession().createConsumer(REMOTE_INPUT), 1));
     }
 
