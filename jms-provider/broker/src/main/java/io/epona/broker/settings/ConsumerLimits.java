@@ -27,10 +27,4 @@ public record ConsumerLimits(double deliveryRate, long ackTimeoutMs) {
                     + " allowed=" + allowed.min() + ".." + allowed.max());
         }
     }
-
-    ConsumerLimits overriddenBy(DestinationProperties properties) {
-        return new ConsumerLimits(
-                Double.parseDouble(properties.get(DestinationKey.DELIVERY_RATE, deliveryRate)),
-                Long.parseLong(properties.get(DestinationKey.ACK_TIMEOUT_MS, ackTimeoutMs)));
-    }
 }

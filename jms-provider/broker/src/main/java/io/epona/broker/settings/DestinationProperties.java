@@ -180,7 +180,11 @@ public record DestinationProperties(SortedMap<String, String> values) {
 
     /** Applies these properties over the consumer limits of the matching rule. */
     public ConsumerLimits over(ConsumerLimits limits) {
-        return isEmpty() ? limits : limits.overriddenBy(this);
+        return isEmpty()
+                ? limits
+                : new ConsumerLimits(
+                        Double.parseDouble(get(DestinationKey.DELIVERY_RATE, limits.deliveryRate())),
+                        Long.parseLong(get(DestinationKey.ACK_TIMEOUT_MS, limits.ackTimeoutMs())));
     }
 
     /** The paused side: {@code senders}, {@code receivers}, {@code both}, or an empty string. */

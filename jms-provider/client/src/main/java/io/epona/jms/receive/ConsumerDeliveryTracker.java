@@ -155,10 +155,10 @@ public final class ConsumerDeliveryTracker {
         return !unsent.isEmpty();
     }
 
-    /** Adds the unsent acknowledgements to the list and marks them as sent. */
-    void sendAcknowledgements(ClientConsumer owner, List<AckRange> ranges) {
+    /** Passes each range of unsent acknowledgements to the action, and marks them as sent. */
+    void sendAcknowledgements(RangeAction action) {
         for (int i = 0; i < unsent.count(); i++) {
-            ranges.add(new AckRange(owner, unsent.from(i), unsent.to(i)));
+            action.accept(unsent.from(i), unsent.to(i));
         }
         unsent.clear();
     }
@@ -330,5 +330,11 @@ public final class ConsumerDeliveryTracker {
     /** The highest id delivered to the application. */
     long deliveredTo() {
         return deliveredTo;
+    }
+
+    /** Takes an inclusive range of delivery ids. */
+    @FunctionalInterface
+    interface RangeAction {
+        void accept(long from, long to);
     }
 }

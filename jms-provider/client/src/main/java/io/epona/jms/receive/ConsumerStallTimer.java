@@ -14,9 +14,12 @@ final class ConsumerStallTimer {
     private long listenerCalls;
     private long sinceNs;
 
-    /** Returns the milliseconds since the first sample that has found the consumer in its present state. */
-    long sample(ClientConsumer consumer, long nowNs) {
-        ConsumerDeliveryTracker deliveries = consumer.deliveries();
+    /**
+     * Returns the milliseconds since the first sample that has found the consumer in its present state.
+     *
+     * @param calls how often the session has called a listener so far
+     */
+    long sample(ConsumerDeliveryTracker deliveries, long calls, long nowNs) {
         if (deliveries.hasUnacknowledged()) {
             if (!isReceived || !deliveries.isUnacknowledged(deliveryId)) {
                 restart(deliveries.firstUnacknowledgedId(), true, nowNs);
@@ -26,9 +29,9 @@ final class ConsumerStallTimer {
                     ? deliveries.firstPrefetched(1).get(0).id()
                     : NONE;
             // A listener may only be waiting for its turn behind the session's other listeners.
-            if (next == NONE || next != deliveryId || consumer.listenerCalls() != listenerCalls) {
+            if (next == NONE || next != deliveryId || calls != listenerCalls) {
                 restart(next, false, nowNs);
-                listenerCalls = consumer.listenerCalls();
+                listenerCalls = calls;
             }
         }
         return TimeUnit.NANOSECONDS.toMillis(nowNs - sinceNs);

@@ -144,7 +144,8 @@ public final class SessionConsumerSet {
     public List<AckRange> sendAcknowledgements() {
         List<AckRange> ranges = new ArrayList<>(marked.size());
         for (ClientConsumer consumer = marked.poll(); consumer != null; consumer = marked.poll()) {
-            consumer.deliveries().sendAcknowledgements(consumer, ranges);
+            ClientConsumer owner = consumer;
+            consumer.deliveries().sendAcknowledgements((from, to) -> ranges.add(new AckRange(owner, from, to)));
         }
         return ranges;
     }

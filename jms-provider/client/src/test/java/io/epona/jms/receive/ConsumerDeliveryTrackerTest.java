@@ -46,10 +46,10 @@ class ConsumerDeliveryTrackerTest {
 
     /** The ranges sent to the broker now, as {@code from-to}. */
     private List<String> sent() {
-        List<AckRange> ranges = new ArrayList<>();
-        deliveries.sendAcknowledgements(null, ranges);
+        List<String> ranges = new ArrayList<>();
+        deliveries.sendAcknowledgements((from, to) -> ranges.add(from + "-" + to));
         assertFalse(deliveries.hasUnsentAcknowledgement());
-        return ranges.stream().map(range -> range.from() + "-" + range.to()).toList();
+        return ranges;
     }
 
     @Test
