@@ -29,7 +29,7 @@ final class ShardHandover {
     private static final long STEP_NS = TimeUnit.SECONDS.toNanos(1);
 
     /** Starts the first line of a step that has run out of time, and waits for nothing. */
-    static final String IN_PROGRESS = "handover messages=";
+    static final String IN_PROGRESS = "handover messagesOnShard=";
 
     private final ShardFanOut shards;
     private final LongSupplier nanoTime;
