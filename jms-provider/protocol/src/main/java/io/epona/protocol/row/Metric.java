@@ -12,8 +12,8 @@ import java.lang.annotation.Target;
 @Target(ElementType.RECORD_COMPONENT)
 public @interface Metric {
     /**
-     * The name without the prefix of its row. It is a counter if it ends in {@code _total}. If it ends in {@code _seconds}, the
-     * column is in milliseconds.
+     * The name without the prefix of its row. It is a counter if it ends in {@code _total}. If it ends in {@code _seconds} or
+     * {@code _seconds_total}, the column is in milliseconds.
      */
     String name();
 

@@ -54,7 +54,7 @@ record PrometheusMetric(String fullName, String help, int column) {
             return text.isEmpty() ? 0 : fullName.endsWith("_per_second") ? Double.parseDouble(text) : 1;
         }
         double number = ((Number) value).doubleValue();
-        return fullName.endsWith("_seconds") ? number / MS_PER_SECOND : number;
+        return fullName.endsWith("_seconds") || fullName.endsWith("_seconds_total") ? number / MS_PER_SECOND : number;
     }
 
     /** Returns the metric's row for the table in the manual. */
