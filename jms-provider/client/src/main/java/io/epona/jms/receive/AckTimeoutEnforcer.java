@@ -59,7 +59,8 @@ final class AckTimeoutEnforcer {
 
     /** @param hasBranchTimedOut whether the application has already exceeded the timeout, with messages of an ended XA branch */
     void check(ClientConsumer consumer, long timeoutMs, boolean hasBranchTimedOut) {
-        boolean isOverdue = consumer.stallTimer().sample(consumer.deliveries(), consumer.listenerCalls(), lock.nowNs())
+        boolean isOverdue = consumer.stallTimer()
+                        .sample(consumer.deliveries(), consumer.listenerCalls(), lock.isSendWaiting(), lock.nowNs())
                 >= timeoutMs;
         if (consumer.hasUnacknowledged() ? isOverdue : isOverdue || hasBranchTimedOut) {
             // Otherwise the broker would deliver the returned messages to this consumer again.

@@ -13,13 +13,19 @@ final class ConsumerStallTimer {
     private boolean isReceived;
     private long listenerCalls;
     private long sinceNs;
+    private long sampledNs;
 
     /**
      * Returns the milliseconds since the first sample that has found the consumer in its present state.
      *
      * @param calls how often the session has called a listener so far
+     * @param isSendWaiting whether the application waits for the broker; then the time since the last sample does not count
      */
-    long sample(ConsumerDeliveryTracker deliveries, long calls, long nowNs) {
+    long sample(ConsumerDeliveryTracker deliveries, long calls, boolean isSendWaiting, long nowNs) {
+        if (isSendWaiting) {
+            sinceNs += nowNs - sampledNs;
+        }
+        sampledNs = nowNs;
         if (deliveries.hasUnacknowledged()) {
             if (!isReceived || !deliveries.isUnacknowledged(deliveryId)) {
                 restart(deliveries.firstUnacknowledgedId(), true, nowNs);

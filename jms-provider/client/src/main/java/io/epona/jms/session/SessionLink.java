@@ -52,6 +52,11 @@ public final class SessionLink {
         public static Wait ofSend(LinkCall call, int timeoutMs, Supplier<String> what) {
             return new Wait(call, timeoutMs, ErrorCode.SEND_TIMED_OUT, null, what);
         }
+
+        /** Whether it waits for a send to be accepted or for an outcome, both of which the broker may hold back. */
+        boolean isSubjectToBackpressure() {
+            return onTimeout == ErrorCode.SEND_TIMED_OUT || onFailure == ErrorCode.OUTCOME_UNKNOWN;
+        }
     }
 
     public SessionLink(SessionLock lock, int requestTimeoutMs, SilenceClock silence) {
@@ -224,7 +229,8 @@ public final class SessionLink {
                 }
                 isClockRunning |= untilSilentNs != Long.MAX_VALUE;
                 try {
-                    lock.awaitResponse(Math.min(untilSilentNs, requireTime(startNs, wait)));
+                    lock.awaitResponse(
+                            Math.min(untilSilentNs, requireTime(startNs, wait)), wait.isSubjectToBackpressure());
                 } catch (InterruptedException e) {
                     wasInterrupted = true;
                     if (isInterruptible) {

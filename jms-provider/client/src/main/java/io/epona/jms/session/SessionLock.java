@@ -25,6 +25,8 @@ public final class SessionLock {
     /** See {@link #onNextAcquisition}; null for none. */
     private Runnable acquisitionTask;
 
+    private int waitingSends;
+
     /** A single timed wait, for either a response or an arrival. */
     interface TimedWait {
         void await(long timeoutNs) throws InterruptedException;
@@ -173,6 +175,22 @@ public final class SessionLock {
             Thread.currentThread().interrupt();
         }
         return isInTime;
+    }
+
+    /** Whether the application is waiting for the broker to accept or confirm a send, on any shard. Lock held. */
+    public boolean isSendWaiting() {
+        return waitingSends > 0;
+    }
+
+    /** Like {@link #awaitResponse(long)}, and shows the wait of a send in {@link #isSendWaiting}. */
+    void awaitResponse(long timeoutNs, boolean isForSend) throws InterruptedException {
+        int count = isForSend ? 1 : 0;
+        waitingSends += count;
+        try {
+            awaitResponse(timeoutNs);
+        } finally {
+            waitingSends -= count;
+        }
     }
 
     /** Waits for a response. If it can, the caller runs the event loop itself meanwhile, which saves a thread handoff. */

@@ -22,6 +22,7 @@ import jakarta.jms.JMSContext;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
+import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
 import jakarta.jms.TransactionRolledBackException;
 import jakarta.jms.XASession;
@@ -111,6 +112,33 @@ class SimulatedAckTimeoutTest {
             world.pauseProducers("out", 2 * TIMEOUT_MS);
 
             session.commit();
+
+            assertEquals(0, world.admin().queue(QUEUE).messages());
+            assertEquals(0, world.timeouts());
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {Session.CLIENT_ACKNOWLEDGE, Session.SESSION_TRANSACTED})
+    void shouldNotCountTheTimeInWhichASendIsBlocked(int mode) {
+        world.run(() -> {
+            world.fill("out", 1);
+            world.fill(QUEUE, 1);
+            Session session = world.session(mode, "");
+            Message input = consumer(session).receive();
+            MessageProducer producer = session.createProducer(session.createQueue("out"));
+            world.pauseProducers("out", 2 * TIMEOUT_MS);
+
+            // More than the session's credit, for which a transacted send waits.
+            for (int i = 0; i < 40; i++) {
+                producer.send(session.createTextMessage("x".repeat(100_000)));
+            }
+            pass(TIMEOUT_MS / 2);
+            if (session.getTransacted()) {
+                session.commit();
+            } else {
+                input.acknowledge();
+            }
 
             assertEquals(0, world.admin().queue(QUEUE).messages());
             assertEquals(0, world.timeouts());
