@@ -66,16 +66,23 @@ final class GatewayErrors {
                 || Observer.CAUSES.stream().anyMatch(error::contains);
     }
 
+    private boolean mayBeStalled() {
+        return scenario.has(Feature.LONG_OUTAGE) || !Collections.disjoint(scenario.faults(), STALLING);
+    }
+
     /** @param hasBeenSilent whether nothing has arrived from the client for its whole idle timeout */
     void onError(String error, boolean hasBeenSilent) {
         hasAny = true;
         ErrorCode code = codeOf(error);
         observer.count(protocol + " error " + code, error);
         if (code == ErrorCode.RESOURCES_EXHAUSTED && !isRejection(error)) {
-            boolean mayBeStalled =
-                    scenario.has(Feature.LONG_OUTAGE) || !Collections.disjoint(scenario.faults(), STALLING);
-            if (!hasStalled && !mayBeStalled) {
+            if (!hasStalled && !mayBeStalled()) {
                 observer.fail("client that makes progress is evicted: protocol=" + protocol + " " + error, null);
+            }
+        } else if (code == ErrorCode.CONSUMER_TIMED_OUT && scenario.has(Feature.ACK_TIMEOUT)) {
+            // A client that has vanished may reach the acknowledgement timeout before the gateway's idle timeout.
+            if (!provoked.contains(code) && !mayBeStalled()) {
+                observer.fail("client that makes progress is timed out: protocol=" + protocol + " " + error, null);
             }
         } else if (code == ErrorCode.PEER_SILENT && !hasBeenSilent) {
             observer.fail("client that sends heartbeats is timed out: protocol=" + protocol + " " + error, null);

@@ -98,7 +98,6 @@ final class Workload {
         return random.nextInt(random.nextInt(20) == 0 ? 40_000 : 300);
     }
 
-    /** The faults have ended: from now on consumers acknowledge all that they receive. */
     /** Notes that a consumer begins to hang, and returns for how long. */
     long beginHang() {
         long durationNs = VirtualScheduler.ms(Scenario.HANG_MS);
@@ -111,6 +110,7 @@ final class Workload {
         return scheduler.nowNs() < hangsUntilNs;
     }
 
+    /** The faults have ended: from now on consumers acknowledge all that they receive. */
     void startDraining() {
         drainingSinceNs = scheduler.nowNs();
     }
