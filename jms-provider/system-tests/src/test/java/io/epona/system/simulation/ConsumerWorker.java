@@ -48,6 +48,8 @@ final class ConsumerWorker implements Worker {
 
     @Override
     public void work(RecordingSession session) throws JMSException {
+        // A hang ends with its process.
+        isHanging = false;
         do {
             consume(session);
         } while (!isDone && session.isUsable() && random.nextBoolean());
