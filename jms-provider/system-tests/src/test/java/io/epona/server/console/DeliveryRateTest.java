@@ -108,7 +108,10 @@ class DeliveryRateTest {
         destinations("set", "--unset", "deliveryRate");
 
         assertFalse(destinations("stats").contains("throttled"));
-        assertContains(rig.get("/api/destinations").body(), "\"deliveryRate\":\"\",\"throttled\":false");
+        // The HTTP API serves a recent sample.
+        await(
+                () -> rig.get("/api/destinations").body().contains("\"deliveryRate\":\"\",\"throttled\":false"),
+                "the API shows no rate");
     }
 
     private static void assertContains(String text, String part) {

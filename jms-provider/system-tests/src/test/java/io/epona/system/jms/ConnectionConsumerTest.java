@@ -158,6 +158,10 @@ class ConnectionConsumerTest extends JmsTest {
             released.countDown();
 
             assertEquals(texts(0, 5), nextHeard(5));
+            // Closing the pool would interrupt the last listener.
+            while (admin.queue("hung").messages() > 0) {
+                assertTrue(System.nanoTime() - deadlineNs < 0, "messages are not acknowledged");
+            }
         }
         assertEmpty("hung");
     }

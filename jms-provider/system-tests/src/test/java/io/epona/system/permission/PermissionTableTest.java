@@ -36,11 +36,17 @@ class PermissionTableTest {
             Pattern.compile("<sbe:message name=\"(\\w+)\" id=\"(\\d+)\"[^>]*>\\s*<field name=\"request\"");
 
     /**
-     * The frames that the proxy cannot see. {@code Load} moves deliveries that the client already has, gateways check destinations within
+     * The frames that the proxy cannot see. {@code Load} and {@code TimeOutDeliveries} move deliveries that the client already has, gateways check destinations within
      * the process, and a client reaches shards at the addresses of the shard map.
      */
     private static final Set<String> UNSEEN = Set.of(
-            "Load", "CheckDestination", "DestinationChecked", "CreateSubscription", "ReconcileShard", "EndBackupHold");
+            "Load",
+            "TimeOutDeliveries",
+            "CheckDestination",
+            "DestinationChecked",
+            "CreateSubscription",
+            "ReconcileShard",
+            "EndBackupHold");
 
     /**
      * These need a cluster, a lost shard or 30 seconds. Their requests have probes: {@code admin stepDown}, the other shard commands, and
