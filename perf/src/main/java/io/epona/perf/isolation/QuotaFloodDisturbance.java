@@ -35,7 +35,7 @@ final class QuotaFloodDisturbance implements Disturbance, CompletionListener {
         Path users = Files.writeString(
                 directory.resolve("users.txt"), FLOODER + " " + VERIFIER + " -\n" + BYSTANDER + " " + VERIFIER + " -\n");
         Path quotas = Files.writeString(
-                directory.resolve("quotas.txt"), "user:" + FLOODER + " sendBytesPerSecond=" + BYTES_PER_S + " -\n");
+                directory.resolve("quotas.txt"), "user:" + FLOODER + " sendBytesPerSecond=" + BYTES_PER_S + "\n");
         return Map.of("users", setting(users), "quotas", setting(quotas), "anonymous", "true");
     }
 
