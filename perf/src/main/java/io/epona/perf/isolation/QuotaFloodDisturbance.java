@@ -33,7 +33,8 @@ final class QuotaFloodDisturbance implements Disturbance, CompletionListener {
     /** Writes the users and the quota, and returns the broker's settings. The warm-up connects anonymously. */
     static Map<String, String> brokerSettings(Path directory) throws IOException {
         Path users = Files.writeString(
-                directory.resolve("users.txt"), FLOODER + " " + VERIFIER + " -\n" + BYSTANDER + " " + VERIFIER + " -\n");
+                directory.resolve("users.txt"),
+                FLOODER + " " + VERIFIER + " -\n" + BYSTANDER + " " + VERIFIER + " -\n");
         Path quotas = Files.writeString(
                 directory.resolve("quotas.txt"), "user:" + FLOODER + " sendBytesPerSecond=" + BYTES_PER_S + "\n");
         return Map.of("users", setting(users), "quotas", setting(quotas), "anonymous", "true");
