@@ -216,6 +216,7 @@ public final class DeliveryScheduler {
         long durablePosition = journal.durablePosition();
         long nowMs = clock.time();
         dispatchMs = nowMs;
+        message.beginDispatch();
         int sharers = scheduled.size();
         for (int turns = sharers; turns > 0; turns--) {
             if (turns > 1 && (sharers - turns) % CpuCachePrefetcher.LIMIT == 0) {

@@ -18,6 +18,7 @@ import io.epona.journal.JournalFailedException;
 import io.epona.journal.JournalRecordView;
 import io.epona.journal.segment.JournalRecordFormat;
 import io.epona.protocol.MessageChecksum;
+import io.epona.protocol.Protocol;
 import io.epona.protocol.compression.MessageCompression;
 import io.epona.protocol.transport.FrameTail;
 import java.util.Arrays;
@@ -53,6 +54,11 @@ public final class QueuedMessageReader implements RunVerifier {
     /** Whether the first message of the current run admits no others. */
     private boolean isRunClosed;
 
+    // The large message that the current dispatch has verified last.
+
+    private long verifiedPosition = NO_POSITION;
+    private long verifiedNumber;
+
     public QueuedMessageReader(
             Journal journal,
             InMemoryMessageStore memory,
@@ -86,9 +92,20 @@ public final class QueuedMessageReader implements RunVerifier {
 
     @Override
     public boolean verifyFirst(QueueEntryChunk chunk, int index) {
-        boolean isIntact = read(chunk, index);
+        // Each subscription of a topic delivers the same bytes, and verifying a large message takes milliseconds.
+        boolean isVerified = chunk.position(index) == verifiedPosition && chunk.number(index) == verifiedNumber;
+        boolean isIntact = isVerified && find(chunk, index) || read(chunk, index);
+        if (isIntact && length > Protocol.LARGE_FRAME_LENGTH) {
+            verifiedPosition = position;
+            verifiedNumber = chunk.number(index);
+        }
         isRunClosed = needsOwnRun();
         return isIntact;
+    }
+
+    /** Forgets what earlier dispatches have verified, since it may have been damaged meanwhile. */
+    void beginDispatch() {
+        verifiedPosition = NO_POSITION;
     }
 
     @Override
