@@ -69,6 +69,9 @@ public final class Protocol {
     /** The first version in which a shard hands its stored messages to another. */
     public static final int HANDOVER_VERSION = 24;
 
+    /** The first version in which a shard whose disk is full takes the duplicate ids of an assigned move. */
+    public static final int LATE_IDS_VERSION = 26;
+
     /** The first version in which the broker limits the prefetch window on a destination with a delivery rate. */
     public static final int PREFETCH_LIMIT_VERSION = 25;
 

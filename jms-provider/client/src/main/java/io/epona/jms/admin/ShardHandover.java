@@ -1,5 +1,6 @@
 package io.epona.jms.admin;
 
+import io.epona.protocol.Protocol;
 import io.epona.jms.destination.EponaDestination;
 import io.epona.protocol.report.ReportType;
 import io.epona.protocol.report.ScheduleRow;
@@ -106,7 +107,8 @@ final class ShardHandover {
         boolean awaitsRoom = false;
         for (int target : ShardSets.list(targets)) {
             String problem = whyNotReady(shards.on(target));
-            if (problem.isEmpty()) {
+            if (problem.isEmpty()
+                    || scope == HandoverScope.DUPLICATE_IDS && !isClosed && takesLateIds(shards.on(target), problem)) {
                 ready |= ShardSets.of(target);
             } else {
                 lines.add("shard=" + target + " reason=\"" + problem + '"');
@@ -116,8 +118,7 @@ final class ShardHandover {
             }
         }
         BacklogOffer last = carry(map, source, new BacklogSelection(scope, ready, map.version(), lastMessage));
-        // Duplicate ids are left out only if waiting would not help: a shard is too old, or may be full of
-        // messages that it holds until the move ends.
+        // Duplicate ids are left out only if a shard is too old for them, so that waiting would not help.
         if (last.isComplete() && (last.blocker().isEmpty() || !awaitsRoom)) {
             if (!last.blocker().isEmpty()) {
                 progress.accept("warning: shard " + source.shard() + " has not handed over " + last.blocker());
@@ -128,6 +129,12 @@ final class ShardHandover {
                 0,
                 last.blocker().isEmpty() ? IN_PROGRESS + ShardState.read(source).messages() : last.blocker());
         return lines;
+    }
+
+    /** A target may be full of messages that it holds until the move ends, so it puts the ids of late commits into its disk's reserve. */
+    private static boolean takesLateIds(AdminSession target, String problem) throws JMSException {
+        return problem.equals(BacklogReceipt.DISK_FULL)
+                && target.session().protocolVersion() >= Protocol.LATE_IDS_VERSION;
     }
 
     /**

@@ -366,7 +366,7 @@ final class ShardMapEditor {
                 () -> ShardHandover.isSupportedBy(source)
                         ? definitions.repair(handover.step(map, source, HandoverScope.MOVING_KEYS, committedAt))
                         : ShardState.backlog(source, Long.toString(committedAt)));
-        // A target whose disk was full may have room by now.
+        // An older target whose disk was full may have room by now.
         copyDuplicateIds(map, source);
     }
 

@@ -37,6 +37,9 @@ final class DuplicateIdHandover {
     /** They fill half of the longest batch. */
     private static final int MAX_IDS = 500_000;
 
+    /** The journal bytes of an id, with its share of a record's header. */
+    private static final long RECORDED_ID_LENGTH = 17;
+
     private final ShardMembership shards;
     private final JournalEffectWriter effects;
     private final DestinationRegistry destinations;
@@ -194,6 +197,9 @@ final class DuplicateIdHandover {
         List<UUID> added = rule.phase() == MovePhase.CLOSED
                 ? share.ofFirstCopy(batch.duplicateIds())
                 : share.ofSecondCopy(batch.duplicateIds(), id -> ids.contains(destination, id));
+        if (!effects.reserve().hasRoomForDuplicateIds(RECORDED_ID_LENGTH * added.size())) {
+            throw new RequestRejectedException(ErrorCode.RESOURCES_EXHAUSTED, HandoverTarget.DISK_FULL);
+        }
         try (RecordGroup group = effects.openGroup()) {
             added.forEach(id -> ids.add(destination, id, detection.window(), effects));
             ids.record(destination, effects);

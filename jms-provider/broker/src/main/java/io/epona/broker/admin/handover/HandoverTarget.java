@@ -28,6 +28,8 @@ import java.util.Map;
  * brings late cannot store what the source has unlocked.
  */
 public final class HandoverTarget {
+    static final String DISK_FULL = "target's disk is full";
+
     /** Takes the message numbers ten seconds ahead of the clock. */
     private static final long MAX_EXPECTED = 1_000_000_000;
 
@@ -128,10 +130,14 @@ public final class HandoverTarget {
     private boolean add(ConnectionAuthorizer authorizer, BatchFragment fragment, BatchAssembler assembler)
             throws RequestRejectedException {
         assembler.add(fragment.content(), bodies);
+        if (assembler.content() == null) {
+            return false;
+        }
         // A batch is checked before its external body takes disk space, and again when it is complete.
         boolean hasJustHead = assembler.received() == fragment.headLength();
-        if (throttle.isDiskFull() || hasJustHead && !throttle.hasRoomFor(assembler.length())) {
-            throw new RequestRejectedException(ErrorCode.RESOURCES_EXHAUSTED, "target's disk is full");
+        boolean mayUseReserve = assembler.content().scope() == HandoverScope.DUPLICATE_IDS;
+        if (!mayUseReserve && (throttle.isDiskFull() || hasJustHead && !throttle.hasRoomFor(assembler.length()))) {
+            throw new RequestRejectedException(ErrorCode.RESOURCES_EXHAUSTED, DISK_FULL);
         } else if (!hasJustHead && !assembler.isComplete()) {
             return false;
         } else if (!authorizer.mayAdminister(assembler.content().queue())) {

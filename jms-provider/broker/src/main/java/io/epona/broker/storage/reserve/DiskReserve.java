@@ -38,7 +38,7 @@ public final class DiskReserve {
     private enum Use {
         /** Requests above this headroom are not paced. */
         UNPACED_REQUESTS(2.5),
-        /** New destinations, subscriptions and schedules, which compaction cannot free. */
+        /** New destinations, subscriptions, schedules and a move's duplicate ids, which compaction cannot free. */
         DEFINITIONS(1.75),
         DELIVERY_COUNTS(1.625),
         /** One request may overshoot this. */
@@ -96,6 +96,11 @@ public final class DiskReserve {
         if (journal.isFull() && roomFor(Use.DEFINITIONS) < 0) {
             throw new RequestRejectedException(ErrorCode.RESOURCES_EXHAUSTED, describeFullDisk(journal));
         }
+    }
+
+    /** Whether so many bytes of duplicate ids can be written, without which a move cannot release the messages that may fill the disk. */
+    public boolean hasRoomForDuplicateIds(long length) {
+        return !journal.isFull() || length == 0 || length <= roomFor(Use.DEFINITIONS);
     }
 
     /**

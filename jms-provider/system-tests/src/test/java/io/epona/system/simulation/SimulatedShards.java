@@ -1,0 +1,100 @@
+package io.epona.system.simulation;
+
+import io.epona.jms.admin.EponaAdmin;
+import io.epona.jms.admin.MoveOptions;
+import io.epona.jms.admin.SimulatedAdmins;
+import io.epona.protocol.Durability;
+import io.epona.system.simulation.world.Coroutine;
+import io.epona.system.simulation.world.NetworkPath;
+import io.epona.system.simulation.world.SimulatedBroker;
+import io.epona.system.simulation.world.SimulatedNetwork;
+import io.epona.system.simulation.world.VirtualScheduler;
+import io.epona.testing.production.Login;
+import jakarta.jms.Connection;
+import jakarta.jms.JMSException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/** Three shards without faults and a client's machine, for scripted tests that need simulated time or disks. */
+final class SimulatedShards implements AutoCloseable {
+    private static final long TIMEOUT_NS = TimeUnit.MINUTES.toNanos(10);
+    private static final int COUNT = 3;
+
+    private final Random random = new Random(1);
+    private final VirtualScheduler scheduler = new VirtualScheduler(random);
+    private final Scenario scenario =
+            new Scenario(Set.of(Feature.SHARDS, Feature.NO_LOGINS), Set.of(), Durability.FSYNC, 1_000, 500, 120_000);
+    private final SimulatedNetwork network = new SimulatedNetwork(scheduler);
+    private final ClientMachine machine = new ClientMachine(
+            scheduler, network, new NetworkPath(scheduler, 200_000, 64 * Scenario.KIB, NetworkPath.FAST_BYTES_PER_S));
+    private final List<SimulatedBroker> brokers = new ArrayList<>();
+
+    /** Runs as a coroutine. */
+    interface Script {
+        void run(EponaAdmin admin) throws JMSException;
+    }
+
+    SimulatedShards(boolean hasSupervisors) {
+        Observer observer = new Observer(scheduler, scenario, line -> {}, new HashSet<>());
+        ShardSupervisors supervisors = new ShardSupervisors(new Workload(scenario, scheduler, observer), network);
+        for (int shard = 0; shard < COUNT; shard++) {
+            brokers.add(new SimulatedBroker(
+                    scheduler,
+                    network,
+                    Scenario.port(shard),
+                    scenario.drawCoreSettings(random),
+                    scenario.drawJournalConfig(random),
+                    400_000,
+                    false));
+            if (hasSupervisors) {
+                supervisors.installAlways(brokers.get(shard));
+            }
+        }
+        brokers.forEach(SimulatedBroker::start);
+        run(admin -> {
+            for (int shard = 1; shard < COUNT; shard++) {
+                admin.shards().add(scenario.address(shard), MoveOptions.DEFAULT);
+            }
+        });
+    }
+
+    SimulatedBroker broker(int shard) {
+        return brokers.get(shard);
+    }
+
+    /** Returns when the script has ended. */
+    void run(Script script) {
+        Coroutine thread = start(script);
+        if (!scheduler.runUntil(thread::isOver, TIMEOUT_NS)) {
+            throw thread.stuck("script does not end");
+        }
+    }
+
+    Coroutine start(Script script) {
+        return Coroutine.start(machine.process(), "script", () -> {
+            EponaAdmin admin = SimulatedAdmins.connect(
+                    scenario.uri(0, ""), scenario.accounts().credentials(Login.OPERATOR), machine.newPlatform());
+            script.run(admin);
+            admin.close();
+        });
+    }
+
+    /** Returns a started connection. Call it in a script. */
+    Connection connect() throws JMSException {
+        Connection connection = scenario.accounts()
+                .factory(scenario.uri(0, ""), Login.APPLICATION)
+                .with(machine.runtime())
+                .createConnection();
+        connection.start();
+        return connection;
+    }
+
+    @Override
+    public void close() {
+        scheduler.close();
+    }
+}
