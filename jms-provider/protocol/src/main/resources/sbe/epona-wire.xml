@@ -413,6 +413,8 @@
         <field name="timeoutMs" id="2" type="int64" />
         <!-- 1: an XA branch of the session has timed out, so an idle consumer is suspended at once -->
         <field name="branchTimedOut" id="3" type="uint8" />
+        <!-- 1: a move waits for the queue, and the timeout is for how long the session may wait in vain for another message -->
+        <field name="recall" id="4" type="uint8" sinceVersion="26" />
     </sbe:message>
 
     <!-- Drops a consumer's credit and exclusive role, and requeues the deliveries that have yet to reach the client -->
@@ -426,6 +428,7 @@
     <sbe:message name="TimeOutDeliveries" id="262" sinceVersion="25">
         <field name="request" id="1" type="uint32" />
         <field name="consumer" id="2" type="uint32" />
+        <field name="recalled" id="4" type="uint8" sinceVersion="26" />
         <group name="ranges" id="3" dimensionType="groupSizeEncoding">
             <field name="from" id="1" type="int64" />
             <field name="to" id="2" type="int64" />

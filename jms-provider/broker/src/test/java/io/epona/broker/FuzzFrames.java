@@ -311,7 +311,8 @@ final class FuzzFrames {
         TimeOutDeliveriesEncoder frame = new TimeOutDeliveriesEncoder()
                 .wrapAndApplyHeader(buffer, 0, header)
                 .request(values.number(9))
-                .consumer(consumer());
+                .consumer(consumer())
+                .recalled((short) (lastDelivery & 1));
         frame.rangesCount(1).next().from(values.number(5)).to(values.near(lastDelivery));
         return end(frame.encodedLength());
     }

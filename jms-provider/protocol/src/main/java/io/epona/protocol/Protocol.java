@@ -72,6 +72,9 @@ public final class Protocol {
     /** The first version in which a shard whose disk is full takes the duplicate ids of an assigned move. */
     public static final int LATE_IDS_VERSION = 26;
 
+    /** The first version whose clients give up a batch that a move waits for, and that cannot be completed before its end. */
+    public static final int RECALL_VERSION = 26;
+
     /** The first version in which the broker limits the prefetch window on a destination with a delivery rate. */
     public static final int PREFETCH_LIMIT_VERSION = 25;
 

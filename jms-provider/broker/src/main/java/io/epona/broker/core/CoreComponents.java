@@ -1,5 +1,6 @@
 package io.epona.broker.core;
 
+import io.epona.broker.session.DeliveryRecall;
 import io.epona.broker.admin.BrokerControlHandler;
 import io.epona.broker.admin.BulkMessageOperations;
 import io.epona.broker.admin.ClusterLeaderControl;
@@ -226,7 +227,7 @@ final class CoreComponents {
 
     private AckTimeoutHandler ackTimeoutHandler() {
         return new AckTimeoutHandler(
-                connections, deliveries.statistics(), new ResponseSender(frames, awaitingDurability, effects));
+                connections, deliveries, new ResponseSender(frames, awaitingDurability, effects));
     }
 
     JournalCorruptionScanner newScrubber(long bytesPerSecond) {
@@ -406,6 +407,7 @@ final class CoreComponents {
                 deliveries,
                 catchUp,
                 scheduleHandover(),
+                new DeliveryRecall(connections, frames, loop),
                 loop,
                 settings.wholeFrameLimit());
     }

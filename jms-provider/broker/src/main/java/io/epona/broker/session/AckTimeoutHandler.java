@@ -1,6 +1,6 @@
 package io.epona.broker.session;
 
-import io.epona.broker.destination.delivery.DeliveryStatistics;
+import io.epona.broker.destination.delivery.DeliveryScheduler;
 import io.epona.broker.destination.delivery.RedeliveryHandler.RequeueReason;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueName;
@@ -18,12 +18,12 @@ public final class AckTimeoutHandler {
     private static final AsyncLogger LOGGER = AsyncLogger.of(AckTimeoutHandler.class);
 
     private final ConnectionRegistry connections;
-    private final DeliveryStatistics statistics;
+    private final DeliveryScheduler deliveries;
     private final ResponseSender responses;
 
-    public AckTimeoutHandler(ConnectionRegistry connections, DeliveryStatistics statistics, ResponseSender responses) {
+    public AckTimeoutHandler(ConnectionRegistry connections, DeliveryScheduler deliveries, ResponseSender responses) {
         this.connections = connections;
-        this.statistics = statistics;
+        this.deliveries = deliveries;
         this.responses = responses;
     }
 
@@ -56,6 +56,26 @@ public final class AckTimeoutHandler {
         responses.done(connection, request);
     }
 
+    /** Like {@link #timeOut}, for what a {@link DeliveryRecall} has asked for. The application has not failed, so no attempt is counted. */
+    public void onRecalled(BrokerConnection connection, long request, int number, List<DeliveryIdRange> ranges) {
+        BrokerConsumer consumer = connection.consumers().find(number);
+        if (consumer != null) {
+            long before = consumer.unacknowledgedCount();
+            ranges.forEach(range -> consumer.fail(range.from(), range.to(), RequeueReason.UNCOUNTED));
+            if (consumer.unacknowledgedCount() < before) {
+                deliveries.withholdLeavingKeys(consumer.queue());
+                LOGGER.warn(
+                        "a move has recalled a consumer's incomplete batch: {} messages={} consumer={} {}",
+                        describe(consumer.queue().fullName()),
+                        before - consumer.unacknowledgedCount(),
+                        consumer.number(),
+                        consumer.describeClient());
+            }
+            connection.consumers().removeIfSettled(consumer);
+        }
+        responses.done(connection, request);
+    }
+
     /** Closes the connection of an overdue consumer. Only that consumer's oldest delivery can count as failed. */
     void closeConnection(BrokerConnection connection, BrokerConsumer overdue, long timeoutMs) {
         record(overdue, 1, "connection is closed");
@@ -74,7 +94,7 @@ public final class AckTimeoutHandler {
     }
 
     private void record(BrokerConsumer consumer, int count, String effect) {
-        statistics.onTimedOut(consumer.queue(), count);
+        deliveries.statistics().onTimedOut(consumer.queue(), count);
         LOGGER.warn(
                 "acknowledgement timeout, {}: {} messages={} consumer={} {}",
                 effect,

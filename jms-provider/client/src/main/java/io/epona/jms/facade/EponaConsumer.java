@@ -253,6 +253,7 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ConsumerWit
                     receiver = Thread.currentThread();
                     remainingNs = lock.awaitArrival(remainingNs);
                 } else if (hasPolled) {
+                    session.starvation().onNoMessage();
                     return null;
                 } else {
                     // The broker may have messages that have not arrived yet.

@@ -33,6 +33,7 @@ final class JmsSessionState {
     private final SessionOwnerConnection connection;
     private final ShardedSession protocolSession;
     private final SessionLock lock;
+    private final StarvationTimer starvation;
     private final int mode;
     private final boolean isXa;
     private final MessageListenerDispatcher dispatcher;
@@ -68,6 +69,19 @@ final class JmsSessionState {
         this.sender = new JmsMessageSender(protocolSession, completions, connection.foreignSyntax());
         this.loaded = new ServerSessionRunner(this);
         this.closer = new SessionCloser(this, connection);
+        this.starvation = new StarvationTimer(lock, this::isWaitingForMessage, protocolSession::onRecalled);
+        // With individual acknowledgements, other threads often work on the messages while the session waits for more.
+        if (mode != SessionModeValidator.INDIVIDUAL_ACKNOWLEDGE) {
+            lock.setDemand(starvation);
+        }
+    }
+
+    private boolean isWaitingForMessage() {
+        return dispatcher.isIdle() || consumers.stream().anyMatch(EponaConsumer::isReceiving);
+    }
+
+    StarvationTimer starvation() {
+        return starvation;
     }
 
     private JmsMessageDecoder newDecoder() {
@@ -221,6 +235,7 @@ final class JmsSessionState {
     /** Acknowledges a consumed message, if the mode is automatic. Lock held. */
     void settle(ShardConsumer consumer, InboundDelivery delivery) {
         assert lock.isHeld();
+        starvation.onMessage();
         int current = acknowledgeMode();
         if (current == Session.AUTO_ACKNOWLEDGE || current == Session.DUPS_OK_ACKNOWLEDGE) {
             consumer.acknowledge(delivery, current == Session.DUPS_OK_ACKNOWLEDGE);

@@ -123,6 +123,7 @@ final class MessageListenerInvocation implements ListenerInvocation {
     @Override
     public void finish() {
         session.xa().onListenerReturned();
+        session.starvation().onMessage();
         if (isConsumed) {
             session.settle(source, taken);
         }

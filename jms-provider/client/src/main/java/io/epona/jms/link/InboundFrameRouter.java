@@ -292,7 +292,9 @@ final class InboundFrameRouter {
 
     private void onCheckAckTimeout(CheckAckTimeoutDecoder frame) {
         ClientConsumer consumer = routingTable.consumer(frame.consumer());
-        if (consumer != null) {
+        if (consumer != null && frame.recall() == 1) {
+            consumer.handler().onRecall(consumer, frame.timeoutMs());
+        } else if (consumer != null) {
             consumer.handler().onCheckAckTimeout(consumer, frame.timeoutMs(), frame.branchTimedOut() == 1);
         }
     }

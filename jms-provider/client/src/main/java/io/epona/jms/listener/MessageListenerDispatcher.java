@@ -113,6 +113,11 @@ public final class MessageListenerDispatcher {
         return !listening.isEmpty();
     }
 
+    /** Whether the listeners are ready for a message, and there is none. Lock held. */
+    public boolean isIdle() {
+        return isListening() && !isPaused && !hasReady() && current() == null;
+    }
+
     /** Whether dispatch is paused until the connection is started again. Lock held. */
     public boolean isPaused() {
         assert lock.isHeld();

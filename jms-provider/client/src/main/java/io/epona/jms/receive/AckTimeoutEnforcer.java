@@ -63,16 +63,30 @@ final class AckTimeoutEnforcer {
                         .sample(consumer.deliveries(), consumer.listenerCalls(), lock.isSendWaiting(), lock.nowNs())
                 >= timeoutMs;
         if (consumer.hasUnacknowledged() ? isOverdue : isOverdue || hasBranchTimedOut) {
-            // Otherwise the broker would deliver the returned messages to this consumer again.
-            suspend(consumer);
-            consumers.returnPrefetched(consumer);
-            if (consumer.hasUnacknowledged()) {
-                timeOut(consumer, timeoutMs);
-            }
-            // An application that is waiting for a message ends the suspension at once.
-            consumer.arrived();
-            lock.signalArrival();
+            giveUp(consumer, "ackTimeoutMs=" + timeoutMs, false);
         }
+    }
+
+    /** Gives up the deliveries of a session that has waited so long for a message, which a move may hold until they are settled. */
+    void recall(ClientConsumer consumer, long starvedMs) {
+        if (lock.demand().starvedMs() >= starvedMs) {
+            if (consumer.hasUnacknowledged()) {
+                lock.demand().onRecalled();
+            }
+            giveUp(consumer, "reason=\"a move between shards waits for an incomplete batch\"", true);
+        }
+    }
+
+    private void giveUp(ClientConsumer consumer, String reason, boolean isRecalled) {
+        // Otherwise the broker would deliver the returned messages to this consumer again.
+        suspend(consumer);
+        consumers.returnPrefetched(consumer);
+        if (consumer.hasUnacknowledged()) {
+            timeOut(consumer, reason, isRecalled);
+        }
+        // An application that is waiting for a message ends the suspension at once.
+        consumer.arrived();
+        lock.signalArrival();
     }
 
     private void suspend(ClientConsumer consumer) {
@@ -86,8 +100,8 @@ final class AckTimeoutEnforcer {
         }
     }
 
-    private void timeOut(ClientConsumer consumer, long timeoutMs) {
-        String subject = "destination=" + consumer.spec().destination() + " ackTimeoutMs=" + timeoutMs;
+    private void timeOut(ClientConsumer consumer, String reason, boolean isRecalled) {
+        String subject = "destination=" + consumer.spec().destination() + " " + reason;
         // In the automatic modes no call can fail. Frameworks take a call of the exception listener for a broken
         // connection.
         LOG.warn(
@@ -102,7 +116,7 @@ final class AckTimeoutEnforcer {
         for (int from = 0; from < ranges.count(); from += Protocol.MAX_GROUP_COUNT) {
             int request = requests.addFrameless(this::forgetConfirmed).number();
             int to = Math.min(ranges.count(), from + Protocol.MAX_GROUP_COUNT);
-            unconfirmed.put(request, SessionRequestEncoder.timeOut(request, consumer.number(), ranges, from, to));
+            unconfirmed.put(request, SessionRequestEncoder.timeOut(request, consumer.number(), ranges, from, to, isRecalled));
             writer.write(unconfirmed.get(request));
         }
     }

@@ -23,4 +23,7 @@ public interface ConsumerFrameHandler {
 
     /** The consumer's oldest delivery stays in flight, and its destination has this acknowledgement timeout. */
     void onCheckAckTimeout(ClientConsumer consumer, long timeoutMs, boolean hasBranchTimedOut);
+
+    /** A move waits for the consumer's deliveries, and wants them back once the session has waited so long in vain for another message. */
+    void onRecall(ClientConsumer consumer, long starvedMs);
 }

@@ -444,6 +444,20 @@ public final class SessionReceiver implements ConsumerFrameHandler {
         }
     }
 
+    @Override
+    public void onRecall(ClientConsumer consumer, long starvedMs) {
+        lock.lock();
+        try {
+            if (ackTimeouts.mayCheck(consumer)) {
+                acknowledgements.write();
+                ackTimeouts.recall(consumer, starvedMs);
+                lifecycle.forgetIfSettled(consumer);
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
     public void onAcknowledgeConfirmed(long sequence) {
         lock.lock();
         try {

@@ -18,6 +18,7 @@ public final class SessionLock {
     private final Condition arrival;
 
     private Runnable onArrival = () -> {};
+    private SessionDemand demand = SessionDemand.NONE;
 
     /** See {@link #wakeAfterUnlock}; null for none. */
     private Runnable wakeUps;
@@ -119,6 +120,16 @@ public final class SessionLock {
     /** Sets the task that runs, with the lock held, on every {@link #signalArrival}. */
     public void onArrival(Runnable task) {
         onArrival = task;
+    }
+
+    /** Called once, before the session has a consumer. */
+    public void setDemand(SessionDemand newDemand) {
+        demand = newDemand;
+    }
+
+    /** That of the application on all shards. Lock held. */
+    public SessionDemand demand() {
+        return demand;
     }
 
     /** Must be called after any change that a {@link SessionLink} waits for. */

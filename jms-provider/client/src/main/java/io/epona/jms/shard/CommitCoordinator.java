@@ -72,6 +72,11 @@ public final class CommitCoordinator {
         hasShardFailure |= shards.isTransacted();
     }
 
+    /** See {@link ShardedSession#onRecalled}. */
+    void onRecalled() {
+        hasShardFailure = true;
+    }
+
     /**
      * Commits or, in a session that is not transacted, acknowledges everything delivered: atomically, and with an outcome that is known even
      * after a reconnect. Blocks until the broker confirms it. After an interrupt or a timeout, the next call on the session first waits for the outcome.

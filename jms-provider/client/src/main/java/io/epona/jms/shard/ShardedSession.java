@@ -183,8 +183,14 @@ public final class ShardedSession {
     private void onSendFailed(ClientSession session) {
         if (shards.isUnreachable(session.shard())) {
             transactions.onShardUnreachable();
-            branches.onShardUnreachable();
+            branches.markUncounted();
         }
+    }
+
+    /** Notes that a move has recalled messages of the current work, whose rollback or recovery is then no failed delivery. Lock held. */
+    public void onRecalled() {
+        transactions.onRecalled();
+        branches.markUncounted();
     }
 
     /** See {@link SessionReceiver#endBatch}. Lock held. */

@@ -186,8 +186,8 @@ public final class XaCoordinator {
         }
     }
 
-    /** Called when a send has failed because its shard is unreachable. Lock held. */
-    void onShardUnreachable() {
+    /** Called when an unreachable shard or a move has failed the current branch. Lock held. */
+    void markUncounted() {
         if (isAssociated()) {
             association.current().markUncounted();
         }

@@ -1,5 +1,6 @@
 package io.epona.broker.admin.handover;
 
+import java.util.function.ObjLongConsumer;
 import io.epona.broker.admin.report.ShardBacklogReport;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.delivery.MovingKeys;
@@ -43,7 +44,8 @@ final class BacklogSearch {
      */
     record Result(MessageQueue queue, int target, List<TakenMessage> batch, String blocker) {}
 
-    BacklogSearch(BacklogSelection selection, DestinationRegistry destinations, QueuedMessageReader reader) {
+    /** @param onInFlight gets each queue at which a move waits for a message in flight, and that message's number */
+    BacklogSearch(BacklogSelection selection, DestinationRegistry destinations, QueuedMessageReader reader, ObjLongConsumer<MessageQueue> onInFlight) {
         this.selection = selection;
         ShardMap map = destinations.shards().map();
         ShardRule rule = selection.scope() == HandoverScope.ALL ? null : map.moving();
@@ -56,7 +58,7 @@ final class BacklogSearch {
                 .toList();
         for (MessageQueue queue : queues) {
             for (int target : ShardSets.list(targetsOf(queue.fullName(), map, rule))) {
-                sweeps.add(new QueueSweep(queue, target, reader, keys, selection.lastMessage()));
+                sweeps.add(new QueueSweep(queue, target, reader, keys, selection.lastMessage(), onInFlight));
             }
         }
     }

@@ -1,5 +1,6 @@
 package io.epona.broker.admin.handover;
 
+import io.epona.broker.session.DeliveryRecall;
 import io.epona.broker.admin.AdminRequest;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.delivery.DeliveryScheduler;
@@ -54,6 +55,7 @@ public final class HandoverSource {
     private final BrokerEventLoop loop;
     private final ScheduleHandover schedules;
     private final DuplicateIdHandover duplicateIds;
+    private final DeliveryRecall recall;
     private final int fragmentLength;
     /** Null if no batch is open, or if its content was gone after a restart. */
     private LockedBatch locked;
@@ -76,6 +78,7 @@ public final class HandoverSource {
             DeliveryScheduler deliveries,
             SubscriptionCatchUpCoordinator catchUp,
             ScheduleHandover schedules,
+            DeliveryRecall recall,
             BrokerEventLoop loop,
             int frameLimit) {
         this.destinations = destinations;
@@ -86,6 +89,7 @@ public final class HandoverSource {
         this.deliveries = deliveries;
         this.catchUp = catchUp;
         this.schedules = schedules;
+        this.recall = recall;
         this.duplicateIds = new DuplicateIdHandover(destinations, effects);
         this.loop = loop;
         this.fragmentLength = Math.min(FRAGMENT_LENGTH, frameLimit / 2);
@@ -198,13 +202,15 @@ public final class HandoverSource {
     private BacklogOffer openMessages(AdminRequest request, BacklogSelection selection)
             throws RequestRejectedException {
         if (search == null || !search.isFor(selection)) {
-            search = new BacklogSearch(selection, destinations, deliveries.reader());
+            recall.clear();
+            search = new BacklogSearch(selection, destinations, deliveries.reader(), recall::onBlocked);
         }
         BacklogSearch.Result found = request.get(() ->
                 search.next((queue, target) -> veto(request.authorizer(), queue, target, selection), loop.nanoTime()));
         if (!found.batch().isEmpty()) {
             open(selection, found.queue().number(), found.target(), found.batch());
         } else if (search.isComplete()) {
+            recall.clear();
             search = null;
             return BacklogOffer.COMPLETE;
         }

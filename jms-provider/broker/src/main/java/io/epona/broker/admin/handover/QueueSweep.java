@@ -1,5 +1,6 @@
 package io.epona.broker.admin.handover;
 
+import java.util.function.ObjLongConsumer;
 import io.epona.broker.destination.delivery.MovingKeys;
 import io.epona.broker.destination.delivery.QueuedMessageReader;
 import io.epona.broker.message.queue.MessageQueue;
@@ -27,6 +28,8 @@ final class QueueSweep {
     /** Null if all messages go to the target, oldest first. */
     private final MovingKeys keys;
 
+    private final ObjLongConsumer<MessageQueue> onInFlight;
+
     private ReverseQueueIterator position;
     /** Where the sweep continues once the target has stored the last batch. */
     private ReverseQueueIterator afterBatch;
@@ -43,7 +46,8 @@ final class QueueSweep {
      */
     record Step(List<TakenMessage> batch, String obstacle, boolean isComplete) {}
 
-    QueueSweep(MessageQueue queue, int target, QueuedMessageReader reader, MovingKeys keys, long lastMessage) {
+    QueueSweep(MessageQueue queue, int target, QueuedMessageReader reader, MovingKeys keys, long lastMessage, ObjLongConsumer<MessageQueue> onInFlight) {
+        this.onInFlight = onInFlight;
         this.queue = queue;
         this.target = target;
         this.reader = reader;
@@ -105,8 +109,12 @@ final class QueueSweep {
 
     /** Returns false if the message cannot join this batch. */
     private boolean tryAdd(QueueEntryChunk chunk, int index, int priority, String veto) {
-        if (veto != null || chunk.isInFlight(index)) {
-            obstacle = veto != null ? veto : "a message is in flight";
+        if (veto != null) {
+            obstacle = veto;
+            return false;
+        } else if (chunk.isInFlight(index)) {
+            obstacle = "a message is in flight";
+            onInFlight.accept(queue, chunk.number(index));
             return false;
         }
         StoredMessage message = reader.intact(chunk, index);

@@ -40,6 +40,10 @@ public final class AckTimeoutRequestDecoder {
         for (TimeOutDeliveriesDecoder.RangesDecoder range : frame.ranges()) {
             ranges.add(new DeliveryIdRange(consumer, range.from(), range.to()));
         }
-        handler.timeOut(connection, frame.request(), consumer, ranges);
+        if (frame.recalled() == 1) {
+            handler.onRecalled(connection, frame.request(), consumer, ranges);
+        } else {
+            handler.timeOut(connection, frame.request(), consumer, ranges);
+        }
     }
 }

@@ -63,6 +63,7 @@ public final class DeliveryScheduler {
     private final RelocationOrigins origins;
     private final QueueDispatchTurn turn;
     private final ArrivingKeyHold hold;
+    private final LeavingKeyHold leaving;
     private final DeliveryRateLimiter rates;
     private final CpuCachePrefetcher prefetch = new CpuCachePrefetcher();
     /** See {@link #afterTurn}. */
@@ -98,6 +99,7 @@ public final class DeliveryScheduler {
         this.origins = origins;
         this.turn = new QueueDispatchTurn(message, origins::originOf);
         this.hold = new ArrivingKeyHold(policies.shards(), message);
+        this.leaving = new LeavingKeyHold(policies.shards(), message, loop, this::schedule);
         this.rates = new DeliveryRateLimiter(policies, loop, this::schedule);
         this.stages = new MessageStageLatencies(journal);
     }
@@ -253,8 +255,14 @@ public final class DeliveryScheduler {
         return !scheduled.isEmpty();
     }
 
+    /** Gives the handover a moment to take the messages that a move has recalled from a consumer of this queue. */
+    public void withholdLeavingKeys(MessageQueue queue) {
+        leaving.begin(queue);
+    }
+
     private DispatchStopReason runTurn(MessageQueue queue, long durablePosition, long nowMs, int sharers) {
-        queue.restrict(hold.filterFor(queue.fullName()));
+        QueueEntryFilter arriving = hold.filterFor(queue.fullName());
+        queue.restrict(arriving == null ? leaving.filterFor(queue) : arriving);
         expiry.begin(nowMs);
         statistics.trace().begin(queue, nowMs);
         int limit = !historyQueues.isEmpty() && historyQueues.contains(queue) ? HISTORY_TURN_LIMIT : TURN_LIMIT;

@@ -276,13 +276,24 @@ public final class BrokerFrameEncoder {
     }
 
     public void checkAckTimeout(ClientSocket socket, long consumer, long timeoutMs, boolean hasBranchTimedOut) {
+        checkAckTimeout(socket, consumer, timeoutMs, hasBranchTimedOut, false);
+    }
+
+    /** Asks for a consumer's deliveries, if its session has waited so long in vain for another message. */
+    public void recall(ClientSocket socket, long consumer, long starvedMs) {
+        checkAckTimeout(socket, consumer, starvedMs, false, true);
+    }
+
+    private void checkAckTimeout(
+            ClientSocket socket, long consumer, long timeoutMs, boolean hasBranchTimedOut, boolean isRecall) {
         int length = HEADER + CheckAckTimeoutEncoder.BLOCK_LENGTH;
         MutableDirectBuffer buffer = socket.begin(length);
         new CheckAckTimeoutEncoder()
                 .wrapAndApplyHeader(buffer, socket.offset(), header)
                 .consumer(consumer)
                 .timeoutMs(timeoutMs)
-                .branchTimedOut((short) (hasBranchTimedOut ? 1 : 0));
+                .branchTimedOut((short) (hasBranchTimedOut ? 1 : 0))
+                .recall((short) (isRecall ? 1 : 0));
         socket.end(length);
     }
 
