@@ -89,7 +89,7 @@ public final class DurableSubscriptions {
      */
     public Enumeration<Message> browse(String clientId, String name, String selector) throws JMSException {
         shards.entry().require(MinVersion.of(Protocol.SUBSCRIPTION_ADMIN_VERSION));
-        return shards.browse(shard -> shard.session().browsing().subscriptionSnapshot(clientId, name, selector));
+        return shards.browse(null, shard -> shard.session().browsing().subscriptionSnapshot(clientId, name, selector));
     }
 
     /**

@@ -174,13 +174,17 @@ final class ShardFanOut {
         return results;
     }
 
-    /** Lists the messages of one shard after the other. */
-    Enumeration<Message> browse(Operation<BrowserSnapshot> snapshot) throws JMSException {
-        ShardedBrowser browser = new ShardedBrowser();
-        run(ShardRouting.LISTING, shard -> {
-            browser.add(shard.session(), snapshot.run(shard));
-            return shard;
-        });
+    /**
+     * Lists the messages of one shard after the other, and fails like the last if none has the subject.
+     *
+     * @param queue null for a subscription
+     */
+    Enumeration<Message> browse(String queue, Operation<BrowserSnapshot> snapshot) throws JMSException {
+        BrowsedSubject subject = new BrowsedSubject(snapshot);
+        ShardedBrowser browser = new ShardedBrowser(session.shards(), queue, subject);
+        if (!subject.isFound && subject.missing != null) {
+            throw subject.missing;
+        }
         JmsMessageDecoder decoder = new JmsMessageDecoder();
         return new BrowserEnumeration(() -> {
             InboundDelivery delivery = browser.next();
@@ -190,6 +194,36 @@ final class ShardFanOut {
             byte[] encoded = delivery.takeMessage();
             return decoder.decode(encoded, 0, encoded.length, delivery.deliveryCount());
         });
+    }
+
+    private final class BrowsedSubject implements ShardedBrowser.Subject {
+        private final Operation<BrowserSnapshot> operation;
+        private boolean isFound;
+        private JMSException missing;
+
+        BrowsedSubject(Operation<BrowserSnapshot> operation) {
+            this.operation = operation;
+        }
+
+        @Override
+        public List<ClientSession> shards() throws JMSException {
+            return select(ShardRouting.LISTING).stream().map(AdminSession::session).toList();
+        }
+
+        @Override
+        public BrowserSnapshot snapshot(ClientSession shard) throws JMSException {
+            try {
+                BrowserSnapshot snapshot = operation.run(new AdminSession(shard));
+                isFound = true;
+                return snapshot;
+            } catch (JMSException e) {
+                if (!ShardRouting.LISTING.isMissing(e)) {
+                    throw e;
+                }
+                missing = e;
+                return null;
+            }
+        }
     }
 
     /** Sends a request, and adds up the messages that the shards have counted. */
@@ -234,14 +268,6 @@ final class ShardFanOut {
         return map != null && map().version() != map.version();
     }
 
-    /** Messages are only handed to shards of a higher rank. */
-    private static int handoverRank(ShardMap map, int shard) {
-        if (map == null || !ShardSets.contains(map.shardsWithSlots(), shard)) {
-            return 0;
-        }
-        return map.moving() != null && ShardSets.contains(map.moving().sources(), shard) ? 1 : 2;
-    }
-
     /**
      * The sources of a handover come first, so that no message can pass from a shard that is still to come to one that is done. If a move
      * begins meanwhile, that order may be wrong, and the shards need another pass.
@@ -250,7 +276,7 @@ final class ShardFanOut {
             throws JMSException {
         ShardMap map = map();
         List<AdminSession> shards = select(request.routing()).stream()
-                .sorted(Comparator.comparingInt(shard -> handoverRank(map, shard.shard())))
+                .sorted(Comparator.comparingInt(shard -> map == null ? 0 : map.handoverRank(shard.shard())))
                 .toList();
         check.run(shards);
         long[] count = {0};

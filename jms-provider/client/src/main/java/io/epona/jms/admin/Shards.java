@@ -72,7 +72,7 @@ public final class Shards {
      * @param selector a message selector; empty for all
      */
     public Enumeration<Message> browse(String queue, String selector) throws JMSException {
-        return shards.browse(shard -> shard.session().browsing().snapshot(queue, selector));
+        return shards.browse(queue, shard -> shard.session().browsing().snapshot(queue, selector));
     }
 
     /** Reads the status of the reachable shards. */

@@ -36,10 +36,13 @@ public final class BrowseRequestSender {
     /**
      * Blocks until the broker has validated the queue and the selector.
      *
+     * @return whether the queue {@linkplain BrowserSnapshot#isConfined is confined}
      * @throws jakarta.jms.InvalidSelectorException if the selector is invalid
      */
-    public void check(String queue, String selector) throws JMSException {
-        fetch(new BrowserSnapshot(null, queue, selector), 0);
+    public boolean check(String queue, String selector) throws JMSException {
+        BrowserSnapshot snapshot = new BrowserSnapshot(null, queue, selector);
+        fetch(snapshot, 0);
+        return snapshot.isConfined();
     }
 
     /** Blocks until the broker has taken a snapshot of the queue and sent its first batch of messages. */

@@ -83,7 +83,7 @@ public final class BrowserSnapshot {
     }
 
     /** Whether everything was fetched. */
-    boolean isComplete() {
+    public boolean isComplete() {
         return isComplete;
     }
 

@@ -64,7 +64,8 @@ public final class InboundDelivery {
         return id;
     }
 
-    long messageNumber() {
+    /** Unique on its shard. */
+    public long messageNumber() {
         return messageNumber;
     }
 

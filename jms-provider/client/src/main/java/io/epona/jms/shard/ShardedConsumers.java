@@ -307,27 +307,29 @@ public final class ShardedConsumers {
      * reachable, since a forced move may have left messages there.
      */
     public ShardedBrowser browse(String queue, String selector) throws JMSException {
-        ShardedBrowser browser = new ShardedBrowser();
-        ClientSession home = shards.homeOf(queue, true);
-        BrowserSnapshot atHome = home.browsing().snapshot(queue, selector);
-        int slots = shardsWithSlots(queue, true);
-        for (ClientSession session : shards.of(queue)) {
-            if (session == home) {
-                browser.add(home, atHome);
-            } else if (!atHome.isConfined() || ShardSets.contains(slots, session.shard())) {
-                browser.add(session, session.browsing().snapshot(queue, selector));
-            } else {
-                snapshotIfReachable(session, queue, selector).ifPresent(snapshot -> browser.add(session, snapshot));
+        boolean isConfined =
+                shards.count() > 1 && shards.homeOf(queue, true).browsing().check(queue, selector);
+        return new ShardedBrowser(shards, queue, new ShardedBrowser.Subject() {
+            @Override
+            public List<ClientSession> shards() throws JMSException {
+                return shards.of(queue);
             }
-        }
-        return browser;
+
+            @Override
+            public BrowserSnapshot snapshot(ClientSession session) throws JMSException {
+                boolean isNeeded = !isConfined
+                        || session == shards.homeOf(queue, true)
+                        || ShardSets.contains(shardsWithSlots(queue, true), session.shard());
+                return isNeeded
+                        ? session.browsing().snapshot(queue, selector)
+                        : snapshotIfReachable(session, queue, selector);
+            }
+        });
     }
 
-    private Optional<BrowserSnapshot> snapshotIfReachable(ClientSession session, String queue, String selector)
+    private BrowserSnapshot snapshotIfReachable(ClientSession session, String queue, String selector)
             throws JMSException {
         session.awaitOpenUnlessSilent(() -> !shards.isConnected(session.shard()));
-        return shards.isConnected(session.shard())
-                ? Optional.ofNullable(session.browsing().snapshotIfReachable(queue, selector))
-                : Optional.empty();
+        return shards.isConnected(session.shard()) ? session.browsing().snapshotIfReachable(queue, selector) : null;
     }
 }

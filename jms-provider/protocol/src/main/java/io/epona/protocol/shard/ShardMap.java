@@ -24,6 +24,9 @@ public final class ShardMap {
     /** The maximum number of shards, which are numbered from 0. */
     public static final int MAX_SHARDS = 16;
 
+    /** See {@link #handoverRank}. */
+    public static final int HIGHEST_RANK = 2;
+
     private static final int CACHE_LIMIT = 10_000;
     private static final String SHARD = "shard ";
     private static final String RULE = "rule ";
@@ -169,6 +172,14 @@ public final class ShardMap {
     /** The set of shards that have slots. */
     public int shardsWithSlots() {
         return rules.stream().mapToInt(ShardRule::shards).reduce(ShardSets.of(0), (set, other) -> set | other);
+    }
+
+    /** Messages are only handed to shards of a higher rank: from one without slots, or from a move's source. The highest hands over none. */
+    public int handoverRank(int shard) {
+        if (!ShardSets.contains(shardsWithSlots(), shard)) {
+            return 0;
+        }
+        return moving() != null && ShardSets.contains(moving().sources(), shard) ? 1 : HIGHEST_RANK;
     }
 
     /** The rule that places a destination; if none matches, one with shard 0, or a temporary one's own, alone. For a wildcard topic, see {@link #shardsOf}. */
