@@ -113,12 +113,18 @@ final class ConsumerWorker implements Worker {
         Coroutine.await(() -> !isHanging && (isToClose(session) || isBatchOverdue(session)));
     }
 
-    /** A move waits for unacknowledged messages, and they may time out, so a listener must not wait for the rest of its batch forever. */
+    /**
+     * A move waits for unacknowledged messages, and they may time out, so a listener must not wait for the rest of its batch forever. It waits
+     * for long enough that a move recalls the batch.
+     */
     private boolean isBatchOverdue(RecordingSession session) {
+        long timeoutMs = workload.scenario.hasAckTimeout(source) || mode == Mode.INDIVIDUAL
+                ? RECEIVE_TIMEOUT_MS
+                : 2 * Scenario.RECALL_MS;
         return (workload.scenario.has(Feature.SHARD_MOVES) || workload.scenario.hasAckTimeout(source))
                 && !workload.isDraining()
                 && session.hasUnsettled()
-                && workload.scheduler.nowNs() - activeNs > VirtualScheduler.ms(RECEIVE_TIMEOUT_MS);
+                && workload.scheduler.nowNs() - activeNs > VirtualScheduler.ms(timeoutMs);
     }
 
     /** Returns false if the listener is to throw. */

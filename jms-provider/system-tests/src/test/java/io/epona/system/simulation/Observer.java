@@ -86,7 +86,8 @@ final class Observer {
             onForgotten(e);
         }
         boolean isUnknown = code == ErrorCode.OUTCOME_UNKNOWN || code == ErrorCode.INTERRUPTED;
-        if (e.getMessage().contains(ErrorCode.ACK_TIMED_OUT.label()) && !scenario.has(Feature.ACK_TIMEOUT)) {
+        if (e.getMessage().contains(ErrorCode.ACK_TIMED_OUT.label())
+                && !scenario.has(isRecall(e) ? Feature.SHARD_MOVES : Feature.ACK_TIMEOUT)) {
             fail("acknowledgement timed out without a timeout: call=" + call + " " + e.getMessage(), e);
         } else if (!EXPLICABLE.contains(code)
                 && !(code == ErrorCode.WRONG_SHARD && scenario.has(Feature.SHARD_MOVES))) {
@@ -95,6 +96,10 @@ final class Observer {
             fail("call failed without a fault: call=" + call + " " + e.getMessage(), e);
         }
         return isUnknown ? Outcome.UNKNOWN : Outcome.REJECTED;
+    }
+
+    static boolean isRecall(JMSException e) {
+        return e.getMessage().contains("a move between shards waits for an incomplete batch");
     }
 
     /**

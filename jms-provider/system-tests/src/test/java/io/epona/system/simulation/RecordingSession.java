@@ -172,6 +172,12 @@ final class RecordingSession {
                 && workload.scheduler.nowNs() - receivedNs >= VirtualScheduler.ms(Scenario.ACK_TIMEOUT_MS);
     }
 
+    private boolean mayHaveBeenRecalled() {
+        return workload.scenario.has(Feature.SHARD_MOVES)
+                && mode != Mode.INDIVIDUAL
+                && workload.scheduler.nowNs() - receivedNs >= VirtualScheduler.ms(Scenario.RECALL_MS);
+    }
+
     /** Records a message whose listener is about to throw, so that automatic acknowledgement must redeliver it. */
     void onFailing(Reader reader, Message message) throws JMSException {
         Work failed = history.begin(number, true);
@@ -191,7 +197,7 @@ final class RecordingSession {
         work = null;
         unsettled.clear();
         workload.beforeCommit();
-        mayBeRejected |= !received.isEmpty() && mayHaveTimedOut();
+        mayBeRejected |= !received.isEmpty() && (mayHaveTimedOut() || mayHaveBeenRecalled());
         if (mode == Mode.INDIVIDUAL) {
             return acknowledgeEach(received);
         } else if (mode == Mode.XA) {
@@ -232,7 +238,7 @@ final class RecordingSession {
                 history.setOutcome(settled, Outcome.CONFIRMED);
             } catch (JMSException e) {
                 Outcome outcome = observer.onException(name, settled, e, mayBeRejected);
-                if (e.getMessage().contains(ErrorCode.ACK_TIMED_OUT.label()) && !mayHaveTimedOut()) {
+                if (e.getMessage().contains(ErrorCode.ACK_TIMED_OUT.label()) && !(Observer.isRecall(e) ? mayHaveBeenRecalled() : mayHaveTimedOut())) {
                     observer.fail("acknowledgement timed out early: work=" + settled, e);
                 }
                 boolean isRolledBack = Observer.codeOf(e) == ErrorCode.TRANSACTION_ROLLED_BACK;

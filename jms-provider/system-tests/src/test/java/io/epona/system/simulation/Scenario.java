@@ -41,6 +41,9 @@ record Scenario(
     /** Longer than any batch of a consumer that does not hang. */
     static final long ACK_TIMEOUT_MS = 60_000;
 
+    /** For how long a session must have waited for the rest of its batch before a move recalls that. */
+    static final long RECALL_MS = 10_000;
+
     static final long HANG_MS = 100_000;
     private static final int PAGED_CHUNK_CAPACITY = 16;
     /** Of a {@link Feature#SLOW_MACHINE}; a large message takes longer than three heartbeats. */
