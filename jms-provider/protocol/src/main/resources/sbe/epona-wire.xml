@@ -904,6 +904,10 @@
         <field name="request" id="1" type="uint32" />
         <field name="shared" id="2" type="uint8" />
         <field name="noLocal" id="3" type="uint8" />
+        <!-- If positive, the request replaces the subscription that has this useStamp in the report shardDefinitions -->
+        <field name="replacedStamp" id="8" type="int64" sinceVersion="26" />
+        <!-- 1: no call has confirmed the definition that is replaced, so its messages may be dropped -->
+        <field name="unconfirmed" id="9" type="uint8" sinceVersion="26" />
         <data name="clientId" id="4" type="shortText" />
         <data name="subscription" id="5" type="shortText" />
         <data name="topic" id="6" type="shortText" />

@@ -75,6 +75,9 @@ public final class Protocol {
     /** The first version whose clients give up a batch that a move waits for, and that cannot be completed before its end. */
     public static final int RECALL_VERSION = 26;
 
+    /** The first version in which a supervisor can replace a durable subscription that nobody has opened since it has looked. */
+    public static final int REDEFINITION_REPAIR_VERSION = 26;
+
     /** The first version in which the broker limits the prefetch window on a destination with a delivery rate. */
     public static final int PREFETCH_LIMIT_VERSION = 25;
 

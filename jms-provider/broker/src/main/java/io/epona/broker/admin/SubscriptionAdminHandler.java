@@ -1,5 +1,6 @@
 package io.epona.broker.admin;
 
+import io.epona.broker.destination.policy.DefinitionChangeLog;
 import io.epona.broker.destination.DestinationCreators;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.DurableSubscription;
@@ -42,6 +43,37 @@ public final class SubscriptionAdminHandler {
 
     /** Creates a subscription unless one has its key, so that a shard has it before it gets slots of its topic. */
     public void create(AdminRequest request, Definition wanted) throws RequestRejectedException {
+        MessageSelector selector = validate(request, wanted);
+        if (destinations.subscription(wanted.key()) == null) {
+            checkRoomFor(request, wanted);
+            add(request, wanted, selector);
+        }
+        request.doneWhenDurable();
+    }
+
+    /**
+     * Repairs an interrupted redefinition, unless an application has opened the subscription since the supervisor has read its stamp.
+     *
+     * @param isUnconfirmed whether, by the current map, no call can have confirmed the present definition. Otherwise it must have no messages
+     */
+    public void replace(AdminRequest request, Definition wanted, long useStamp, boolean isUnconfirmed)
+            throws RequestRejectedException {
+        MessageSelector selector = validate(request, wanted);
+        DurableSubscription known = require(request, wanted.key());
+        DefinitionChangeLog changes = destinations.shards().changes();
+        if (changes.useStampOf(known.queue()) != useStamp) {
+            throw new RequestRejectedException(
+                    ErrorCode.SUBSCRIPTION_IN_USE,
+                    "subscription may have been opened or replaced meanwhile: " + wanted.key().describe());
+        }
+        checkRoomFor(request, wanted);
+        // Under another map, an application may have used this definition without the shards that have the other.
+        remove(request, known, isUnconfirmed && changes.isChangedUnderThisMap(wanted.key().onAllShards()));
+        add(request, wanted, selector);
+        request.doneWhenDurable();
+    }
+
+    private static MessageSelector validate(AdminRequest request, Definition wanted) throws RequestRejectedException {
         request.require(Permission.ADMINISTER, PermissionScope.BROKER);
         request.authorizer().shards().checkDefinitionChange();
         MessageSelector selector = request.get(() -> SelectorTextParser.parse(wanted.selector()));
@@ -49,19 +81,24 @@ public final class SubscriptionAdminHandler {
             throw new RequestRejectedException(
                     ErrorCode.INVALID_DESTINATION,
                     "a temporary topic has no durable subscriptions: topic=" + wanted.topic());
-        } else if (destinations.subscription(wanted.key()) == null) {
-            request.authorizer()
-                    .checkRoomFor(ObjectSizeEstimates.ofDestination(wanted.key().name())
-                            + ObjectSizeEstimates.ofSelector(wanted.selector()));
-            Topic topic = destinations.createTopic(wanted.topic());
-            MessageQueue queue = catchUp.create(
-                    wanted.key(),
-                    new SubscriptionDefinition(topic, selector, wanted.isShared(), wanted.isNoLocal()),
-                    null,
-                    DestinationCreators.NONE);
-            request.authorizer().auditSubscription("created", queue.fullName(), 0);
         }
-        request.doneWhenDurable();
+        return selector;
+    }
+
+    private static void checkRoomFor(AdminRequest request, Definition wanted) throws RequestRejectedException {
+        request.authorizer()
+                .checkRoomFor(ObjectSizeEstimates.ofDestination(wanted.key().name())
+                        + ObjectSizeEstimates.ofSelector(wanted.selector()));
+    }
+
+    private void add(AdminRequest request, Definition wanted, MessageSelector selector) throws RequestRejectedException {
+        Topic topic = destinations.createTopic(wanted.topic());
+        MessageQueue queue = catchUp.create(
+                wanted.key(),
+                new SubscriptionDefinition(topic, selector, wanted.isShared(), wanted.isNoLocal()),
+                null,
+                DestinationCreators.NONE);
+        request.authorizer().auditSubscription("created", queue.fullName(), 0);
     }
 
     /** @param isAll whether the whole operation has neither a selector nor a limit */
@@ -84,9 +121,15 @@ public final class SubscriptionAdminHandler {
     }
 
     public void delete(AdminRequest request, SubscriptionKey key, boolean isForced) throws RequestRejectedException {
+        request.authorizer().shards().checkDefinitionChange();
+        request.respondWhenDurable(BulkResult.ofDeletion(remove(request, require(request, key), isForced)));
+    }
+
+    /** Returns how many messages were dropped. */
+    private long remove(AdminRequest request, DurableSubscription subscription, boolean isForced)
+            throws RequestRejectedException {
         ShardAccess shards = request.authorizer().shards();
-        shards.checkDefinitionChange();
-        DurableSubscription subscription = require(request, key);
+        SubscriptionKey key = subscription.key();
         MessageQueue queue = subscription.queue();
         if (!isForced && catchUp.isReadingHistory(queue)) {
             throw new RequestRejectedException(
@@ -98,7 +141,7 @@ public final class SubscriptionAdminHandler {
                 shards.isReconciler() ? deleter.drop(subscription) : deleter.deleteSubscription(subscription, isForced);
         shards.onDefinitionChanged(key.onAllShards(), DefinitionChange.DELETED);
         request.authorizer().auditSubscription("deleted", queue.fullName(), count);
-        request.respondWhenDurable(BulkResult.ofDeletion(count));
+        return count;
     }
 
     private DurableSubscription require(AdminRequest request, SubscriptionKey key) throws RequestRejectedException {

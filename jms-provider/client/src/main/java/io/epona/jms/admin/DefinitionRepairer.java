@@ -1,5 +1,8 @@
 package io.epona.jms.admin;
 
+import java.util.function.Predicate;
+import io.epona.protocol.ErrorCode;
+import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.shard.SlowChangeCheck;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.report.ReportType;
@@ -28,12 +31,15 @@ import java.util.concurrent.TimeUnit;
  * no repair, since it has reached that one shard or not; and a client that cannot route may make it there alone.
  *
  * <p>No shard can tell an interrupted change from a slow one. So a repair waits until the difference has stood for a while, and must
- * be harmless even then. Where a subscription can get messages, it is only added, which undoes a partial deletion, or the copy is taken back. Properties are
- * set only if the tombstone is still the one that was read. For one thread; methods block.
+ * be harmless even then. Where a subscription or destination can get messages, it is only added, which undoes a partial deletion, or the copy is
+ * taken back. Properties are set only if the tombstone is still the one that was read, and a subscription is replaced only if nobody has opened it since. For one thread; methods block.
  */
 final class DefinitionRepairer {
     private static final AsyncLogger LOG = AsyncLogger.of(DefinitionRepairer.class);
     private static final long INTERVAL_NS = TimeUnit.SECONDS.toNanos(5);
+
+    /** The hashes leave out declared destinations without properties, so the shards are also listed this often. */
+    private static final long LISTING_INTERVAL_NS = TimeUnit.MINUTES.toNanos(1);
 
     /** Tombstones of different shards that are closer than this may be of the same change. */
     private static final long CLOCK_SKEW_MS = 1_000;
@@ -41,12 +47,13 @@ final class DefinitionRepairer {
     private final SortedMap<Integer, ShardDefinitions> definitions = new TreeMap<>();
     private Map<DefinitionKey, Difference> differences = new HashMap<>();
 
-    /** The set of shards to which each subscription was copied, until the shards are seen to agree on it. */
+    /** The set of shards to which each definition was copied, until the shards are seen to agree on it. */
     private final Map<DefinitionKey, Integer> copies = new HashMap<>();
 
     private ShardFanOut shards;
     private ShardMap map;
     private long checkedNs;
+    private long listedNs;
 
     /** @param state the map's version, and what each shard has of one definition */
     private record Difference(List<Object> state, long sinceNs, boolean hasFailed) {}
@@ -60,15 +67,17 @@ final class DefinitionRepairer {
         if (map != null && nowNs - checkedNs < INTERVAL_NS) {
             return;
         }
+        listedNs = map == null ? nowNs : listedNs;
         shards = fanOut;
         map = fanOut.map();
         checkedNs = nowNs;
         Map<DefinitionKey, Difference> earlier = differences;
         differences = new HashMap<>();
-        if (map.moving() != null || map.addresses().size() == 1 || !mayDiffer()) {
+        if (map.moving() != null || map.addresses().size() == 1 || !mayDiffer(!earlier.isEmpty())) {
             copies.clear();
             return;
         }
+        listedNs = nowNs;
         try {
             for (int shard : map.addresses().keySet()) {
                 definitions.put(shard, ShardDefinitions.read(shards.on(shard)));
@@ -76,7 +85,7 @@ final class DefinitionRepairer {
             for (DefinitionKey key : ShardDefinitions.keysOf(definitions.values())) {
                 List<Repair> repairs = key.subject() == DefinitionKey.Subject.SUBSCRIPTION
                         ? subscriptionRepairs(key)
-                        : propertyRepairs(key);
+                        : destinationRepairs(key);
                 if (!repairs.isEmpty()) {
                     differences.put(key, repairIfDue(key, repairs, earlier.get(key)));
                 }
@@ -88,7 +97,7 @@ final class DefinitionRepairer {
     }
 
     /** The hashes spare the shards a listing. A restored shard is reconciled instead. */
-    private boolean mayDiffer() throws JMSException {
+    private boolean mayDiffer(boolean hasDiffered) throws JMSException {
         Set<Long> hashes = new HashSet<>();
         for (int shard : map.addresses().keySet()) {
             ShardHealthRow health = shards.on(shard)
@@ -102,15 +111,17 @@ final class DefinitionRepairer {
             }
             hashes.add(health.definitionsHash());
         }
-        return hashes.size() > 1;
+        return hashes.size() > 1 || hasDiffered || checkedNs - listedNs >= LISTING_INTERVAL_NS;
     }
 
     private Difference repairIfDue(DefinitionKey key, List<Repair> repairs, Difference earlier) {
         List<Object> state = new ArrayList<>(List.of(map.version()));
-        definitions
-                .values()
-                .forEach(shard ->
-                        state.add(Arrays.asList(shard.subscription(key), shard.properties(key), shard.changedMs(key))));
+        boolean isRedefined = variantsOf(key).size() > 1;
+        for (ShardDefinitions shard : definitions.values()) {
+            state.add(Arrays.asList(shard.has(key), shard.subscription(key), shard.properties(key), shard.changedMs(key)));
+            // A stamp must be older than what the other shards have reported, and so comes from an earlier listing.
+            state.add(isRedefined ? shard.useStamp(key) : 0);
+        }
         if (earlier == null || !earlier.state().equals(state)) {
             return new Difference(state, checkedNs, false);
         } else if (checkedNs - earlier.sinceNs() < SlowChangeCheck.REPAIR_DELAY_NS) {
@@ -129,14 +140,20 @@ final class DefinitionRepairer {
         }
     }
 
-    /** There are none for two definitions of one subscription: replacing either would drop its messages. */
-    private List<Repair> subscriptionRepairs(DefinitionKey key) {
-        List<ShardDefinitionRow> variants = definitions.values().stream()
+    /** The definitions of a subscription, in the order of the shards. */
+    private List<ShardDefinitionRow> variantsOf(DefinitionKey key) {
+        return definitions.values().stream()
                 .map(shard -> shard.subscription(key))
                 .filter(Objects::nonNull)
                 .distinct()
                 .toList();
-        if (variants.size() != 1 || !map.isOnSeveralShards(variants.get(0).topic(), false)) {
+    }
+
+    private List<Repair> subscriptionRepairs(DefinitionKey key) {
+        List<ShardDefinitionRow> variants = variantsOf(key);
+        if (variants.size() > 1) {
+            return redefinitionRepairs(key, variants);
+        } else if (variants.isEmpty() || !map.isOnSeveralShards(variants.get(0).topic(), false)) {
             return List.of();
         }
         ShardDefinitionRow row = variants.get(0);
@@ -155,7 +172,47 @@ final class DefinitionRepairer {
         return repairs;
     }
 
-    /** Whether a deletion has overtaken the copies, which must then not bring the subscription back. */
+    /**
+     * A call succeeds only with the definition of shard 0, which is changed last, or with one that all shards of its topic have. Any other is that
+     * of a call which has failed, and is undone with its messages. If both kinds exist, either may be in use, and only an empty one is replaced.
+     */
+    private List<Repair> redefinitionRepairs(DefinitionKey key, List<ShardDefinitionRow> variants) {
+        ShardDefinitions first = definitions.get(0);
+        ShardDefinitionRow wanted = variants.stream()
+                .filter(variant -> !variant.equals(first.subscription(key)) && isOnItsShards(variant))
+                .findFirst()
+                .orElse(variants.get(0));
+        List<Repair> repairs = new ArrayList<>();
+        definitions.forEach((shard, found) -> {
+            if (found.has(key) && !wanted.equals(found.subscription(key))) {
+                boolean isUnconfirmed = wanted.equals(first.subscription(key))
+                        && found.changedMs(key) > first.changedMs(key) + CLOCK_SKEW_MS;
+                repairs.add(0, () -> replace(wanted, shard, isUnconfirmed));
+            }
+        });
+        return repairs;
+    }
+
+    private boolean isOnItsShards(ShardDefinitionRow row) {
+        return ShardSets.list(map.shardsOf(row.topic(), false)).stream()
+                .allMatch(shard -> row.equals(definitions.get(shard).subscription(row.key())));
+    }
+
+    private void replace(ShardDefinitionRow row, int shard, boolean isUnconfirmed) throws JMSException {
+        long useStamp = definitions.get(shard).useStamp(row.key());
+        if (useStamp == 0) {
+            throw JmsExceptionFactory.of(
+                    ErrorCode.SUBSCRIPTION_IN_USE, "it has a consumer, or the shard is too old: shard=" + shard);
+        }
+        shards.on(shard).call(SubscriptionRequests.replace(row, useStamp, isUnconfirmed));
+        LOG.warn(
+                "replaced a subscription after an interrupted redefinition; it lacks the shard's earlier messages: {} topic={} shard={}",
+                row.key().describe(),
+                row.topic(),
+                shard);
+    }
+
+    /** Whether a deletion has overtaken the copies, which must then not bring the definition back. */
     private boolean hasOnlyCopiesLeft(DefinitionKey key) {
         return copies.containsKey(key)
                 && definitions.keySet().stream()
@@ -177,6 +234,56 @@ final class DefinitionRepairer {
     private void deleteIfEmpty(DefinitionKey key, int shard) throws JMSException {
         shards.on(shard).call(SubscriptionRequests.delete(key.clientId(), key.name(), false));
         LOG.info("finished an interrupted deletion: {} shard={}", key.describe(), shard);
+    }
+
+    /** Treats a partial deletion like that of a subscription. A destination that each shard deletes when it is idle needs no repair. */
+    private List<Repair> destinationRepairs(DefinitionKey key) {
+        List<Integer> deleted = shardsWhere(shard -> shard.hasDeleted(key));
+        List<Integer> holders = shardsWhere(shard -> shard.has(key));
+        if (deleted.isEmpty() || holders.isEmpty() || !map.isOnSeveralShards(key.name(), key.isQueue())) {
+            return propertyRepairs(key);
+        }
+        Map<String, String> wanted = definitions.get(holders.get(0)).properties(key);
+        if (!wanted.isEmpty() && !ShardDefinitionRow.mustMatch(wanted)) {
+            return List.of();
+        }
+        long deletedMs = deleted.stream()
+                .mapToLong(shard -> definitions.get(shard).changedMs(key))
+                .min()
+                .orElseThrow();
+        // Shard 0 is changed first, so a holder with a later change is where a new definition has begun.
+        boolean isRedefined = holders.stream()
+                .map(definitions::get)
+                .anyMatch(holder -> holder.changedMs(key) > deletedMs + CLOCK_SKEW_MS);
+        boolean isDeleted = hasOnlyCopiesLeft(key)
+                || !isRedefined
+                        && !holders.contains(0)
+                        && deleted.containsAll(ShardSets.list(map.shardsOf(key.name(), key.isQueue())));
+        return isDeleted
+                ? holders.stream().<Repair>map(shard -> () -> deleteIfUnused(key, shard)).toList()
+                : deleted.stream().<Repair>map(shard -> () -> restore(key, wanted, shard)).toList();
+    }
+
+    private List<Integer> shardsWhere(Predicate<ShardDefinitions> condition) {
+        return definitions.keySet().stream()
+                .filter(shard -> condition.test(definitions.get(shard)))
+                .toList();
+    }
+
+    private void deleteIfUnused(DefinitionKey key, int shard) throws JMSException {
+        shards.on(shard).call(DestinationRequests.delete(kindOf(key), key.name(), false));
+        LOG.info("finished an interrupted deletion: {} shard={}", key.describe(), shard);
+    }
+
+    private void restore(DefinitionKey key, Map<String, String> properties, int shard) throws JMSException {
+        copies.merge(key, ShardSets.of(shard), (earlier, added) -> earlier | added);
+        long sinceMs = definitions.get(shard).changedMs(key) + 1;
+        shards.on(shard).call(DestinationRequests.setProperties(kindOf(key), key.name(), true, properties, sinceMs));
+        LOG.warn("copied a destination after an interrupted change: {} shard={}", key.describe(), shard);
+    }
+
+    private static DestinationKind kindOf(DefinitionKey key) {
+        return key.isQueue() ? DestinationKind.QUEUE : DestinationKind.TOPIC;
     }
 
     /** A client sets properties in ascending order, so the lowest shard with a tombstone has every change that any has. */
@@ -209,9 +316,8 @@ final class DefinitionRepairer {
         target.properties(key).keySet().forEach(property -> changes.put(property, null));
         changes.putAll(wanted);
         changes.entrySet().removeAll(target.properties(key).entrySet());
-        DestinationKind kind = key.isQueue() ? DestinationKind.QUEUE : DestinationKind.TOPIC;
         shards.on(shard)
-                .call(DestinationRequests.setProperties(kind, key.name(), true, changes, target.changedMs(key) + 1));
+                .call(DestinationRequests.setProperties(kindOf(key), key.name(), true, changes, target.changedMs(key) + 1));
         LOG.warn("finished an interrupted change of properties: {} shard={}", key.describe(), shard);
     }
 }

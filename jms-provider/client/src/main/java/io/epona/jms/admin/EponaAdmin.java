@@ -361,11 +361,7 @@ public final class EponaAdmin implements AutoCloseable {
         }
         SlowChangeCheck check = shards.beginDeletion();
         long count = shards.sum(DestinationRequests.delete(kind, name, isForced));
-        check.verifyDeleted(
-                "topic=" + name,
-                () -> kind == DestinationKind.TOPIC
-                        && durableSubscriptions().list("").stream()
-                                .anyMatch(each -> each.topic().equals(name)));
+        check.verifyDeleted("destination=" + name, () -> find(kind, name) != null);
         return count;
     }
 

@@ -21,6 +21,8 @@ final class ShardDefinitions {
     private final Map<DefinitionKey, Map<String, String>> destinations = new LinkedHashMap<>();
     private final Map<DefinitionKey, ShardDefinitionRow> changes = new LinkedHashMap<>();
 
+    private final Map<DefinitionKey, Long> useStamps = new HashMap<>();
+
     private ShardDefinitions() {}
 
     /** Blocks. An older shard has no tombstones, and all its destinations count as declared. */
@@ -51,7 +53,8 @@ final class ShardDefinitions {
         if (!row.change().isEmpty()) {
             changes.put(key, row);
         } else if (key.subject() == DefinitionKey.Subject.SUBSCRIPTION) {
-            subscriptions.put(key, row);
+            subscriptions.put(key, row.withUseStamp(0));
+            useStamps.put(key, row.useStamp());
         } else {
             Map<String, String> properties = destinations.computeIfAbsent(key, unused -> new HashMap<>());
             if (!row.property().isEmpty()) {
@@ -79,6 +82,11 @@ final class ShardDefinitions {
     /** Null if the shard lacks it. */
     ShardDefinitionRow subscription(DefinitionKey key) {
         return subscriptions.get(key);
+    }
+
+    /** See {@link ShardDefinitionRow#useStamp}. */
+    long useStamp(DefinitionKey key) {
+        return useStamps.getOrDefault(key, 0L);
     }
 
     /** Empty if the shard lacks the destination. */

@@ -40,14 +40,32 @@ final class SubscriptionRequests {
 
     /** Gives a shard a subscription that another one reports. */
     static AdminRequest<Void> create(ShardDefinitionRow row) {
-        return create(new DurableSubscriptionInfo(
-                row.topic(), row.clientId(), row.name(), row.selector(), row.isShared(), row.isNoLocal(), 0, null));
+        return create(infoOf(row));
+    }
+
+    private static DurableSubscriptionInfo infoOf(ShardDefinitionRow row) {
+        return new DurableSubscriptionInfo(
+                row.topic(), row.clientId(), row.name(), row.selector(), row.isShared(), row.isNoLocal(), 0, null);
+    }
+
+    /**
+     * Replaces a shard's definition, if that still has a {@link ShardDefinitionRow#useStamp}.
+     *
+     * @param isUnconfirmed whether its messages may be dropped, since no call has confirmed it
+     */
+    static AdminRequest<Void> replace(ShardDefinitionRow row, long useStamp, boolean isUnconfirmed) {
+        return create(infoOf(row), Protocol.REDEFINITION_REPAIR_VERSION, useStamp, isUnconfirmed);
     }
 
     /** Gives a shard a subscription that another one has. */
     static AdminRequest<Void> create(DurableSubscriptionInfo definition) {
+        return create(definition, Protocol.SHARD_VERSION, 0, false);
+    }
+
+    private static AdminRequest<Void> create(
+            DurableSubscriptionInfo definition, int version, long replacedStamp, boolean isUnconfirmed) {
         return new AdminRequest<>(
-                MinVersion.of(Protocol.SHARD_VERSION),
+                MinVersion.of(version),
                 ShardRouting.ADDRESSED,
                 Void.class,
                 "create subscription=" + definition.name(),
@@ -57,6 +75,8 @@ final class SubscriptionRequests {
                         .request(request)
                         .shared(flag(definition.isShared()))
                         .noLocal(flag(definition.isNoLocal()))
+                        .replacedStamp(replacedStamp)
+                        .unconfirmed(flag(isUnconfirmed))
                         .clientId(definition.clientId())
                         .subscription(definition.name())
                         .topic(definition.topic())

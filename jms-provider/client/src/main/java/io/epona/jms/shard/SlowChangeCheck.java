@@ -6,7 +6,7 @@ import jakarta.jms.JMSException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Keeps a slow change of durable subscriptions from reporting success after a supervisor has taken it for an interrupted one, and copied
+ * Keeps a slow change of definitions from reporting success after a supervisor has taken it for an interrupted one, and copied
  * them to the shards that lack them. For one call.
  */
 public final class SlowChangeCheck {
@@ -43,13 +43,13 @@ public final class SlowChangeCheck {
 
     /**
      * Call it after the last shard was changed. It blocks only if the deletion was slow. It does not delete again, since an application
-     * may have created the subscription instead.
+     * may have created the definition instead.
      */
     public void verifyDeleted(String subject, Lookup lookup) throws JMSException {
         if (isSlow() && lookup.isFound()) {
             throw JmsExceptionFactory.of(
                     ErrorCode.SHARD_UNAVAILABLE,
-                    "a shard has delayed the deletion, and a subscription exists again; repeat the call: " + subject);
+                    "a shard has delayed the deletion, and it exists again; repeat the call: " + subject);
         }
     }
 }

@@ -1,5 +1,7 @@
 package io.epona.jms.admin;
 
+import io.epona.protocol.shard.DefinitionKey;
+import io.epona.protocol.wire.DestinationKind;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.epona.protocol.shard.BacklogOffer;
@@ -67,6 +69,16 @@ public final class HandoverSteps {
     /** Deletes a subscription without a client id on one shard, as a client does that dies before the next. */
     public static void deleteSubscription(EponaAdmin admin, int shard, String name) throws JMSException {
         admin.fanOut().on(shard).call(SubscriptionRequests.delete("", name, false));
+    }
+
+    /** Deletes a queue by force on one shard, as a client does that dies before the next. */
+    public static void deleteQueue(EponaAdmin admin, int shard, String name) throws JMSException {
+        admin.fanOut().on(shard).call(DestinationRequests.delete(DestinationKind.QUEUE, name, true));
+    }
+
+    /** Whether a shard has a queue that is declared or has properties. */
+    public static boolean hasQueue(EponaAdmin admin, int shard, String name) throws JMSException {
+        return ShardDefinitions.read(admin.fanOut().on(shard)).has(DefinitionKey.ofDestination(name, true));
     }
 
     /** Takes a drain through its first version of the map, which records it on shard 0. */

@@ -56,6 +56,8 @@ class InterruptedDefinitionSimulationTest {
     private enum Operation {
         SUBSCRIBE,
         SUBSCRIBE_FROM_START,
+        REDEFINE,
+        DELETE_TOPIC,
         UNSUBSCRIBE,
         DELETE_BY_FORCE,
         SET_PROPERTY,
@@ -72,6 +74,7 @@ class InterruptedDefinitionSimulationTest {
         private static final int ROUNDS = 4;
         private static final int MESSAGE_COUNT = 32;
         private static final String TOPIC = "prices";
+        private static final String SELECTOR = "JMSPriority > 0";
         private static final String PROPERTY = "maxDeliveries";
 
         private final Random random;
@@ -84,6 +87,7 @@ class InterruptedDefinitionSimulationTest {
         private boolean hasBegun;
         private boolean isConfirmed;
         private int publishedCount;
+        private boolean hasAllHistory = true;
 
         Run(long seed) {
             random = new Random(new SplittableRandom(seed).nextLong());
@@ -138,7 +142,7 @@ class InterruptedDefinitionSimulationTest {
 
         private void interrupt(Operation operation, String name) {
             complete((session, admin) -> {
-                admin.setTopicProperties(TOPIC, true, Map.of(PROPERTY, "3"));
+                admin.setTopicProperties(TOPIC, true, Map.of(PROPERTY, "3", "retentionMs", "86400000"));
                 subscribe(session, name).close();
                 if (operation.isCreation()) {
                     session.unsubscribe(name);
@@ -147,6 +151,7 @@ class InterruptedDefinitionSimulationTest {
                 }
             });
             scheduler.run(VirtualScheduler.ms(2_000));
+            hasAllHistory &= operation != Operation.DELETE_TOPIC;
             hasBegun = false;
             isConfirmed = false;
             Coroutine thread = start(victim, (session, admin) -> attempt(operation, name, session, admin));
@@ -171,6 +176,9 @@ class InterruptedDefinitionSimulationTest {
                     case SUBSCRIBE_FROM_START ->
                         session.createSharedDurableConsumer(session.createTopic(TOPIC + "?from=start"), name)
                                 .close();
+                    case REDEFINE ->
+                        session.createSharedDurableConsumer(session.createTopic(TOPIC), name, SELECTOR).close();
+                    case DELETE_TOPIC -> admin.deleteTopic(TOPIC, true);
                     case UNSUBSCRIBE -> session.unsubscribe(name);
                     case DELETE_BY_FORCE -> admin.durableSubscriptions().delete("", name, true);
                     case SET_PROPERTY -> admin.setTopicProperties(TOPIC, true, Map.of(PROPERTY, "4"));
@@ -185,14 +193,16 @@ class InterruptedDefinitionSimulationTest {
         private void checkResult(Operation operation, String name, Session session, EponaAdmin admin)
                 throws JMSException {
             assertEquals(List.of(), admin.shards().definitionDifferences(), operation.name());
-            boolean isDeletion = operation == Operation.UNSUBSCRIBE || operation == Operation.DELETE_BY_FORCE;
+            boolean isDeletion = operation == Operation.UNSUBSCRIBE || operation == Operation.DELETE_BY_FORCE || operation == Operation.DELETE_TOPIC;
             DurableSubscriptionInfo found = admin.durableSubscriptions().find("", name);
             if (isConfirmed || !isDeletion && !operation.isCreation()) {
                 assertEquals(isDeletion, found == null, "subscription is gone after " + operation);
             }
             if (isConfirmed && operation == Operation.SET_PROPERTY) {
                 assertEquals("4", admin.topic(TOPIC).properties().get(PROPERTY));
-            } else if (isConfirmed && operation == Operation.SUBSCRIBE_FROM_START) {
+            } else if (isConfirmed && operation == Operation.REDEFINE) {
+                assertEquals(SELECTOR, found.selector());
+            } else if (isConfirmed && operation == Operation.SUBSCRIBE_FROM_START && hasAllHistory) {
                 assertEquals(publishedCount, found.backlog().messages(), "history of all shards");
             }
             if (found != null) {

@@ -398,6 +398,14 @@ public final class AdminRequestDecoder {
         SubscriptionKey key = new SubscriptionKey(frame.clientId(), frame.subscription());
         SubscriptionAdminHandler.Definition definition = new SubscriptionAdminHandler.Definition(
                 key, frame.topic(), frame.selector(), frame.shared() == 1, frame.noLocal() == 1);
-        run(connection, frame.request(), request -> subscriptions.create(request, definition));
+        long replacedStamp = frame.replacedStamp();
+        boolean isUnconfirmed = frame.unconfirmed() == 1;
+        run(connection, frame.request(), request -> {
+            if (replacedStamp > 0) {
+                subscriptions.replace(request, definition, replacedStamp, isUnconfirmed);
+            } else {
+                subscriptions.create(request, definition);
+            }
+        });
     }
 }

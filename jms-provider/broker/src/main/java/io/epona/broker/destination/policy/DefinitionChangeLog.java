@@ -1,5 +1,7 @@
 package io.epona.broker.destination.policy;
 
+import io.epona.protocol.GroupHash;
+import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.effects.DefinitionChangedDecoder;
 import io.epona.broker.storage.effect.EffectType;
 import io.epona.broker.storage.effect.JournalEffectWriter;
@@ -33,6 +35,8 @@ public final class DefinitionChangeLog implements JournaledState {
     private long bytes;
     private JournalEffectWriter journal;
     private EpochClock clock;
+    /** When the broker began to serve, or the map last changed. */
+    private long stableSinceMs;
 
     /**
      * A change.
@@ -58,6 +62,23 @@ public final class DefinitionChangeLog implements JournaledState {
     public void open(JournalEffectWriter effects, EpochClock epochClock) {
         journal = effects;
         clock = epochClock;
+        stableSinceMs = clock.time();
+    }
+
+    void onMapChanged() {
+        stableSinceMs = clock == null ? 0 : clock.time();
+    }
+
+    /** A positive number that changes whenever a subscription is opened or created, and with a restart; 0 while it has a consumer. */
+    public long useStampOf(MessageQueue subscription) {
+        return subscription.consumerCount() > 0
+                ? 0
+                : GroupHash.of(stableSinceMs + " " + subscription.number() + " " + subscription.attachedCount()) >>> 1 | 1;
+    }
+
+    /** Whether a client that routes has changed a definition, and the map is known to be the same since then. */
+    public boolean isChangedUnderThisMap(DefinitionKey key) {
+        return byKey.containsKey(key) && byKey.get(key).timeMs() > stableSinceMs;
     }
 
     /** Journals a change that has just been made, unless an older node may read the record or the disk is full. */

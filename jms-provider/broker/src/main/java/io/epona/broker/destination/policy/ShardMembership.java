@@ -118,6 +118,9 @@ public final class ShardMembership implements JournaledState {
 
     /** Changes the map and journals it. {@link #onDurable} must follow. */
     public void set(int newShard, ShardMap newMap, JournalEffectWriter effects) {
+        if (!newMap.equals(map)) {
+            changes.onMapChanged();
+        }
         adopt(newShard, newMap);
         effects.require(Durability.FSYNC).run(() -> write(effects));
         recordedAt = effects.lastPosition();

@@ -400,6 +400,11 @@ public final class MessageQueue implements DeliveryBudget.Waiter {
         return addedCount + attachedCount;
     }
 
+    /** How many consumers have attached since the broker started. */
+    public long attachedCount() {
+        return attachedCount;
+    }
+
     /** A counter that advances as messages are removed. */
     public long removedCount() {
         return addedCount - messageCount;
