@@ -1,6 +1,5 @@
 package io.epona.broker.admin;
 
-import io.epona.broker.destination.policy.DefinitionChangeLog;
 import io.epona.broker.destination.DestinationCreators;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.DurableSubscription;
@@ -9,6 +8,7 @@ import io.epona.broker.destination.SubscriptionDefinition;
 import io.epona.broker.destination.SubscriptionKey;
 import io.epona.broker.destination.TemporaryDestinations;
 import io.epona.broker.destination.Topic;
+import io.epona.broker.destination.policy.DefinitionChangeLog;
 import io.epona.broker.history.catchup.SubscriptionCatchUpCoordinator;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.selector.MessageSelector;
@@ -64,11 +64,15 @@ public final class SubscriptionAdminHandler {
         if (changes.useStampOf(known.queue()) != useStamp) {
             throw new RequestRejectedException(
                     ErrorCode.SUBSCRIPTION_IN_USE,
-                    "subscription may have been opened or replaced meanwhile: " + wanted.key().describe());
+                    "subscription may have been opened or replaced meanwhile: "
+                            + wanted.key().describe());
         }
         checkRoomFor(request, wanted);
         // Under another map, an application may have used this definition without the shards that have the other.
-        remove(request, known, isUnconfirmed && changes.isChangedUnderThisMap(wanted.key().onAllShards()));
+        remove(
+                request,
+                known,
+                isUnconfirmed && changes.isChangedUnderThisMap(wanted.key().onAllShards()));
         add(request, wanted, selector);
         request.doneWhenDurable();
     }
@@ -91,7 +95,8 @@ public final class SubscriptionAdminHandler {
                         + ObjectSizeEstimates.ofSelector(wanted.selector()));
     }
 
-    private void add(AdminRequest request, Definition wanted, MessageSelector selector) throws RequestRejectedException {
+    private void add(AdminRequest request, Definition wanted, MessageSelector selector)
+            throws RequestRejectedException {
         Topic topic = destinations.createTopic(wanted.topic());
         MessageQueue queue = catchUp.create(
                 wanted.key(),

@@ -1,6 +1,5 @@
 package io.epona.broker.core;
 
-import io.epona.broker.session.DeliveryRecall;
 import io.epona.broker.admin.BrokerControlHandler;
 import io.epona.broker.admin.BulkMessageOperations;
 import io.epona.broker.admin.ClusterLeaderControl;
@@ -72,6 +71,7 @@ import io.epona.broker.session.AckTimeoutSweeper;
 import io.epona.broker.session.BrokerSessionFactory;
 import io.epona.broker.session.ConnectionRegistry;
 import io.epona.broker.session.ConsumerRequestHandler;
+import io.epona.broker.session.DeliveryRecall;
 import io.epona.broker.session.DestinationCheckHandler;
 import io.epona.broker.session.QueueBrowseHandler;
 import io.epona.broker.session.ResponseSender;
@@ -226,8 +226,7 @@ final class CoreComponents {
     }
 
     private AckTimeoutHandler ackTimeoutHandler() {
-        return new AckTimeoutHandler(
-                connections, deliveries, new ResponseSender(frames, awaitingDurability, effects));
+        return new AckTimeoutHandler(connections, deliveries, new ResponseSender(frames, awaitingDurability, effects));
     }
 
     JournalCorruptionScanner newScrubber(long bytesPerSecond) {

@@ -47,7 +47,9 @@ public final class DeliveryRecall {
     /** The queue's other consumers may block the move next. They get no timeout, and only start to measure. */
     private void recall(MessageQueue queue, long messageNumber) {
         for (BrokerConnection connection : connections.from(0)) {
-            if (connection.isGateway() || connection.protocolVersion() < Protocol.RECALL_VERSION || !connection.isUp()) {
+            if (connection.isGateway()
+                    || connection.protocolVersion() < Protocol.RECALL_VERSION
+                    || !connection.isUp()) {
                 continue;
             }
             for (BrokerConsumer consumer : connection.consumers().all()) {

@@ -1,10 +1,9 @@
 package io.epona.jms.admin;
 
-import java.util.function.Predicate;
-import io.epona.protocol.ErrorCode;
 import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.shard.SlowChangeCheck;
 import io.epona.logging.AsyncLogger;
+import io.epona.protocol.ErrorCode;
 import io.epona.protocol.report.ReportType;
 import io.epona.protocol.report.ShardDefinitionRow;
 import io.epona.protocol.report.ShardHealthRow;
@@ -25,6 +24,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /**
  * Repairs what an interrupted change has left of the definitions of destinations on several shards. A change of a whole destination needs
@@ -118,7 +118,8 @@ final class DefinitionRepairer {
         List<Object> state = new ArrayList<>(List.of(map.version()));
         boolean isRedefined = variantsOf(key).size() > 1;
         for (ShardDefinitions shard : definitions.values()) {
-            state.add(Arrays.asList(shard.has(key), shard.subscription(key), shard.properties(key), shard.changedMs(key)));
+            state.add(Arrays.asList(
+                    shard.has(key), shard.subscription(key), shard.properties(key), shard.changedMs(key)));
             // A stamp must be older than what the other shards have reported, and so comes from an earlier listing.
             state.add(isRedefined ? shard.useStamp(key) : 0);
         }
@@ -260,8 +261,12 @@ final class DefinitionRepairer {
                         && !holders.contains(0)
                         && deleted.containsAll(ShardSets.list(map.shardsOf(key.name(), key.isQueue())));
         return isDeleted
-                ? holders.stream().<Repair>map(shard -> () -> deleteIfUnused(key, shard)).toList()
-                : deleted.stream().<Repair>map(shard -> () -> restore(key, wanted, shard)).toList();
+                ? holders.stream()
+                        .<Repair>map(shard -> () -> deleteIfUnused(key, shard))
+                        .toList()
+                : deleted.stream()
+                        .<Repair>map(shard -> () -> restore(key, wanted, shard))
+                        .toList();
     }
 
     private List<Integer> shardsWhere(Predicate<ShardDefinitions> condition) {
@@ -317,7 +322,8 @@ final class DefinitionRepairer {
         changes.putAll(wanted);
         changes.entrySet().removeAll(target.properties(key).entrySet());
         shards.on(shard)
-                .call(DestinationRequests.setProperties(kindOf(key), key.name(), true, changes, target.changedMs(key) + 1));
+                .call(DestinationRequests.setProperties(
+                        kindOf(key), key.name(), true, changes, target.changedMs(key) + 1));
         LOG.warn("finished an interrupted change of properties: {} shard={}", key.describe(), shard);
     }
 }

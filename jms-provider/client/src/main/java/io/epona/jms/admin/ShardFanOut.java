@@ -207,7 +207,9 @@ final class ShardFanOut {
 
         @Override
         public List<ClientSession> shards() throws JMSException {
-            return select(ShardRouting.LISTING).stream().map(AdminSession::session).toList();
+            return select(ShardRouting.LISTING).stream()
+                    .map(AdminSession::session)
+                    .toList();
         }
 
         @Override

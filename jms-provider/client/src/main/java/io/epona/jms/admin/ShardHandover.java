@@ -1,7 +1,7 @@
 package io.epona.jms.admin;
 
-import io.epona.protocol.Protocol;
 import io.epona.jms.destination.EponaDestination;
+import io.epona.protocol.Protocol;
 import io.epona.protocol.report.ReportType;
 import io.epona.protocol.report.ScheduleRow;
 import io.epona.protocol.shard.BacklogOffer;

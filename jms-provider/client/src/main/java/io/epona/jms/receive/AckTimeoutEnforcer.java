@@ -116,7 +116,8 @@ final class AckTimeoutEnforcer {
         for (int from = 0; from < ranges.count(); from += Protocol.MAX_GROUP_COUNT) {
             int request = requests.addFrameless(this::forgetConfirmed).number();
             int to = Math.min(ranges.count(), from + Protocol.MAX_GROUP_COUNT);
-            unconfirmed.put(request, SessionRequestEncoder.timeOut(request, consumer.number(), ranges, from, to, isRecalled));
+            unconfirmed.put(
+                    request, SessionRequestEncoder.timeOut(request, consumer.number(), ranges, from, to, isRecalled));
             writer.write(unconfirmed.get(request));
         }
     }

@@ -158,11 +158,14 @@ public final class SessionRequestEncoder {
     }
 
     /** Encodes the ranges from index {@code from} up to, but excluding, {@code to}. */
-    static OutgoingFrame timeOut(int request, int consumer, DeliveryIdRanges ranges, int from, int to, boolean isRecalled) {
+    static OutgoingFrame timeOut(
+            int request, int consumer, DeliveryIdRanges ranges, int from, int to, boolean isRecalled) {
         return new OutgoingFrame(FIXED_LENGTH + RANGE_LENGTH * (to - from), (buffer, offset, header) -> {
             TimeOutDeliveriesEncoder frame = new TimeOutDeliveriesEncoder().wrapAndApplyHeader(buffer, offset, header);
-            TimeOutDeliveriesEncoder.RangesEncoder group =
-                    frame.request(request).consumer(consumer).recalled((short) (isRecalled ? 1 : 0)).rangesCount(to - from);
+            TimeOutDeliveriesEncoder.RangesEncoder group = frame.request(request)
+                    .consumer(consumer)
+                    .recalled((short) (isRecalled ? 1 : 0))
+                    .rangesCount(to - from);
             for (int i = from; i < to; i++) {
                 group.next().from(ranges.from(i)).to(ranges.to(i));
             }

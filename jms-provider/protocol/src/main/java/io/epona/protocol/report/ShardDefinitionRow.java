@@ -40,13 +40,35 @@ public record ShardDefinitionRow(
     public static ShardDefinitionRow ofSubscription(
             DefinitionKey key, String topic, String selector, boolean isShared, boolean isNoLocal) {
         return new ShardDefinitionRow(
-                key.subject().name(), key.clientId(), key.name(), topic, selector, isShared, isNoLocal, "", "", "", 0, 0);
+                key.subject().name(),
+                key.clientId(),
+                key.name(),
+                topic,
+                selector,
+                isShared,
+                isNoLocal,
+                "",
+                "",
+                "",
+                0,
+                0);
     }
 
     /** The last change of a definition. */
     public static ShardDefinitionRow ofChange(DefinitionKey key, DefinitionChange change, long timeMs) {
         return new ShardDefinitionRow(
-                key.subject().name(), key.clientId(), key.name(), "", "", false, false, "", "", change.name(), timeMs, 0);
+                key.subject().name(),
+                key.clientId(),
+                key.name(),
+                "",
+                "",
+                false,
+                false,
+                "",
+                "",
+                change.name(),
+                timeMs,
+                0);
     }
 
     /** Whether other shards need these properties. Each shard deletes its idle part of a destination that has only {@code autoDeleteAfterMs}. */
@@ -57,12 +79,14 @@ public record ShardDefinitionRow(
     /** This row with another {@link #useStamp}. */
     public ShardDefinitionRow withUseStamp(long stamp) {
         return new ShardDefinitionRow(
-                subject, clientId, name, topic, selector, isShared, isNoLocal, property, value, change, changedMs, stamp);
+                subject, clientId, name, topic, selector, isShared, isNoLocal, property, value, change, changedMs,
+                stamp);
     }
 
     /** The text of which a shard reports the hash. It must stay as it is, since shards of different releases are compared. */
     public String hashedText() {
-        return "ShardDefinitionRow[subject=" + subject + ", clientId=" + clientId + ", name=" + name + ", topic=" + topic
+        return "ShardDefinitionRow[subject=" + subject + ", clientId=" + clientId + ", name=" + name + ", topic="
+                + topic
                 + ", selector=" + selector + ", isShared=" + isShared + ", isNoLocal=" + isNoLocal + ", property="
                 + property + ", value=" + value + ", change=" + change + ", changedMs=" + changedMs + "]";
     }

@@ -1,17 +1,17 @@
 package io.epona.jms.admin;
 
-import io.epona.protocol.shard.DefinitionKey;
-import io.epona.protocol.wire.DestinationKind;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.epona.protocol.shard.BacklogOffer;
 import io.epona.protocol.shard.BacklogReceipt;
 import io.epona.protocol.shard.BacklogSelection;
 import io.epona.protocol.shard.BatchFragment;
+import io.epona.protocol.shard.DefinitionKey;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.ShardSets;
 import io.epona.protocol.shard.ShardTask;
 import io.epona.protocol.wire.BatchOutcome;
+import io.epona.protocol.wire.DestinationKind;
 import io.epona.protocol.wire.HandoverScope;
 import jakarta.jms.JMSException;
 import java.time.Duration;

@@ -97,7 +97,8 @@ class DefinitionRepairSimulationTest {
         shards.run(admin -> {
             place(admin, "topic://prices", 0, 1);
             Session session = shards.connect().createSession();
-            session.createSharedDurableConsumer(session.createTopic("prices"), "billing").close();
+            session.createSharedDurableConsumer(session.createTopic("prices"), "billing")
+                    .close();
             keepShard2FromEmptying(admin);
             HandoverSteps.recordDrain(admin, 2);
             Coroutine.delay(VirtualScheduler.ms(10_000));

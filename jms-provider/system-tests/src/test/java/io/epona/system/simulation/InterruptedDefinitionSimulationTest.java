@@ -177,7 +177,8 @@ class InterruptedDefinitionSimulationTest {
                         session.createSharedDurableConsumer(session.createTopic(TOPIC + "?from=start"), name)
                                 .close();
                     case REDEFINE ->
-                        session.createSharedDurableConsumer(session.createTopic(TOPIC), name, SELECTOR).close();
+                        session.createSharedDurableConsumer(session.createTopic(TOPIC), name, SELECTOR)
+                                .close();
                     case DELETE_TOPIC -> admin.deleteTopic(TOPIC, true);
                     case UNSUBSCRIBE -> session.unsubscribe(name);
                     case DELETE_BY_FORCE -> admin.durableSubscriptions().delete("", name, true);
@@ -193,7 +194,9 @@ class InterruptedDefinitionSimulationTest {
         private void checkResult(Operation operation, String name, Session session, EponaAdmin admin)
                 throws JMSException {
             assertEquals(List.of(), admin.shards().definitionDifferences(), operation.name());
-            boolean isDeletion = operation == Operation.UNSUBSCRIBE || operation == Operation.DELETE_BY_FORCE || operation == Operation.DELETE_TOPIC;
+            boolean isDeletion = operation == Operation.UNSUBSCRIBE
+                    || operation == Operation.DELETE_BY_FORCE
+                    || operation == Operation.DELETE_TOPIC;
             DurableSubscriptionInfo found = admin.durableSubscriptions().find("", name);
             if (isConfirmed || !isDeletion && !operation.isCreation()) {
                 assertEquals(isDeletion, found == null, "subscription is gone after " + operation);

@@ -238,7 +238,8 @@ final class RecordingSession {
                 history.setOutcome(settled, Outcome.CONFIRMED);
             } catch (JMSException e) {
                 Outcome outcome = observer.onException(name, settled, e, mayBeRejected);
-                if (e.getMessage().contains(ErrorCode.ACK_TIMED_OUT.label()) && !(Observer.isRecall(e) ? mayHaveBeenRecalled() : mayHaveTimedOut())) {
+                if (e.getMessage().contains(ErrorCode.ACK_TIMED_OUT.label())
+                        && !(Observer.isRecall(e) ? mayHaveBeenRecalled() : mayHaveTimedOut())) {
                     observer.fail("acknowledgement timed out early: work=" + settled, e);
                 }
                 boolean isRolledBack = Observer.codeOf(e) == ErrorCode.TRANSACTION_ROLLED_BACK;

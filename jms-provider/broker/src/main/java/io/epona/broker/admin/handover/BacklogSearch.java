@@ -1,6 +1,5 @@
 package io.epona.broker.admin.handover;
 
-import java.util.function.ObjLongConsumer;
 import io.epona.broker.admin.report.ShardBacklogReport;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.delivery.MovingKeys;
@@ -22,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
+import java.util.function.ObjLongConsumer;
 
 /**
  * A source's search for the batches of one move, or of its removal. It stays with a queue until that is complete or has to wait. It is
@@ -45,7 +45,11 @@ final class BacklogSearch {
     record Result(MessageQueue queue, int target, List<TakenMessage> batch, String blocker) {}
 
     /** @param onInFlight gets each queue at which a move waits for a message in flight, and that message's number */
-    BacklogSearch(BacklogSelection selection, DestinationRegistry destinations, QueuedMessageReader reader, ObjLongConsumer<MessageQueue> onInFlight) {
+    BacklogSearch(
+            BacklogSelection selection,
+            DestinationRegistry destinations,
+            QueuedMessageReader reader,
+            ObjLongConsumer<MessageQueue> onInFlight) {
         this.selection = selection;
         ShardMap map = destinations.shards().map();
         ShardRule rule = selection.scope() == HandoverScope.ALL ? null : map.moving();

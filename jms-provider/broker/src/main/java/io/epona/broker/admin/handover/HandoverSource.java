@@ -1,6 +1,5 @@
 package io.epona.broker.admin.handover;
 
-import io.epona.broker.session.DeliveryRecall;
 import io.epona.broker.admin.AdminRequest;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.delivery.DeliveryScheduler;
@@ -13,6 +12,7 @@ import io.epona.broker.message.queue.QueueName;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.session.ConnectionAuthorizer;
+import io.epona.broker.session.DeliveryRecall;
 import io.epona.broker.storage.body.ExternalBodyStore;
 import io.epona.broker.storage.effect.EffectType;
 import io.epona.broker.storage.effect.JournalEffectWriter;

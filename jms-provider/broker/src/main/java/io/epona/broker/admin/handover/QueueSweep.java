@@ -1,6 +1,5 @@
 package io.epona.broker.admin.handover;
 
-import java.util.function.ObjLongConsumer;
 import io.epona.broker.destination.delivery.MovingKeys;
 import io.epona.broker.destination.delivery.QueuedMessageReader;
 import io.epona.broker.message.queue.MessageQueue;
@@ -13,6 +12,7 @@ import io.epona.broker.storage.handover.OutgoingHandover.TakenMessage;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.ObjLongConsumer;
 
 /**
  * Finds the batches of one queue for one target. For a move it goes from the tail to the head, and never passes a message that may be for
@@ -46,7 +46,13 @@ final class QueueSweep {
      */
     record Step(List<TakenMessage> batch, String obstacle, boolean isComplete) {}
 
-    QueueSweep(MessageQueue queue, int target, QueuedMessageReader reader, MovingKeys keys, long lastMessage, ObjLongConsumer<MessageQueue> onInFlight) {
+    QueueSweep(
+            MessageQueue queue,
+            int target,
+            QueuedMessageReader reader,
+            MovingKeys keys,
+            long lastMessage,
+            ObjLongConsumer<MessageQueue> onInFlight) {
         this.onInFlight = onInFlight;
         this.queue = queue;
         this.target = target;

@@ -65,7 +65,8 @@ public final class ShardDefinitionReport implements Report<ShardDefinitionRow> {
         Topic topic = destinations.topicByNumber(number);
         if (queue != null && queue.fullName().isTopic()) {
             QueueName name = queue.fullName();
-            page.add(rowOf(destinations.subscription(new SubscriptionKey(name.clientId(), name.subscription()))).withUseStamp(destinations.shards().changes().useStampOf(queue)));
+            page.add(rowOf(destinations.subscription(new SubscriptionKey(name.clientId(), name.subscription())))
+                    .withUseStamp(destinations.shards().changes().useStampOf(queue)));
         } else if (queue != null || topic != null) {
             DefinitionKey key = DefinitionKey.ofDestination(queue != null ? queue.name() : topic.name(), queue != null);
             Map<String, String> properties =

@@ -24,7 +24,10 @@ final class LeavingKeyHold {
     private final Map<MessageQueue, QueueEntryFilter> filters = new IdentityHashMap<>();
 
     LeavingKeyHold(
-            ShardMembership shards, QueuedMessageReader reader, BrokerEventLoop loop, Consumer<MessageQueue> onReleased) {
+            ShardMembership shards,
+            QueuedMessageReader reader,
+            BrokerEventLoop loop,
+            Consumer<MessageQueue> onReleased) {
         this.shards = shards;
         this.reader = reader;
         this.loop = loop;
@@ -34,7 +37,9 @@ final class LeavingKeyHold {
     /** Begins or extends the hold of a queue, unless the move has ended. */
     void begin(MessageQueue queue) {
         ShardRule rule = shards.map() == null ? null : shards.map().moving();
-        if (rule == null || !rule.concerns(queue.fullName().destination(), !queue.fullName().isTopic())) {
+        if (rule == null
+                || !rule.concerns(
+                        queue.fullName().destination(), !queue.fullName().isTopic())) {
             return;
         }
         MovingKeys keys = new MovingKeys(rule, shards.shard(), reader);

@@ -1,13 +1,13 @@
 package io.epona.broker.destination.policy;
 
-import io.epona.protocol.GroupHash;
-import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.effects.DefinitionChangedDecoder;
+import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.storage.effect.EffectType;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournaledState;
 import io.epona.broker.storage.effect.RewriteBudget;
 import io.epona.broker.storage.effect.ShardMapRecordEncoder;
+import io.epona.protocol.GroupHash;
 import io.epona.protocol.shard.DefinitionChange;
 import io.epona.protocol.shard.DefinitionKey;
 import java.util.Collection;
@@ -73,7 +73,8 @@ public final class DefinitionChangeLog implements JournaledState {
     public long useStampOf(MessageQueue subscription) {
         return subscription.consumerCount() > 0
                 ? 0
-                : GroupHash.of(stableSinceMs + " " + subscription.number() + " " + subscription.attachedCount()) >>> 1 | 1;
+                : GroupHash.of(stableSinceMs + " " + subscription.number() + " " + subscription.attachedCount()) >>> 1
+                        | 1;
     }
 
     /** Whether a client that routes has changed a definition, and the map is known to be the same since then. */

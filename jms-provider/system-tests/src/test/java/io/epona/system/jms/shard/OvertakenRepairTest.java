@@ -1,10 +1,5 @@
 package io.epona.system.jms.shard;
 
-import java.util.concurrent.atomic.AtomicInteger;
-import io.epona.jms.destination.EponaTopic;
-import jakarta.jms.Connection;
-import jakarta.jms.Topic;
-import io.epona.protocol.wire.OpenConsumerDecoder;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -12,15 +7,20 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.SimulatedAdmins;
+import io.epona.jms.destination.EponaTopic;
 import io.epona.jms.shard.SlowChangeCheck;
 import io.epona.protocol.wire.CreateSubscriptionDecoder;
+import io.epona.protocol.wire.OpenConsumerDecoder;
 import io.epona.protocol.wire.UnsubscribeDecoder;
 import io.epona.system.proxy.FrameProxy;
 import io.epona.testing.production.Login;
+import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.Session;
+import jakarta.jms.Topic;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /** The test steps a supervisor's repair of definitions, so that an application's call comes between its read and its write. */
