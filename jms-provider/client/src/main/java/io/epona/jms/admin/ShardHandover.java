@@ -75,6 +75,10 @@ final class ShardHandover {
                 .noneMatch(other -> other.name().equals(schedule.name()));
     }
 
+    static boolean isFull(AdminSession shard) throws JMSException {
+        return whyNotReady(shard).equals(BacklogReceipt.DISK_FULL);
+    }
+
     private static String whyNotReady(AdminSession shard) throws JMSException {
         return isSupportedBy(shard)
                 ? shard.call(HandoverRequests.put(BatchFragment.NONE, 0)).reason()

@@ -321,9 +321,7 @@ final class ShardMapEditor {
             } else if (options.isForced()) {
                 handover.step(map, source, HandoverScope.SCHEDULES, 0).forEach(options.progress());
             } else {
-                await(
-                        "shard " + number + " has schedules",
-                        () -> handover.step(map, source, HandoverScope.SCHEDULES, 0));
+                await("shard " + number + " has schedules", () -> handOverSchedules(map, source));
             }
         }
         if (!isClosed && !options.isForced()) {
@@ -331,6 +329,12 @@ final class ShardMapEditor {
                 awaitDrained(map, shards.on(number));
             }
         }
+    }
+
+    /** Only the end of the hold may give a full target room. The schedules are postponed until then, and follow the move. */
+    private List<String> handOverSchedules(ShardMap map, AdminSession source) throws JMSException {
+        List<String> lines = handover.step(map, source, HandoverScope.SCHEDULES, 0);
+        return !lines.isEmpty() && ShardHandover.isFull(shards.on(map.moving().home())) ? List.of() : lines;
     }
 
     /** A target without the ids would accept a resend, so only a forced move goes on without them. */

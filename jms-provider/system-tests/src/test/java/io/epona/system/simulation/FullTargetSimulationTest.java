@@ -49,6 +49,15 @@ class FullTargetSimulationTest {
         session.createProducer(ORDERS).send(message);
     }
 
+    private static void fillTarget(Session session) {
+        JMSException full = assertThrows(JMSException.class, () -> {
+            while (true) {
+                send(session, "g", null);
+            }
+        });
+        assertTrue(full.getMessage().contains("disk is full"), full.getMessage());
+    }
+
     private static List<String> consumeItems(Session session) throws JMSException {
         List<String> items = new ArrayList<>();
         try (MessageConsumer consumer = session.createConsumer(ORDERS)) {
@@ -70,12 +79,7 @@ class FullTargetSimulationTest {
             send(late, "g", "late");
             HandoverSteps.assign(admin, "queue://orders", 1);
             shards.broker(1).setDiskSize(DISK_SIZE);
-            JMSException full = assertThrows(JMSException.class, () -> {
-                while (true) {
-                    send(session, "g", null);
-                }
-            });
-            assertTrue(full.getMessage().contains("disk is full"), full.getMessage());
+            fillTarget(session);
             late.commit();
             assertEquals(List.of("late"), consumeItems(session));
 
@@ -105,11 +109,34 @@ class FullTargetSimulationTest {
             JMSException blocked = assertThrows(
                     JMSException.class, () -> admin.shards().move("queue://orders", List.of(2), false, bounded));
             assertTrue(blocked.getMessage().contains("disk is full"), blocked.getMessage());
+
+            assertTrue(blocked.getMessage().contains("shard 0 has earlier messages"), blocked.getMessage());
+            assertEquals(List.of(0, 1), List.of(scheduleCount(admin, 1), scheduleCount(admin, 2)));
             consumeItems(session);
+            admin.shards().resume(bounded);
+        });
+    }
+
+    @Test
+    void shouldHandOverAScheduleAfterTheHoldIfSendersHaveFilledTheTarget() {
+        shards.run(admin -> {
+            admin.createQueue("orders");
+            admin.createSchedule(new Schedule("minute", "* * * * *", ZoneOffset.UTC, "queue://orders", ""));
+            Session session = shards.connect().createSession();
+            HandoverSteps.assign(admin, "queue://orders", 1);
+            shards.broker(1).setDiskSize(DISK_SIZE);
+            fillTarget(session);
+            consumeItems(session);
+            Coroutine.delay(VirtualScheduler.ms(120_000));
+            assertEquals(0, admin.shards().status().shards().get(0).messages(), "sent on the source");
 
             admin.shards().resume(bounded);
 
-            assertEquals(List.of(0, 1), List.of(scheduleCount(admin, 1), scheduleCount(admin, 2)));
+            assertTrue(progress.toString().contains("shard 0 has postponed schedules"), progress::toString);
+            consumeItems(session);
+            Coroutine.delay(VirtualScheduler.ms(10_000));
+            admin.shards().resume(bounded);
+            assertEquals(List.of(0, 1), List.of(scheduleCount(admin, 0), scheduleCount(admin, 1)));
         });
     }
 

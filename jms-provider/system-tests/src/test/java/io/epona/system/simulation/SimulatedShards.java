@@ -10,8 +10,8 @@ import io.epona.system.simulation.world.SimulatedBroker;
 import io.epona.system.simulation.world.SimulatedNetwork;
 import io.epona.system.simulation.world.VirtualScheduler;
 import io.epona.testing.production.Login;
-import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
+import jakarta.jms.XAConnection;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -84,11 +84,11 @@ final class SimulatedShards implements AutoCloseable {
     }
 
     /** Returns a started connection. Call it in a script. */
-    Connection connect() throws JMSException {
-        Connection connection = scenario.accounts()
-                .factory(scenario.uri(0, ""), Login.APPLICATION)
+    XAConnection connect() throws JMSException {
+        XAConnection connection = scenario.accounts()
+                .xaFactory(scenario.uri(0, ""), Login.APPLICATION)
                 .with(machine.runtime())
-                .createConnection();
+                .createXAConnection();
         connection.start();
         return connection;
     }

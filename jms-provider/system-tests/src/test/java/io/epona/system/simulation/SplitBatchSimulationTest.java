@@ -9,6 +9,7 @@ import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.HandoverSteps;
 import io.epona.jms.admin.MoveOptions;
 import io.epona.jms.destination.EponaQueue;
+import io.epona.protocol.BranchXid;
 import io.epona.protocol.ErrorCode;
 import io.epona.system.simulation.world.Coroutine;
 import io.epona.system.simulation.world.VirtualScheduler;
@@ -17,10 +18,14 @@ import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Queue;
 import jakarta.jms.Session;
+import jakarta.jms.XASession;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import javax.transaction.xa.XAException;
+import javax.transaction.xa.XAResource;
+import javax.transaction.xa.Xid;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -109,6 +114,51 @@ class SplitBatchSimulationTest {
             assertTrue(failures.get(0).contains(ErrorCode.ACK_TIMED_OUT.label()), failures::toString);
             assertEquals(0, admin.queue("orders").messages());
         });
+    }
+
+    @Test
+    void shouldRollBackAnXaBranchWhoseBatchIsRecalled() {
+        shards.start(admin -> {
+            XASession session = shards.connect().createXASession();
+            MessageConsumer consumer = session.createConsumer(ORDERS);
+            for (byte attempt = 1; settled.isEmpty(); attempt++) {
+                consumeInBranch(session.getXAResource(), consumer, BranchXid.of(1, new byte[] {attempt}, new byte[1]));
+            }
+        });
+        shards.run(admin -> {
+            splitBatch(admin, "g");
+
+            admin.shards().resume(BOUNDED);
+
+            Coroutine.delay(VirtualScheduler.ms(30_000));
+            assertEquals(BATCH, settled, failures::toString);
+            assertEquals(1, failures.size(), failures::toString);
+        });
+    }
+
+    private void consumeInBranch(XAResource resource, MessageConsumer consumer, Xid xid) throws JMSException {
+        try {
+            resource.start(xid, XAResource.TMNOFLAGS);
+            while (batch.size() < BATCH.size()) {
+                batch.add(consumer.receive().getBody(String.class));
+            }
+            resource.end(xid, XAResource.TMSUCCESS);
+            resource.commit(xid, true);
+            settled.addAll(batch);
+        } catch (XAException e) {
+            assertTrue(e.errorCode >= XAException.XA_RBBASE && e.errorCode <= XAException.XA_RBEND, e::toString);
+            failures.add(e.toString());
+            rollBack(resource, xid);
+        }
+        batch.clear();
+    }
+
+    private static void rollBack(XAResource resource, Xid xid) {
+        try {
+            resource.rollback(xid);
+        } catch (XAException e) {
+            assertEquals(XAException.XAER_NOTA, e.errorCode);
+        }
     }
 
     @Test

@@ -239,13 +239,19 @@ public final class CronScheduler {
         }
     }
 
-    /** A restored shard may have a schedule that another has taken over. One that cannot be handed over yet has no such copy. */
+    /**
+     * A restored shard may have a schedule that another has taken over, and a move's source must not add to the backlog that it hands over.
+     * Neither applies while this shard is too old for a handover.
+     */
     private void checkIsPlacedHere(CronSchedule schedule) throws RequestRejectedException {
         ShardMembership shards = destinations.shards();
         if (shards.map() != null
                 && effects.versions().allows(EffectType.HANDOVER_TAKEN)
                 && !ShardSets.contains(
-                        shards.map().shardsOf(schedule.destination(), schedule.isForQueue()), shards.shard())) {
+                        shards.map()
+                                .ruleFor(schedule.destination(), schedule.isForQueue())
+                                .acceptingShards(),
+                        shards.shard())) {
             throw new RequestRejectedException(
                     ErrorCode.WRONG_SHARD,
                     "its destination is on another shard; if it does not follow by itself, run epona shards resume");
