@@ -108,9 +108,9 @@ final class ExportFileReader {
                 || !(header.get("version") instanceof Long found)) {
             throw new InvalidImportException("input is not an export, expected the header "
                     + JsonWriter.of(new ExportFile.Header(ExportFile.VERSION)));
-        } else if (found < ExportFile.MESSAGES_VERSION || found > ExportFile.ENVELOPE_VERSION) {
+        } else if (found < ExportFile.MESSAGES_VERSION || found > ExportFile.LATEST_VERSION) {
             throw new InvalidImportException(
-                    "unsupported export version: version=" + found + " known=" + ExportFile.ENVELOPE_VERSION);
+                    "unsupported export version: version=" + found + " known=" + ExportFile.LATEST_VERSION);
         }
         version = found;
         // These lines may be invalid: an import of version 1 stops at such a line, and is continued after it.

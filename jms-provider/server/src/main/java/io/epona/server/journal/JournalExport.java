@@ -111,9 +111,9 @@ final class JournalExport {
         ExportedBrokerState state = source.exportedState(filter::includes, filter.isEverything());
         if (isFirst) {
             start(source, state);
-        } else if (requiredVersion(source) > version) {
+        } else if (requiredVersion(source, false) > version) {
             throw new IOException("the journal needs a newer format since the export began, export again: version="
-                    + version + " required=" + requiredVersion(source));
+                    + version + " required=" + requiredVersion(source, false));
         }
         RetainedMessageIndex history = scan.readHistory(groups, retained(source, state));
         try (OfflineMessageReader reader = new OfflineMessageReader(
@@ -159,7 +159,7 @@ final class JournalExport {
     }
 
     private void start(JournalExportSource source, ExportedBrokerState state) {
-        version = requiredVersion(source);
+        version = requiredVersion(source, !state.creators().isEmpty());
         printLine(new ExportFile.Header(version));
         boolean isWhole = filter.isEverything() && !filter.isMessagesOnly();
         source.shard()
@@ -176,10 +176,18 @@ final class JournalExport {
         progress.start();
     }
 
-    /** The oldest version that has all the records and fields, so that as many releases as possible import the file. */
-    private long requiredVersion(JournalExportSource source) {
+    /**
+     * The oldest version that has all the records and fields, so that as many releases as possible import the file.
+     *
+     * @param printsCreators false for a later scan, which prints no definitions
+     */
+    private long requiredVersion(JournalExportSource source, boolean printsCreators) {
         if (filter.isMessagesOnly()) {
             return ExportFile.MESSAGES_VERSION;
+        } else if (printsCreators
+                || source.branches().stream()
+                        .anyMatch(branch -> branch.exported().isCommitting())) {
+            return ExportFile.CREATOR_VERSION;
         } else if (source.hasEnvelopes()) {
             return ExportFile.ENVELOPE_VERSION;
         }

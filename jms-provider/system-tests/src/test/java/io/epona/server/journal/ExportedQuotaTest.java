@@ -92,6 +92,30 @@ class ExportedQuotaTest {
     }
 
     @Test
+    void shouldWriteVersion5OnlyIfACreatorIsExported() throws Exception {
+        assertEquals(
+                0, CliRun.run(exported, "journal", "import", target.toString()).exitCode());
+        try (EponaBroker broker =
+                EponaBroker.builder().dataDirectory(target).port(0).start()) {
+            CliRun.run("text\n", "send", "queue://uncounted", "--url", broker.uri());
+        }
+
+        assertVersion(5);
+        assertVersion(5, "--queue", "orders");
+        assertVersion(2, "--queue", "uncounted");
+        assertVersion(1, "--messages-only");
+    }
+
+    private void assertVersion(int version, String... options) {
+        List<String> arguments = new ArrayList<>(List.of("journal", "export", target.toString()));
+        arguments.addAll(List.of(options));
+        List<String> lines = CliRun.run("", arguments.toArray(String[]::new)).out();
+
+        assertEquals("{\"epona\":\"messages\",\"version\":" + version + "}", lines.get(0));
+        assertEquals(version == 5, lines.toString().contains("\"creator\""), lines::toString);
+    }
+
+    @Test
     void shouldRejectACreatorThatIsNoUserName() {
         String edited = exported.replace("\"creator\":\"application\"", "\"creator\":\"two words\"");
 

@@ -177,14 +177,14 @@ class AmqpEnvelopeTest {
         storeMessage("data");
         List<String> export = export("data").out();
 
-        for (int version : new int[] {2, 3, 4}) {
+        for (int version : new int[] {2, 3, 4, 5}) {
             assertEquals(0, importInto("version" + version, version, export).exitCode());
             assertEquals(export, export("version" + version).out());
         }
-        CliRun newer = importInto("newer", 5, export);
+        CliRun newer = importInto("newer", 6, export);
 
         assertEquals(1, newer.exitCode());
-        assertTrue(newer.err().toString().contains("unsupported export version: version=5 known=4"), newer::toString);
+        assertTrue(newer.err().toString().contains("unsupported export version: version=6 known=5"), newer::toString);
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.epona.system.jms.shard;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.settings.Limits;
 import io.epona.jms.EponaRuntime;
@@ -15,6 +16,7 @@ import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.BranchVerb;
 import io.epona.protocol.wire.CompleteBranchDecoder;
 import io.epona.protocol.wire.ListBranchesDecoder;
+import io.epona.server.cli.CliRun;
 import io.epona.server.transaction.XaAdminClient;
 import io.epona.system.proxy.FrameProxy;
 import io.epona.testing.production.Login;
@@ -235,6 +237,10 @@ class ShardCommitOrderTest extends ShardedJmsTest {
             restart(shard);
         }
 
+        assertRollbackFinishesTheCommit();
+    }
+
+    private void assertRollbackFinishesTheCommit() throws Exception {
         XAException rejection = assertThrows(XAException.class, () -> rollBackAsOperator(uri(0)));
         assertEquals(XAException.XAER_PROTO, rejection.errorCode);
         try (EponaRuntime process = new EponaRuntime()) {
@@ -248,6 +254,34 @@ class ShardCommitOrderTest extends ShardedJmsTest {
         assertEquals(List.of("second"), receive(next.createConsumer(REMOTE_INPUT), 1));
         assertEquals(1, admin.queue("output").messages());
         assertEquals(1, admin.queue("local").messages());
+    }
+
+    @Test
+    void shouldStillNotRollBackAPublishedBranchAfterAnExportAndImport() throws Exception {
+        prepareWithTwoSources(true, "first");
+        publishOnlySends();
+
+        for (int shard = 0; shard < 2; shard++) {
+            String export = exportAndImport(shard);
+            assertTrue(export.startsWith("{\"epona\":\"messages\",\"version\":5}"), export);
+            assertTrue(export.contains("\"committing\":true"), export);
+        }
+
+        assertRollbackFinishesTheCommit();
+    }
+
+    /** Restarts a shard from the import of its export, and returns that. */
+    private String exportAndImport(int shard) throws Exception {
+        stop(shard);
+        CliRun export = CliRun.run(
+                "", "journal", "export", directory.resolve("shard" + shard).toString());
+        String text = String.join("\n", export.out());
+        CliRun imported = CliRun.run(
+                text, "journal", "import", directory.resolve("imported" + shard).toString());
+        assertEquals(0, imported.exitCode(), imported::toString);
+        start(shard, "imported" + shard);
+        await(() -> admin.shards().isReachable(shard), "administrator has reached the shard");
+        return text;
     }
 
     @Test
