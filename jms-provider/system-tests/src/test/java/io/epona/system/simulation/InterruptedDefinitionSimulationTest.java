@@ -1,6 +1,7 @@
 package io.epona.system.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import ch.qos.logback.classic.Level;
@@ -8,7 +9,9 @@ import io.epona.jms.admin.DurableSubscriptionInfo;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.MoveOptions;
 import io.epona.jms.admin.SimulatedAdmins;
+import io.epona.jms.shard.SlowChangeCheck;
 import io.epona.protocol.Durability;
+import io.epona.protocol.ErrorCode;
 import io.epona.system.simulation.DefinitionModel.Change;
 import io.epona.system.simulation.world.Coroutine;
 import io.epona.system.simulation.world.NetworkPath;
@@ -34,6 +37,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 /**
@@ -47,10 +51,20 @@ class InterruptedDefinitionSimulationTest {
     Stream<DynamicTest> shouldRepairWhatAnInterruptedChangeHasLeft() {
         return SeedTests.of(Seeds.soakOr(Seeds.series(Integer.getInteger("epona.seedCount", SEED_COUNT))), seed -> {
             try (SimulationLog log = new SimulationLog(Level.WARN, line -> {})) {
-                new Run(seed).check();
+                Run run = new Run(seed);
+                run.check(run::interruptChanges);
                 assertEquals(List.of(), log.takeErrors(), "logged");
             }
         });
+    }
+
+    @Test
+    void shouldRejectACreationWithAStartPositionThatTheRepairHasOvertaken() {
+        try (SimulationLog log = new SimulationLog(Level.WARN, line -> {})) {
+            Run run = new Run(Seeds.any());
+            run.check(run::pauseCreations);
+            assertEquals(List.of(), log.takeErrors(), "logged");
+        }
     }
 
     private enum Operation {
@@ -86,6 +100,8 @@ class InterruptedDefinitionSimulationTest {
         private final List<SimulatedBroker> brokers = new ArrayList<>();
         private boolean hasBegun;
         private boolean isConfirmed;
+        private JMSException rejection;
+        private boolean hasLackedHistory;
         private int publishedCount;
         private boolean hasAllHistory = true;
 
@@ -120,7 +136,7 @@ class InterruptedDefinitionSimulationTest {
                     new NetworkPath(scheduler, 2_000_000, 64 * Scenario.KIB, NetworkPath.FAST_BYTES_PER_S));
         }
 
-        void check() {
+        void check(Runnable steps) {
             try {
                 brokers.forEach(SimulatedBroker::start);
                 complete((session, admin) -> {
@@ -132,12 +148,59 @@ class InterruptedDefinitionSimulationTest {
                     admin.setTopicProperties(TOPIC, true, Map.of("retentionMs", "86400000"));
                     publish(session);
                 });
-                for (int round = 0; round < ROUNDS; round++) {
-                    interrupt(Scenario.oneOf(random, List.of(Operation.values())), "subscription" + random.nextInt(2));
-                }
+                steps.run();
             } finally {
                 scheduler.close();
             }
+        }
+
+        void interruptChanges() {
+            for (int round = 0; round < ROUNDS; round++) {
+                interrupt(Scenario.oneOf(random, List.of(Operation.values())), "subscription" + random.nextInt(2));
+            }
+        }
+
+        /** Pauses each creation later than the last, by less than a round trip, until one has ended before its pause. */
+        void pauseCreations() {
+            for (int delayMs = 0; ; delayMs += 2) {
+                String name = "paused" + delayMs;
+                Coroutine thread = begin(Operation.SUBSCRIBE_FROM_START, name);
+                scheduler.run(VirtualScheduler.ms(delayMs));
+                if (rejection != null || isConfirmed) {
+                    break;
+                }
+                victim.process().pause(2 * SlowChangeCheck.REPAIR_DELAY_NS);
+                await(thread);
+                complete((session, admin) -> checkHistory(name, admin));
+            }
+            assertTrue(isConfirmed, () -> "creation without a pause has failed: " + rejection);
+            assertTrue(hasLackedHistory, "no pause has let the supervisor copy the subscription");
+        }
+
+        private void checkHistory(String name, EponaAdmin admin) throws JMSException {
+            if (backlogOf(name, admin) < publishedCount) {
+                hasLackedHistory = true;
+                assertNotNull(rejection, "creation has succeeded without the history of a shard");
+                assertEquals(ErrorCode.SHARD_UNAVAILABLE.label(), rejection.getErrorCode());
+                assertTrue(rejection.getMessage().contains("seek it to its start position"), rejection::toString);
+                admin.seek("", name, "start");
+                assertEquals(publishedCount, backlogOf(name, admin), "history after the advised seek");
+            }
+        }
+
+        /** A catch-up fills the subscription in the background. */
+        private static long backlogOf(String name, EponaAdmin admin) throws JMSException {
+            Coroutine.delay(VirtualScheduler.ms(2_000));
+            return admin.durableSubscriptions().find("", name).backlog().messages();
+        }
+
+        private Coroutine begin(Operation operation, String name) {
+            hasBegun = false;
+            isConfirmed = false;
+            rejection = null;
+            Coroutine thread = start(victim, (session, admin) -> attempt(operation, name, session, admin));
+            assertTrue(scheduler.runUntil(() -> hasBegun, TIMEOUT_NS), "change begins");
+            return thread;
         }
 
         private void interrupt(Operation operation, String name) {
@@ -152,10 +215,7 @@ class InterruptedDefinitionSimulationTest {
             });
             scheduler.run(VirtualScheduler.ms(2_000));
             hasAllHistory &= operation != Operation.DELETE_TOPIC;
-            hasBegun = false;
-            isConfirmed = false;
-            Coroutine thread = start(victim, (session, admin) -> attempt(operation, name, session, admin));
-            assertTrue(scheduler.runUntil(() -> hasBegun, TIMEOUT_NS), "change begins");
+            Coroutine thread = begin(operation, name);
             scheduler.run(random.nextLong(VirtualScheduler.ms(operation.name().endsWith("PROPERTY") ? 12 : 45)));
             if (random.nextInt(3) == 0) {
                 victim.process().pause(random.nextLong(REPAIR_NS));
@@ -187,7 +247,7 @@ class InterruptedDefinitionSimulationTest {
                 }
                 isConfirmed = true;
             } catch (JMSException e) {
-                isConfirmed = false;
+                rejection = e;
             }
         }
 
