@@ -233,6 +233,18 @@ final class FullDiskScenario {
         ((SegmentJournal) journal()).pinSegments();
     }
 
+    /** Kills the broker while a queue has a consumer, and runs the new one for a part of that consumer's grace period. */
+    void killAndAwaitConsumer() {
+        simulation.broker.sync();
+        simulation.broker.restart(RestartKind.KILL);
+        simulation.broker.idle(SimulatedSettings.GRACE_MS / 2);
+        simulation.broker.drainPipeline();
+    }
+
+    void attachConsumer(ModelDestinationName queue) {
+        receive(open(PLAIN, queue), 1);
+    }
+
     void kill() {
         simulation.restart(RestartKind.KILL, Set.of());
     }

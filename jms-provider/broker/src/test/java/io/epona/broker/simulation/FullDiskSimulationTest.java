@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.testing.Seeds;
 import io.epona.testing.driver.ModelDestinationName;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
@@ -136,6 +138,40 @@ class FullDiskSimulationTest {
         assertEquals(start, disk.journal().oldestPosition());
         assertTrue(disk.journal().appendPosition() - end < stateLength);
         disk.assertLedgerBalances();
+    }
+
+    /** Depending on the share that is kept, the last copy that fits leaves more or less. */
+    @ParameterizedTest(name = "one in {0} kept")
+    @ValueSource(ints = {2, 3, 4, 5, 6})
+    void shouldNotCopyIntoTheLastOfTheReserveWhileDroppedSegmentsAwaitRemoval(int keptOneIn) {
+        FullDiskScenario disk = dropWithoutRemoval(keptOneIn);
+
+        assertTrue(disk.journal().freeLength() >= SEGMENT_LENGTH / 5, disk.journal()::describeSpace);
+    }
+
+    @Test
+    void shouldDropSegmentsThatACrashBringsBackToAFullDiskDuringTheGracePeriod() {
+        FullDiskScenario disk = dropWithoutRemoval(2);
+        long start = disk.journal().oldestPosition();
+
+        disk.killAndAwaitConsumer();
+
+        assertTrue(disk.journal().oldestPosition() >= start, disk.journal()::describeSpace);
+    }
+
+    /** Compacts a full disk as far as that is possible while the files of dropped segments stay. */
+    private static FullDiskScenario dropWithoutRemoval(int keptOneIn) {
+        FullDiskScenario disk = new FullDiskScenario(Seeds.any(), 30);
+        List<ModelDestinationName> mix = new ArrayList<>(Collections.nCopies(keptOneIn - 1, FORGOTTEN));
+        mix.add(KEPT);
+        disk.fill(mix, 5_000);
+        disk.attachConsumer(KEPT);
+        long oldest = disk.journal().oldestPosition();
+        disk.delayRemovals();
+        disk.delete(FORGOTTEN);
+        disk.settle();
+        assertTrue(disk.journal().oldestPosition() > oldest, "segments are dropped");
+        return disk;
     }
 
     @Test

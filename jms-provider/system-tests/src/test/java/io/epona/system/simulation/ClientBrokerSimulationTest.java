@@ -91,6 +91,11 @@ class ClientBrokerSimulationTest {
             "bystander of a frozen shard",
             "bystander of an absent shard",
             "uncounted rollback",
+            "manager's commit in order",
+            "recovered commit in order",
+            "branch excluded by a backup",
+            "branch excluded by a backup epoch",
+            "branch prepared across a backup",
             "resolved in doubt",
             "poison message dead-lettered",
             "consumer over its quota",
@@ -178,16 +183,6 @@ class ClientBrokerSimulationTest {
                 assertIterableEquals(first, second, "seed=" + seed);
             }
         }
-    }
-
-    @Test
-    void shouldKeepTheReserveOfAFullDiskOverAKillAfterADrop() throws IOException {
-        check(Seeds.fixed(PinnedSeeds.KILL_ON_A_FULL_DISK));
-    }
-
-    @Test
-    void shouldSkipNoHeartbeatAfterAPauseOfTheEventLoop() throws IOException {
-        check(Seeds.fixed(PinnedSeeds.PAUSED_EVENT_LOOP));
     }
 
     private void check(long seed) throws IOException {

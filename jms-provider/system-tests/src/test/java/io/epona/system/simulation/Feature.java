@@ -1,8 +1,13 @@
 package io.epona.system.simulation;
 
+import java.util.EnumSet;
+import java.util.Random;
+import java.util.Set;
+import java.util.SplittableRandom;
+
 /**
  * The parts of the workload and the settings of which a seed enables a random subset. A new one goes at the end, where it does not
- * change the {@link PinnedSeeds}.
+ * change the features that a seed draws.
  */
 enum Feature {
     ASYNC_SENDS,
@@ -58,5 +63,17 @@ enum Feature {
     /** Queues and the topic have an acknowledgement timeout, and consumers sometimes hang beyond it. */
     ACK_TIMEOUT,
     /** The producers' users have a send rate, and without shards another user stays at its other quotas. Only with logins. */
-    QUOTAS
+    QUOTAS;
+
+    /** Draws about half of the features. Those after {@link #LARGE_SENDERS} take no numbers from the run's generator. */
+    static Set<Feature> draw(long seed, Random random) {
+        SplittableRandom later = new SplittableRandom(seed).split();
+        Set<Feature> features = EnumSet.noneOf(Feature.class);
+        for (Feature feature : values()) {
+            if (feature.compareTo(LARGE_SENDERS) <= 0 ? random.nextInt(2) == 0 : later.nextBoolean()) {
+                features.add(feature);
+            }
+        }
+        return features;
+    }
 }

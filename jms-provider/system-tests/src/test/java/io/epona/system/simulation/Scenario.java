@@ -59,7 +59,7 @@ record Scenario(
     private static final long HOUR_MS = 3_600_000;
 
     static Scenario draw(long seed, Random random) {
-        Set<Feature> features = PinnedSeeds.drawFeatures(seed, random);
+        Set<Feature> features = Feature.draw(seed, random);
         Optional.ofNullable(System.getProperty("epona.feature")).stream()
                 .flatMap(names -> Stream.of(names.split(",")))
                 .map(Feature::valueOf)

@@ -282,13 +282,7 @@ final class ShardOperator {
     private void holdForBackup(int shard) {
         ResumableConnection link = null;
         try {
-            link = ResumableConnection.connect(
-                    new BrokerUriAndCredentials(
-                            EponaUri.parse(scenario.uri(shard, "")),
-                            scenario.accounts().credentials(Login.BACKUP)),
-                    new SharedClientResources(machine.newPlatform()),
-                    ShardListener.NONE,
-                    failure -> {});
+            link = connectForBackup(scenario, scenario.uri(shard, ""), machine);
             link.handshake("");
             BackupRequestSender backup = new BackupRequestSender(link);
             long snapshot = backup.begin(true).id();
@@ -306,6 +300,17 @@ final class ShardOperator {
         if (link != null) {
             link.close();
         }
+    }
+
+    /** The caller does the handshake. */
+    static ResumableConnection connectForBackup(Scenario scenario, String uri, ClientMachine machine)
+            throws JMSException {
+        return ResumableConnection.connect(
+                new BrokerUriAndCredentials(
+                        EponaUri.parse(uri), scenario.accounts().credentials(Login.BACKUP)),
+                new SharedClientResources(machine.newPlatform()),
+                ShardListener.NONE,
+                failure -> {});
     }
 
     /** A short timeout interrupts the change while it waits. */

@@ -46,14 +46,16 @@ final class ShardOutage {
         this.brokers = brokers;
     }
 
-    /** Runs when the other applications and the faults have ended. It needs a scenario with faults, and room on the shards. */
+    /** An outage needs a scenario with faults, and room on the shards. */
+    static boolean fits(Scenario scenario) {
+        return scenario.has(Feature.SHARDS)
+                && !scenario.isHealthy()
+                && !scenario.has(Feature.TINY_DISK)
+                && !scenario.has(Feature.SMALL_HEAP);
+    }
+
+    /** Runs when the other applications and the faults have ended. */
     void run(ShardOperator operator) {
-        if (!scenario.has(Feature.SHARDS)
-                || scenario.isHealthy()
-                || scenario.has(Feature.TINY_DISK)
-                || scenario.has(Feature.SMALL_HEAP)) {
-            return;
-        }
         int healthy = workload.random.nextInt(2);
         operator.place("queue://bystander", healthy);
         operator.place("topic://bystanders", healthy);

@@ -285,7 +285,11 @@ final class Simulation implements AutoCloseable {
         });
         operate("check parked work", connection -> parked.check(connection.jms()));
         shardOperator.checkEmpty();
-        new ShardOutage(workload, operator, brokers).run(shardOperator);
+        if (ShardOutage.fits(scenario)) {
+            new ShardOutage(workload, operator, brokers).run(shardOperator);
+            new ManagedBranchFaults(workload, machine(100_000, NetworkPath.FAST_BYTES_PER_S), operator, brokers)
+                    .run(shardOperator);
+        }
         brokers.forEach(broker -> broker.stop(SimulatedBroker.Stop.GRACEFUL));
         scheduler.run(0);
         gateways.resolvePending();
