@@ -13,6 +13,7 @@ import io.epona.broker.admin.SubscriptionAdminHandler;
 import io.epona.broker.admin.SubscriptionSeekHandler;
 import io.epona.broker.admin.backup.BackupRequestHandler;
 import io.epona.broker.admin.handover.BatchStore;
+import io.epona.broker.admin.handover.HandoverProgress;
 import io.epona.broker.admin.handover.HandoverSource;
 import io.epona.broker.admin.handover.HandoverTarget;
 import io.epona.broker.admin.handover.ScheduleHandover;
@@ -374,7 +375,12 @@ final class CoreComponents {
                 .with(
                         ReportType.SHARD_BACKLOG,
                         new ShardBacklogReport(
-                                state.destinations(), state.branches(), state.schedules(), shardConnections, catchUp));
+                                state.destinations(),
+                                state.branches(),
+                                state.schedules(),
+                                shardConnections,
+                                catchUp,
+                                handoverProgress()::rows));
         return new AdminRequestDecoder(
                 responses,
                 new DestinationAdminHandler(
@@ -409,6 +415,11 @@ final class CoreComponents {
                 new DeliveryRecall(connections, frames, loop),
                 loop,
                 settings.wholeFrameLimit());
+    }
+
+    private HandoverProgress handoverProgress() {
+        return new HandoverProgress(
+                handover, state.destinations().shards(), shardConnections(), state.branches(), loop);
     }
 
     private HandoverTarget handoverTarget() {

@@ -1,12 +1,14 @@
 package io.epona.broker.session;
 
 import io.epona.broker.destination.policy.ShardMembership;
+import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.session.outbound.BrokerFrameEncoder;
 import io.epona.broker.transaction.TransactionSendBuffer;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.shard.BranchResolution;
 import io.epona.protocol.shard.ShardMap;
 import java.util.List;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -71,6 +73,20 @@ public final class ShardConnections {
     public List<String> sending(Predicate<TransactionSendBuffer> matches) {
         return describe(
                 connection -> connection.sessions().stream().anyMatch(session -> matches.test(session.transaction())));
+    }
+
+    /** Describes the connections that have an unacknowledged message of a queue, with one of these numbers. */
+    public List<String> consuming(MessageQueue queue, LongPredicate isMeant) {
+        return describe(connection -> {
+            boolean[] isFound = {false};
+            for (BrokerConsumer consumer : connection.consumers().all()) {
+                if (consumer.queue() == queue) {
+                    consumer.queueConsumer()
+                            .forEachInFlight((chunk, index) -> isFound[0] |= isMeant.test(chunk.number(index)));
+                }
+            }
+            return isFound[0];
+        });
     }
 
     /** Describes the connections that own temporary destinations. */

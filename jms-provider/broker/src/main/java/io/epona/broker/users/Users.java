@@ -316,16 +316,24 @@ public final class Users {
         return permissionRules == null ? "" : permissionRules.suspectDenial();
     }
 
+    /** The parts of {@link #accessHash}, as {@code setting=hash} with commas between them. They show which setting differs between shards. */
+    public String accessHashesBySetting() {
+        return "users=" + Objects.hash(isConfigured, namesAndRoles()) + ",rights="
+                + Objects.hash(hasRights(), ruleTexts()) + ",quotas="
+                + quotaTexts().hashCode() + ",anonymous=" + isAnonymousAllowed + ",verifySender=" + verifiesSenders;
+    }
+
+    private List<String> namesAndRoles() {
+        return sorted.stream().map(user -> user.name() + " " + user.roles()).toList();
+    }
+
+    private List<String> ruleTexts() {
+        return rules().stream().map(rule -> rule.text().replaceAll("\\s+", " ")).toList();
+    }
+
     /** A hash of the names, roles, rules and quotas, by which shards are compared. It leaves out passwords, whose salts may differ. */
     public int accessHash() {
-        int hash = Objects.hash(
-                isConfigured,
-                isAnonymousAllowed,
-                hasRights(),
-                sorted.stream().map(user -> user.name() + " " + user.roles()).toList(),
-                rules().stream()
-                        .map(rule -> rule.text().replaceAll("\\s+", " "))
-                        .toList());
+        int hash = Objects.hash(isConfigured, isAnonymousAllowed, hasRights(), namesAndRoles(), ruleTexts());
         // Without verified senders and quotas, the hash is that of older releases.
         return (verifiesSenders ? ~hash : hash)
                 + (quotaTexts().isEmpty() ? 0 : quotaTexts().hashCode());

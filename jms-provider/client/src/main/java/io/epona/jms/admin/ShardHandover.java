@@ -4,6 +4,7 @@ import io.epona.jms.destination.EponaDestination;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.report.ReportType;
 import io.epona.protocol.report.ScheduleRow;
+import io.epona.protocol.report.ShardBacklogRow;
 import io.epona.protocol.shard.BacklogOffer;
 import io.epona.protocol.shard.BacklogReceipt;
 import io.epona.protocol.shard.BacklogSelection;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 /**
  * Carries stored messages, schedules and duplicate ids from one shard to others. It only passes on a source's fragments and the targets' receipts, and the shards journal
@@ -30,7 +32,7 @@ final class ShardHandover {
     private static final long STEP_NS = TimeUnit.SECONDS.toNanos(1);
 
     /** Starts the first line of a step that has run out of time, and waits for nothing. */
-    static final String IN_PROGRESS = "handover messagesOnShard=";
+    static final String IN_PROGRESS = ShardBacklogRow.HANDOVER + " ";
 
     private final ShardFanOut shards;
     private final LongSupplier nanoTime;
@@ -129,9 +131,7 @@ final class ShardHandover {
             }
             return List.of();
         }
-        lines.add(
-                0,
-                last.blocker().isEmpty() ? IN_PROGRESS + ShardState.read(source).messages() : last.blocker());
+        lines.addAll(0, describe(last, progressOf(source)));
         return lines;
     }
 
@@ -139,6 +139,21 @@ final class ShardHandover {
     private static boolean takesLateIds(AdminSession target, String problem) throws JMSException {
         return problem.equals(BacklogReceipt.DISK_FULL)
                 && target.session().protocolVersion() >= Protocol.LATE_IDS_VERSION;
+    }
+
+    private static List<String> describe(BacklogOffer offer, List<String> details) {
+        if (offer.blocker().isEmpty()) {
+            return List.of(details.isEmpty() ? IN_PROGRESS + "in progress" : details.get(0));
+        }
+        return Stream.concat(Stream.of(offer.blocker()), details.stream().filter(line -> !line.startsWith(IN_PROGRESS)))
+                .toList();
+    }
+
+    /** See {@link ShardBacklogRow#HANDOVER}; empty if the source is too old. */
+    static List<String> progressOf(AdminSession source) throws JMSException {
+        return source.session().protocolVersion() < Protocol.HANDOVER_PROGRESS_VERSION
+                ? List.of()
+                : ShardState.backlog(source, ShardBacklogRow.HANDOVER);
     }
 
     /**

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Takes the shard map from one version to the next, and a move through its {@linkplain MovePhase phases}. All that it needs is in the map,
@@ -321,7 +322,7 @@ final class ShardMapEditor {
             } else if (options.isForced()) {
                 handover.step(map, source, HandoverScope.SCHEDULES, 0).forEach(options.progress());
             } else {
-                await("shard " + number + " has schedules", () -> handOverSchedules(map, source));
+                await(unfinished(source), () -> handOverSchedules(map, source));
             }
         }
         if (!isClosed && !options.isForced()) {
@@ -337,10 +338,15 @@ final class ShardMapEditor {
         return !lines.isEmpty() && ShardHandover.isFull(shards.on(map.moving().home())) ? List.of() : lines;
     }
 
+    /** It names nothing that the source has, since a step may be slow, or carry another client's batch, although there is nothing of its kind. */
+    private static String unfinished(AdminSession source) {
+        return "shard " + source.shard() + " has not finished its handover";
+    }
+
     /** A target without the ids would accept a resend, so only a forced move goes on without them. */
     private void copyDuplicateIds(ShardMap map, AdminSession source) throws JMSException {
         MissingDefinitionCopier definitions = new MissingDefinitionCopier(shards, map.moving(), source, lock::nowNs);
-        await("shard " + source.shard() + " has duplicate ids", () -> {
+        await(unfinished(source), () -> {
             List<String> lines = handover.step(map, source, HandoverScope.DUPLICATE_IDS, 0);
             if (options.isForced() && !lines.isEmpty() && !lines.get(0).startsWith(ShardHandover.IN_PROGRESS)) {
                 options.progress().accept("warning: shard " + source.shard() + " has not handed over " + lines.get(0));
@@ -413,6 +419,7 @@ final class ShardMapEditor {
                 AdminSession shard = shards.on(source);
                 ShardState.backlog(shard, Long.toString(ShardState.read(shard).lastMessage()))
                         .forEach(line -> lines.add("shard=" + source + " " + line));
+                ShardHandover.progressOf(shard).forEach(line -> lines.add("shard=" + source + " " + line));
             }
         }
         return lines;
@@ -427,7 +434,8 @@ final class ShardMapEditor {
         } else if (ShardSets.contains(map.shardsWithSlots(), drain.shard())) {
             return behind();
         }
-        return ShardState.backlog(shards.on(drain.shard()), "").stream()
+        AdminSession shard = shards.on(drain.shard());
+        return Stream.concat(ShardState.backlog(shard, "").stream(), ShardHandover.progressOf(shard).stream())
                 .map(line -> "shard=" + drain.shard() + " " + line)
                 .toList();
     }

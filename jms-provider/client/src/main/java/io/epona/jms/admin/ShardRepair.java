@@ -62,7 +62,7 @@ final class ShardRepair {
         String address = addressOf(map, shard);
         AdminSession joiner = links.at(address);
         if (!map.blankPredecessor().equals(ShardState.read(joiner).map())) {
-            ShardState.requireJoinable(joiner, address, first);
+            ShardState.requireJoinable(joiner, address, shards.on(0));
             requireNoneInDoubt(map, shard);
             new DefinitionCopier(List.of(shards.on(0)), (name, isQueue) -> true).copyTo(List.of(joiner));
             joiner.call(BrokerRequests.setShardMap(shard, map.blankPredecessor()));
@@ -83,7 +83,7 @@ final class ShardRepair {
             throw refusal("no shard has its data, restore all shards");
         }
         joiner.require(MinVersion.of(Protocol.READDRESS_VERSION));
-        ShardState.requireJoinable(joiner, address, ShardState.read(others.get(0)));
+        ShardState.requireJoinable(joiner, address, others.get(0));
         requireNoneInDoubt(survey.newest(), 0);
         new DefinitionCopier(others, (name, isQueue) -> true).copyTo(List.of(joiner));
         ShardMap skipped = survey.newest().withAddresses(Map.of());

@@ -62,6 +62,7 @@ record ShardState(
      * Describes the open transactions and the backlogs that keep a move from ending.
      *
      * @param about the last message number that counts; empty for all that the broker has; or the report's {@code coordinator=N}
+     *     or {@code handover}
      */
     static List<String> backlog(AdminSession broker, String about) throws JMSException {
         return broker
@@ -76,7 +77,8 @@ record ShardState(
     }
 
     /** Rejects a broker that cannot become a shard beside an existing one. */
-    static void requireJoinable(AdminSession joiner, String address, ShardState member) throws JMSException {
+    static void requireJoinable(AdminSession joiner, String address, AdminSession existing) throws JMSException {
+        ShardState member = read(existing);
         ShardState state = read(joiner);
         state.requireFit(address);
         List<String> content = backlog(joiner, "");
@@ -89,7 +91,7 @@ record ShardState(
             throw JmsExceptionFactory.of(
                     ErrorCode.ILLEGAL_STATE,
                     "broker has other users, roles or permissions, give all shards the same files, also for quotas: address="
-                            + address + " comparedWith=" + member.shard);
+                            + address + " comparedWith=" + member.shard + AccessComparison.describe(joiner, existing));
         }
     }
 

@@ -8,7 +8,10 @@ import io.epona.protocol.shard.ShardRule;
 import io.epona.protocol.shard.ShardSets;
 import io.epona.protocol.shard.ShardTask;
 import jakarta.jms.JMSException;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -106,7 +109,34 @@ final class ShardTaskRunner {
      * Finishes the move and the cancel that precede a new move, and returns the resulting map. A cancel of the same destinations is
      * withdrawn instead of moving them back first.
      */
-    ShardMap prepareMove(String destinations) throws JMSException {
+    ShardMap prepareMove(String destinations, Collection<Integer> targets) throws JMSException {
+        ShardMap map = editor.current();
+        ShardRule earlier = map.moving();
+        boolean isRepeated = earlier != null
+                && earlier.destinations().equals(destinations)
+                && Set.copyOf(ShardSets.list(earlier.finalShards())).equals(new HashSet<>(targets));
+        return isRepeated
+                ? finishBeforeMove(destinations)
+                : finishEarlier("move", map, unused -> finishBeforeMove(destinations));
+    }
+
+    /** Runs the step that precedes a new change. Its progress and its errors are those of the earlier move, and would pass for the new one's. */
+    private ShardMap finishEarlier(String change, ShardMap map, ShardMapEditor.Change step) throws JMSException {
+        ShardRule earlier = map.moving();
+        if (earlier == null) {
+            return step.apply(map);
+        }
+        progress.accept("this " + change + " has not started, an earlier move must end first: destinations="
+                + earlier.destinations() + " shards=" + ShardSets.list(earlier.finalShards()));
+        try {
+            return step.apply(map);
+        } catch (JMSException e) {
+            progress.accept("this " + change + " has not started, and starts only if you repeat the command");
+            throw e;
+        }
+    }
+
+    private ShardMap finishBeforeMove(String destinations) throws JMSException {
         ShardMap map = editor.resume();
         while (editor.first().task() instanceof ShardTask.Cancel cancel) {
             map = cancel.destinations().equals(destinations)
@@ -126,7 +156,9 @@ final class ShardTaskRunner {
                     (shard == 0 ? "shard 0 cannot be removed" : "no such shard") + ": shard=" + shard + " shards="
                             + map.addresses().keySet());
         }
-        map = editor.resume();
+        map = drain.equals(editor.first().task())
+                ? editor.resume()
+                : finishEarlier("drain", map, unused -> editor.resume());
         while (map.addresses().containsKey(shard)
                 && !drain.equals(editor.first().task())) {
             map = finish(map, task -> !drain.equals(task));

@@ -150,7 +150,7 @@ public final class Shards {
     private int join(MoveOptions options, ShardMap known, ShardState first, AdminSession joiner, String address)
             throws JMSException {
         ShardMapEditor.valid(() -> known.withShard(address));
-        ShardState.requireJoinable(joiner, address, first);
+        ShardState.requireJoinable(joiner, address, shards.on(0));
         checkSupervisors(known, joiner, address, options.progress());
         if (first.map() == null) {
             shards.on(0).call(BrokerRequests.setShardMap(0, known));
@@ -236,7 +236,7 @@ public final class Shards {
     public void move(String destinations, Collection<Integer> targets, boolean isUnordered, MoveOptions options)
             throws JMSException {
         ShardMapEditor editor = new ShardMapEditor(connection, shards, session.link(), options);
-        ShardMap map = new ShardTaskRunner(editor, options.progress()).prepareMove(destinations);
+        ShardMap map = new ShardTaskRunner(editor, options.progress()).prepareMove(destinations, targets);
         if (targets.isEmpty() || !map.addresses().keySet().containsAll(targets)) {
             throw JmsExceptionFactory.of(
                     ErrorCode.ILLEGAL_STATE,

@@ -5,11 +5,18 @@ import io.epona.protocol.row.Row;
 /**
  * Something that keeps a move from ending on a shard.
  *
- * @param kind {@code transaction}, {@code backlog}, {@code schedule} or {@code temporary}
+ * @param kind {@code transaction}, {@code backlog}, {@code schedule} or {@code temporary}; for {@link #HANDOVER}, that, {@code consumer} or
+ *     {@code branch}
  */
 public record ShardBacklogRow(String kind, String subject) implements Row {
     /** With a shard's number, asks the report for the prepared transactions on three or more shards that it coordinates. */
     public static final String COORDINATOR = "coordinator=";
+
+    /**
+     * Asks the report for the handover that is under way. The first row has about how many messages are left. The others say why it waits,
+     * and who has the messages in flight.
+     */
+    public static final String HANDOVER = "handover";
 
     /** Ends the subject of a backlog to which a catch-up or a seek is still adding history. */
     public static final String CATCHING_UP = " catchingUp=true";

@@ -15,6 +15,7 @@ import io.epona.protocol.row.Row;
  * @param accessHash equal on shards with the same users, roles and permissions
  * @param missing the sign that the broker should be a shard and is none; usually empty
  * @param supervisor the text of its {@link io.epona.protocol.shard.SupervisorState}, or of the result of a {@link #CHECK}
+ * @param accessHashes the parts of {@code accessHash}, as {@code setting=hash} with commas between them
  */
 public record ShardRow(
         int shard,
@@ -29,7 +30,8 @@ public record ShardRow(
         String firstBehind,
         long accessHash,
         String missing,
-        String supervisor)
+        String supervisor,
+        String accessHashes)
         implements Row {
     /** With a number that identifies the request, a space and an address, asks that the supervisor log in there. */
     public static final String CHECK = "check=";

@@ -7,6 +7,7 @@ import io.epona.protocol.report.ShardRow;
 import io.epona.protocol.row.Column;
 import io.epona.protocol.row.Row;
 import io.epona.protocol.shard.ShardTask;
+import io.epona.protocol.shard.SupervisorState;
 import io.epona.server.shell.BrokerReports;
 import jakarta.jms.JMSException;
 import java.util.List;
@@ -17,11 +18,16 @@ import java.util.TreeMap;
  * The state of a deployment's shards, for the command line and the console.
  *
  * @param task describes the drain or cancel in progress; empty for none
+ * @param isSupervised whether the supervisor of shard 0 works, and so continues a move
  * @param findings the shards that are unreachable or have another map or other users, and the subscriptions that miss messages
  * @param warnings the other problems, which do not affect exit codes
  */
 public record ShardOverview(
-        ShardStatus status, String task, List<HealthFinding> findings, List<HealthFinding> warnings) {
+        ShardStatus status,
+        String task,
+        boolean isSupervised,
+        List<HealthFinding> findings,
+        List<HealthFinding> warnings) {
     /** Reads it from the reachable shards. Blocks. */
     public static ShardOverview of(EponaAdmin admin) throws JMSException {
         ShardStatus status = admin.shards().status();
@@ -35,7 +41,10 @@ public record ShardOverview(
         ShardHealthFindings health =
                 new ShardHealthFindings(status, reports, admin.shards().definitionDifferences());
         ShardTask task = ShardTask.parse(reports.containsKey(0) ? reports.get(0).task() : "");
-        return new ShardOverview(status, task == null ? "" : task.describe(), health.findings(), health.warnings());
+        boolean isSupervised = reports.containsKey(0)
+                && SupervisorState.parse(reports.get(0).supervisor()).isConnected();
+        return new ShardOverview(
+                status, task == null ? "" : task.describe(), isSupervised, health.findings(), health.warnings());
     }
 
     /** Returns its JSON form. */

@@ -57,7 +57,10 @@ final class ShardsStatusCommand implements Callable<Integer> {
                 printRules(overview.status(), out);
                 if (overview.status().rules().stream()
                         .anyMatch(rule -> !rule.move().isEmpty())) {
-                    out.println("a move is unfinished; unless its command is still running, run epona shards resume");
+                    out.println(
+                            overview.isSupervised()
+                                    ? "a move is unfinished; the supervisor of shard 0 continues it"
+                                    : "a move is unfinished; unless its command is still running, run epona shards resume");
                 }
                 if (!overview.task().isEmpty()) {
                     out.println("in progress: " + overview.task());

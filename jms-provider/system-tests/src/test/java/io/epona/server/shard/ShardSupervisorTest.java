@@ -113,6 +113,16 @@ class ShardSupervisorTest {
             abandon("assigned", (admin, dying) -> admin.drain(1, dying));
             assertLine(shards.run(0, "shards status").out(), "in progress: drain of shard 1");
             assertLine(shards.run(0, "shards status --json").out(), "\"task\":\"drain of shard 1\"");
+            await(
+                    "status names the consumer",
+                    () -> shards.run(0, "shards status").out().stream()
+                            .anyMatch(line -> line.startsWith(
+                                    "move waits for: shard=1 consumer destination=queue://orders connection=")));
+            List<String> status = shards.run(0, "shards status").out();
+            assertLine(status, "the supervisor of shard 0 continues it");
+            assertEquals(
+                    List.of(),
+                    status.stream().filter(line -> line.contains("resume")).toList());
         }
 
         await(

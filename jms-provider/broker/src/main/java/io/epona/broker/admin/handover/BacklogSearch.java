@@ -34,6 +34,8 @@ final class BacklogSearch {
     private final QueueScanBudget budget = new QueueScanBudget();
     /** How many sweeps in a row have had to wait. */
     private int waitingCount;
+
+    private long lastStepNs;
     /** The sweep of the open batch; null if this search has not found that. */
     private QueueSweep current;
 
@@ -83,6 +85,19 @@ final class BacklogSearch {
         return selection.scope() == other.scope() && selection.mapVersion() == other.mapVersion();
     }
 
+    long mapVersion() {
+        return selection.mapVersion();
+    }
+
+    long lastStepNs() {
+        return lastStepNs;
+    }
+
+    /** Those that are not complete. */
+    List<QueueSweep> sweeps() {
+        return List.copyOf(sweeps);
+    }
+
     boolean isComplete() {
         return sweeps.isEmpty();
     }
@@ -93,6 +108,7 @@ final class BacklogSearch {
      * @param vetoes says why no message of a queue may be taken for a target now; null if they may
      */
     Result next(BiFunction<MessageQueue, Integer, String> vetoes, long nowNs) {
+        lastStepNs = nowNs;
         budget.refill(1);
         while (!sweeps.isEmpty() && !budget.isSpent()) {
             QueueSweep sweep = sweeps.getFirst();

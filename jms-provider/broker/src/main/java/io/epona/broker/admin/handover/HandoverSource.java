@@ -295,6 +295,11 @@ public final class HandoverSource {
         return veto(authorizer, queue.fullName(), target, selection);
     }
 
+    /** Null unless a client has begun to take the messages, and some are left. It may be that of an earlier map. */
+    BacklogSearch search() {
+        return search;
+    }
+
     /** Adds the locked messages to the audit. */
     public void audit(ReferenceCountCheck check) {
         if (locked instanceof LockedMessages messages && !messages.isGone()) {

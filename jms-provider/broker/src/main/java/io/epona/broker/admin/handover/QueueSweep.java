@@ -38,6 +38,7 @@ final class QueueSweep {
     private long foundLength;
     private int foundPriority;
     private String obstacle;
+    private long stoppedAt;
 
     /**
      * The next batch. If that is empty and there is no obstacle, the sweep needs another step unless it is complete.
@@ -69,6 +70,21 @@ final class QueueSweep {
         return target;
     }
 
+    /** How many messages the sweep has yet to examine, whichever their target. */
+    long countRemaining() {
+        return keys == null ? queue.messageCount() : position.countRemaining();
+    }
+
+    /** That of the last step. */
+    String obstacle() {
+        return obstacle;
+    }
+
+    /** Whether the sweep would wait for this message if that were in flight. */
+    boolean awaits(long messageNumber) {
+        return keys == null || messageNumber == stoppedAt;
+    }
+
     /** @param veto why no message may be taken now; null if they may */
     Step next(QueueScanBudget budget, String veto) {
         found.clear();
@@ -88,6 +104,7 @@ final class QueueSweep {
             boolean isUnknown = wanted == MovingKeys.UNKNOWN;
             String problem = isUnknown ? "a message has neither a group nor an id, and must be consumed" : veto;
             if ((isUnknown || wanted == target) && !tryAdd(chunk, index, iterator.priority(), problem)) {
+                stoppedAt = chunk.number(index);
                 iterator.stepBack();
                 break;
             }

@@ -24,6 +24,8 @@ import io.epona.protocol.report.ShardBacklogRow;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.ShardRule;
 import io.epona.protocol.shard.ShardSets;
+import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * Reports what keeps a move from ending on this shard: the moving rule's open transactions, its subscriptions that are reading history,
@@ -38,13 +40,16 @@ public final class ShardBacklogReport implements Report<ShardBacklogRow> {
     private final CronScheduleRegistry schedules;
     private final ShardConnections connections;
     private final SubscriptionCatchUpCoordinator catchUp;
+    private final Supplier<List<ShardBacklogRow>> handover;
 
     public ShardBacklogReport(
             DestinationRegistry destinations,
             XaBranchStore branches,
             CronScheduleRegistry schedules,
             ShardConnections connections,
-            SubscriptionCatchUpCoordinator catchUp) {
+            SubscriptionCatchUpCoordinator catchUp,
+            Supplier<List<ShardBacklogRow>> handover) {
+        this.handover = handover;
         this.destinations = destinations;
         this.branches = branches;
         this.schedules = schedules;
@@ -62,6 +67,9 @@ public final class ShardBacklogReport implements Report<ShardBacklogRow> {
             throws RequestRejectedException {
         if (about.matches(ShardBacklogRow.COORDINATOR + "\\d{1,2}")) {
             addCoordinatedBy(page, Integer.parseInt(about.substring(ShardBacklogRow.COORDINATOR.length())));
+            return;
+        } else if (about.equals(ShardBacklogRow.HANDOVER)) {
+            handover.get().forEach(row -> add(page, row.kind(), row.subject()));
             return;
         } else if (!about.matches("\\d{0,18}")) {
             throw new RequestRejectedException(ErrorCode.ILLEGAL_STATE, "not a message number: about=" + about);
@@ -165,9 +173,14 @@ public final class ShardBacklogReport implements Report<ShardBacklogRow> {
 
     /** Names a queue with its counts. */
     public static String describe(MessageQueue queue) {
+        return name(queue) + " messages=" + queue.messageCount() + " delayed=" + queue.delayedCount() + " consumers="
+                + queue.consumerCount();
+    }
+
+    /** Names a queue or subscription. */
+    public static String name(MessageQueue queue) {
         QueueName name = queue.fullName();
         return "destination=" + name.uri()
-                + (name.subscription().isEmpty() ? "" : " subscription=" + name.subscription()) + " messages="
-                + queue.messageCount() + " delayed=" + queue.delayedCount() + " consumers=" + queue.consumerCount();
+                + (name.subscription().isEmpty() ? "" : " subscription=" + name.subscription());
     }
 }

@@ -74,7 +74,8 @@ public final class ShardReport implements Report<ShardRow> {
                 behind.isEmpty() ? "" : behind.get(0),
                 access.users().accessHash(),
                 shards.whyMissing(),
-                supervisor(page, about).toString()));
+                supervisor(page, about).toString(),
+                access.users().accessHashesBySetting()));
     }
 
     private ShardHealthRow health(ShardMembership shards) {

@@ -1,5 +1,7 @@
 package io.epona.broker.message.queue;
 
+import java.util.stream.IntStream;
+
 /**
  * Iterates over a queue against the order of delivery, including in-flight messages, from a message number down. A new iterator can
  * continue where an earlier one stopped, even if the queue has changed.
@@ -62,6 +64,26 @@ public final class ReverseQueueIterator {
     public void stepBack() {
         nextNumber++;
         chunk = null;
+    }
+
+    /** Counts the messages that are yet to be visited. It pages in at most one chunk of each priority. */
+    public long countRemaining() {
+        long[] count = {0};
+        for (int each = priority; each < MessageQueue.PRIORITIES; each++) {
+            long last = each == priority ? nextNumber : lastNumber;
+            if (queue.lanes[each] != null) {
+                queue.lanes[each].chunks().forEach(counted -> count[0] += countUpTo(counted, last));
+            }
+        }
+        return count[0];
+    }
+
+    private static long countUpTo(QueueEntryChunk counted, long last) {
+        if (counted.liveCount() == 0 || counted.lastNumber() <= last) {
+            return counted.liveCount();
+        }
+        int end = counted.firstNumber() > last ? 0 : counted.indexAfter(last);
+        return IntStream.range(0, end).filter(at -> !counted.isGone(at)).count();
     }
 
     public boolean isAtEnd() {

@@ -325,10 +325,29 @@ class ShardIdentityTest extends ShardedJmsTest {
         dropApplicationUser();
         empty(2);
 
-        assertFails(ErrorCode.ILLEGAL_STATE, "other users", () -> admin.shards().add(uri(2), MoveOptions.DEFAULT));
+        assertFails(
+                ErrorCode.ILLEGAL_STATE,
+                "differentSettings=users missingUsers=" + USER,
+                () -> admin.shards().add(uri(2), MoveOptions.DEFAULT));
         assertEquals(Set.of(0, 1), admin.shards().addresses().keySet());
         empty(0);
         assertFails(ErrorCode.ILLEGAL_STATE, "other users", () -> replace(0, 1));
+    }
+
+    @Test
+    void shouldNameTheFilesThatDifferOnANewBroker() throws Exception {
+        Path rights = Files.writeString(
+                directory.resolve("rights"),
+                Files.readString(ProductionConditions.permissionsFile()) + "\nallow * browse queue://other\n");
+        Path quotas = Files.writeString(directory.resolve("quotas"), "* destinations=5");
+        changes = builder -> builder.rights(rights).quotas(quotas);
+        empty(2);
+
+        JMSException rejection =
+                assertThrows(JMSException.class, () -> admin.shards().add(uri(2), MoveOptions.DEFAULT));
+
+        assertTrue(
+                rejection.getMessage().endsWith("comparedWith=0 differentSettings=rights,quotas"), rejection::toString);
     }
 
     @Test

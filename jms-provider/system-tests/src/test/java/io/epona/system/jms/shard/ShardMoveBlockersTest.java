@@ -78,7 +78,12 @@ class ShardMoveBlockersTest extends ShardedJmsTest {
             boolean isConsumed = name.equals("consumed");
             String blocker = isConsumed ? "destination=queue://consumed" : "transaction xid=" + xid(name);
             assertFails(ErrorCode.ILLEGAL_STATE, blocker, () -> moveUntilAssigned("queue://" + name));
-            assertEquals(1, admin.shards().status().blockers().size());
+            List<String> blockers = admin.shards().status().blockers();
+            assertEquals(
+                    1,
+                    blockers.stream()
+                            .filter(line -> line.matches("shard=0 (backlog|transaction) .*"))
+                            .count());
             resource.commit(xid(name), false);
             receive(plain.createConsumer(new EponaQueue(name)), isConsumed ? 0 : 1);
             admin.shards().resume(BOUNDED);

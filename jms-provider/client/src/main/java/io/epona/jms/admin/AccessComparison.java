@@ -1,0 +1,68 @@
+package io.epona.jms.admin;
+
+import io.epona.protocol.report.ReportType;
+import io.epona.protocol.report.UserRow;
+import jakarta.jms.JMSException;
+import jakarta.jms.JMSSecurityException;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** Says how the users and permissions of a new broker differ from those of a shard. It reads no secrets. Blocks. */
+final class AccessComparison {
+    private static final int MAX_NAMES = 5;
+
+    private AccessComparison() {}
+
+    /** Values for an error's text, each after a space. It leaves out what a broker is too old to report, or does not show to this user. */
+    static String describe(AdminSession joiner, AdminSession member) throws JMSException {
+        List<String> own = hashesOf(joiner);
+        List<String> others = hashesOf(member);
+        Stream<String> settings = own.stream()
+                .filter(hash -> !others.isEmpty() && !others.contains(hash))
+                .map(hash -> hash.split("=")[0]);
+        return list("differentSettings", settings) + describeUsers(joiner, member);
+    }
+
+    private static List<String> hashesOf(AdminSession broker) throws JMSException {
+        String hashes = broker.rows(ReportType.SHARD, "").get(0).accessHashes();
+        return hashes.isEmpty() ? List.of() : List.of(hashes.split(","));
+    }
+
+    private static String describeUsers(AdminSession joiner, AdminSession member) throws JMSException {
+        Map<String, String> own;
+        Map<String, String> others;
+        try {
+            own = rolesOf(joiner);
+            others = rolesOf(member);
+        } catch (JMSSecurityException e) {
+            // The difference may be this user's own role.
+            return "";
+        }
+        return list("missingUsers", others.keySet().stream().filter(user -> !own.containsKey(user)))
+                + list("extraUsers", own.keySet().stream().filter(user -> !others.containsKey(user)))
+                + list(
+                        "usersWithOtherRoles",
+                        own.keySet().stream()
+                                .filter(user -> others.containsKey(user)
+                                        && !others.get(user).equals(own.get(user))));
+    }
+
+    private static Map<String, String> rolesOf(AdminSession broker) throws JMSException {
+        Map<String, String> roles = new TreeMap<>();
+        for (UserRow row : broker.rows(ReportType.USERS, "")) {
+            // The row without a name stands for the setting anonymous.
+            if (!row.user().isEmpty()) {
+                roles.put(row.user(), row.roles());
+            }
+        }
+        return roles;
+    }
+
+    private static String list(String key, Stream<String> values) {
+        List<String> all = values.toList();
+        String first = String.join(",", all.subList(0, Math.min(all.size(), MAX_NAMES)));
+        return all.isEmpty() ? "" : " " + key + "=" + first + (all.size() > MAX_NAMES ? ",..." : "");
+    }
+}
