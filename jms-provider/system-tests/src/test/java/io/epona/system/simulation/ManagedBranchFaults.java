@@ -70,26 +70,30 @@ final class ManagedBranchFaults {
     /** Runs when the other applications and the faults have ended. */
     void run(ShardOperator shards) {
         for (int shard = 0; shard < 2; shard++) {
-            shards.place("queue://" + input(shard).getQueueName(), shard);
-            shards.place("queue://" + output(shard).getQueueName(), shard);
+            shards.place("queue://managed" + shard + ".*", shard);
         }
-        commitDuringOutage(workload.random.nextInt(2));
+        commitDuringOutage(0);
+        commitDuringOutage(1);
         backUpBetweenPrepares(workload.random.nextInt(2));
     }
 
     private static EponaQueue input(int shard) {
-        return new EponaQueue("input" + shard);
+        return new EponaQueue("managed" + shard + ".input");
     }
 
     private static EponaQueue output(int shard) {
-        return new EponaQueue("output" + shard);
+        return new EponaQueue("managed" + shard + ".output");
+    }
+
+    private static EponaQueue unread(int shard) {
+        return new EponaQueue("managed" + shard + ".unread");
     }
 
     /** The next worker of a group must not get its message while the branch's send to a failed shard is unpublished. */
     private void commitDuringOutage(int failed) {
         int healthy = 1 - failed;
         boolean isRecovered = workload.random.nextInt(3) == 0;
-        Xid xid = xid("order");
+        Xid xid = xid("order" + failed);
         XAConnection worker = call(manager, () -> connect(manager));
         XAConnection next = call(operator, () -> connect(operator));
         XAResource preparing = call(manager, () -> prepareForwarding(worker, xid, failed));
@@ -126,7 +130,7 @@ final class ManagedBranchFaults {
         workload.observer.count(isRecovered ? "recovered commit in order" : "manager's commit in order", "");
     }
 
-    /** The branch receives from the healthy shard and sends to the other. It may also do the reverse. */
+    /** The branch receives from the healthy shard and sends to the other. It usually does the reverse too, which takes a commit in two steps. */
     private XAResource prepareForwarding(XAConnection connection, Xid xid, int failed)
             throws JMSException, XAException {
         Session plain = connection.createSession(Session.AUTO_ACKNOWLEDGE);
@@ -134,14 +138,14 @@ final class ManagedBranchFaults {
         XAResource resource = session.getXAResource();
         resource.start(xid, XAResource.TMNOFLAGS);
         for (int shard = 0; shard < 2; shard++) {
-            if (shard != failed || workload.random.nextBoolean()) {
+            if (shard != failed || workload.random.nextInt(4) > 0) {
                 send(plain, input(shard), "first");
                 try (MessageConsumer consumer = session.createConsumer(input(shard))) {
                     consumer.receive();
                 }
             }
-            if (shard == failed || workload.random.nextBoolean()) {
-                send(session, output(shard), "first");
+            if (shard == failed || workload.random.nextInt(4) > 0) {
+                send(session, shard == failed ? output(shard) : unread(shard), "first");
             }
         }
         resource.end(xid, XAResource.TMSUCCESS);
@@ -205,8 +209,8 @@ final class ManagedBranchFaults {
         XASession session = connection.createXASession();
         XAResource resource = session.getXAResource();
         resource.start(xid, XAResource.TMNOFLAGS);
-        send(session, output(0), "part");
-        send(session, output(1), "part");
+        send(session, unread(0), "part");
+        send(session, unread(1), "part");
         resource.end(xid, XAResource.TMSUCCESS);
         return resource;
     }
