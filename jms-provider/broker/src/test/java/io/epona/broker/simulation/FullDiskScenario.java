@@ -235,10 +235,17 @@ final class FullDiskScenario {
 
     /** Kills the broker while a queue has a consumer, and runs the new one for a part of that consumer's grace period. */
     void killAndAwaitConsumer() {
-        simulation.broker.sync();
         simulation.broker.restart(RestartKind.KILL);
+        simulation.broker.setPipelineHeld(false);
         simulation.broker.idle(SimulatedSettings.GRACE_MS / 2);
         simulation.broker.drainPipeline();
+    }
+
+    /** Deletes a queue and compacts, while no dropped segment is removed. On a full disk, {@link #delayRemovals} cannot do that. */
+    void deleteWithoutRemovals(ModelDestinationName queue) {
+        simulation.broker.setPipelineHeld(true);
+        delete(queue);
+        simulation.broker.idle(SETTLE_MS);
     }
 
     void attachConsumer(ModelDestinationName queue) {

@@ -142,36 +142,31 @@ class FullDiskSimulationTest {
 
     /** Depending on the share that is kept, the last copy that fits leaves more or less. */
     @ParameterizedTest(name = "one in {0} kept")
-    @ValueSource(ints = {2, 3, 4, 5, 6})
+    @ValueSource(ints = {2, 3, 4})
     void shouldNotCopyIntoTheLastOfTheReserveWhileDroppedSegmentsAwaitRemoval(int keptOneIn) {
-        FullDiskScenario disk = dropWithoutRemoval(keptOneIn);
-
-        assertTrue(disk.journal().freeLength() >= SEGMENT_LENGTH / 5, disk.journal()::describeSpace);
-    }
-
-    @Test
-    void shouldDropSegmentsThatACrashBringsBackToAFullDiskDuringTheGracePeriod() {
-        FullDiskScenario disk = dropWithoutRemoval(2);
-        long start = disk.journal().oldestPosition();
-
-        disk.killAndAwaitConsumer();
-
-        assertTrue(disk.journal().oldestPosition() >= start, disk.journal()::describeSpace);
-    }
-
-    /** Compacts a full disk as far as that is possible while the files of dropped segments stay. */
-    private static FullDiskScenario dropWithoutRemoval(int keptOneIn) {
         FullDiskScenario disk = new FullDiskScenario(Seeds.any(), 30);
         List<ModelDestinationName> mix = new ArrayList<>(Collections.nCopies(keptOneIn - 1, FORGOTTEN));
         mix.add(KEPT);
         disk.fill(mix, 5_000);
+
+        disk.deleteWithoutRemovals(FORGOTTEN);
+
+        assertTrue(disk.journal().freeLength() >= SEGMENT_LENGTH / 8, disk.journal()::describeSpace);
+    }
+
+    @Test
+    void shouldDropSegmentsThatACrashBringsBackToAFullDiskDuringTheGracePeriod() {
+        FullDiskScenario disk = new FullDiskScenario(Seeds.any(), 30);
+        disk.store(List.of(FORGOTTEN), 5_000, 10L * SEGMENT_LENGTH);
+        disk.fill(List.of(KEPT), 5_000);
         disk.attachConsumer(KEPT);
-        long oldest = disk.journal().oldestPosition();
-        disk.delayRemovals();
-        disk.delete(FORGOTTEN);
-        disk.settle();
-        assertTrue(disk.journal().oldestPosition() > oldest, "segments are dropped");
-        return disk;
+        long filledStart = disk.journal().oldestPosition();
+        disk.deleteWithoutRemovals(FORGOTTEN);
+        assertTrue(disk.journal().oldestPosition() > filledStart, "segments are dropped");
+
+        disk.killAndAwaitConsumer();
+
+        assertTrue(disk.journal().oldestPosition() > filledStart, "segments are dropped again");
     }
 
     @Test

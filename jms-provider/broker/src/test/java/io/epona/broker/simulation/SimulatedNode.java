@@ -72,6 +72,7 @@ final class SimulatedNode implements DurabilityListener {
     private int socketCount;
     private boolean isDurableDue;
     private boolean areCommitsHeld;
+    private boolean isPipelineHeld;
     private boolean isDiskFull;
     private final boolean isModelled;
     private int eventsUntilCrash = UNARMED;
@@ -246,7 +247,7 @@ final class SimulatedNode implements DurabilityListener {
 
     /** Runs one of the components that have work; returns whether there was one. */
     private boolean turn() {
-        if (random.nextInt(settings.pipelineOneIn()) == 0) {
+        if (random.nextInt(settings.pipelineOneIn()) == 0 && !isPipelineHeld) {
             store.pollPipeline();
         }
         int actors = 5;
@@ -277,6 +278,11 @@ final class SimulatedNode implements DurabilityListener {
             }
         }
         return isAny;
+    }
+
+    /** Keeps the journal's pipeline from taking turns, and so from removing or creating segments. */
+    void setPipelineHeld(boolean isHeld) {
+        isPipelineHeld = isHeld;
     }
 
     /** Lets the journal's writer take a turn; returns whether it had work. */
