@@ -2,17 +2,26 @@ package io.epona.system.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertIterableEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import ch.qos.logback.classic.Level;
 import io.epona.logging.AsyncLogger;
+import io.epona.protocol.Durability;
+import io.epona.system.simulation.world.Coroutine;
+import io.epona.system.simulation.world.NetworkPath;
+import io.epona.system.simulation.world.SimulatedBroker;
+import io.epona.system.simulation.world.SimulatedNetwork;
+import io.epona.system.simulation.world.VirtualScheduler;
 import io.epona.testing.SeedTests;
 import io.epona.testing.Seeds;
+import io.epona.testing.production.Login;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Consumer;
@@ -182,6 +191,52 @@ class ClientBrokerSimulationTest {
 
                 assertIterableEquals(first, second, "seed=" + seed);
             }
+        }
+    }
+
+    @Test
+    void shouldSkipNoHeartbeatAfterAPauseOfTheEventLoop() {
+        int heartbeatMs = 1_000;
+        // The client waits for three intervals, and the last frame may be one and a half old when a pause begins.
+        long pauseNs = VirtualScheduler.ms(1_400);
+        Random random = new Random(Seeds.any());
+        VirtualScheduler scheduler = new VirtualScheduler(random);
+        SimulatedNetwork network = new SimulatedNetwork(scheduler);
+        Scenario scenario =
+                new Scenario(Set.of(Feature.NO_LOGINS), Set.of(), Durability.FSYNC, heartbeatMs, 500, 120_000);
+        SimulatedBroker broker = new SimulatedBroker(
+                scheduler,
+                network,
+                Scenario.port(0),
+                scenario.drawCoreSettings(random),
+                scenario.drawJournalConfig(random),
+                0,
+                false);
+        ClientMachine machine = new ClientMachine(
+                scheduler,
+                network,
+                new NetworkPath(scheduler, 100_000, 64 * Scenario.KIB, NetworkPath.FAST_BYTES_PER_S));
+        try (SimulationLog log = new SimulationLog(Level.WARN, line -> {})) {
+            log.setHealthy(true);
+            broker.start();
+            Coroutine client = Coroutine.start(
+                    machine.process(),
+                    "client",
+                    () -> scenario.accounts()
+                            .factory(scenario.uri(0, ""), Login.APPLICATION)
+                            .with(machine.runtime())
+                            .createConnection()
+                            .createSession());
+            assertTrue(scheduler.runUntil(client::isOver, VirtualScheduler.ms(60_000)), "client connects");
+
+            for (int i = 0; i < 500; i++) {
+                broker.pause(pauseNs);
+                scheduler.run(pauseNs + VirtualScheduler.ms(50 + random.nextInt(2 * heartbeatMs)));
+            }
+
+            assertEquals(List.of(), log.takeErrors());
+        } finally {
+            scheduler.close();
         }
     }
 

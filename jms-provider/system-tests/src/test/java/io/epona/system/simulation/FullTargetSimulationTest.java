@@ -25,7 +25,7 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A move's target whose disk fills with messages that it holds until the move ends. */
+/** A move's target whose disk fills with messages that it holds until the move ends, or is slow. */
 class FullTargetSimulationTest {
     private static final Queue ORDERS = new EponaQueue("orders");
     private static final int BODY_LENGTH = 4096;
@@ -144,5 +144,39 @@ class FullTargetSimulationTest {
         List<Map<String, Object>> rows = new ArrayList<>();
         admin.shards().forEachRow(shard, "schedules", "", rows::add);
         return rows.size();
+    }
+
+    /** The second client finds a batch of the first open, in the step that is for duplicate ids. */
+    @Test
+    void shouldCountDownAndClaimNoDuplicateIdsWhileATargetIsSlow() {
+        shards.run(admin -> {
+            Session session = shards.connect().createSession(Session.SESSION_TRANSACTED);
+            for (int i = 0; i < 40; i++) {
+                Message message = session.createTextMessage("x".repeat(50_000));
+                session.createProducer(session.createQueue(i < 30 ? "orders" : "unrelated"))
+                        .send(message);
+                session.commit();
+            }
+        });
+        Coroutine first = shards.start(admin -> admin.shards().move("queue://orders", List.of(1), false, bounded));
+        shards.start(admin -> {
+            while (!first.isOver()) {
+                shards.broker(1).stallDisk(VirtualScheduler.ms(3_000));
+                Coroutine.delay(VirtualScheduler.ms(100));
+            }
+        });
+        shards.run(admin -> {
+            while (progress.stream().noneMatch(line -> line.startsWith("waiting, shard 0 has earlier"))) {
+                Coroutine.delay(VirtualScheduler.ms(100));
+            }
+            admin.shards().resume(bounded);
+        });
+
+        List<String> waits = progress.stream()
+                .filter(line -> line.startsWith("waiting, shard 0"))
+                .toList();
+        assertTrue(waits.stream().anyMatch(line -> line.contains("has not finished its handover")), waits::toString);
+        assertTrue(waits.stream().noneMatch(line -> line.matches(".*(duplicate ids|schedules).*")), waits::toString);
+        assertTrue(waits.get(0).matches(".*: handover estimatedLeft=[12][0-9]"), waits::toString);
     }
 }
