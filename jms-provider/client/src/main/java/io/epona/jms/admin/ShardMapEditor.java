@@ -1,5 +1,6 @@
 package io.epona.jms.admin;
 
+import io.epona.protocol.shard.BacklogSelection;
 import io.epona.jms.destination.EponaDestination;
 import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.link.AdminRequest;
@@ -162,8 +163,9 @@ final class ShardMapEditor {
         }
         long startNs = lock.nowNs();
         ShardMap map = current();
-        // A shard reports a map only once that is durable.
-        while (map.version() <= known.version() && hasLostRace && lock.nowNs() - startNs < FENCE_NS) {
+        // A shard reports a map only once that is durable, but rejects offers and handovers for the former one at once.
+        boolean isOvertaken = hasLostRace || String.valueOf(failure.getMessage()).contains(BacklogSelection.MAP_CHANGED);
+        while (map.version() <= known.version() && isOvertaken && lock.nowNs() - startNs < FENCE_NS) {
             pause(RACE_POLL_MS);
             map = current();
         }

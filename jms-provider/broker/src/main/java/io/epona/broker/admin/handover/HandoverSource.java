@@ -253,7 +253,7 @@ public final class HandoverSource {
         if (map == null || map.version() != selection.mapVersion()) {
             throw new RequestRejectedException(
                     ErrorCode.WRONG_SHARD,
-                    "map was changed meanwhile: version=" + (map == null ? 0 : map.version()) + " expected="
+                    BacklogSelection.MAP_CHANGED + ": version=" + (map == null ? 0 : map.version()) + " expected="
                             + selection.mapVersion());
         }
         ShardRule rule = map.moving();
