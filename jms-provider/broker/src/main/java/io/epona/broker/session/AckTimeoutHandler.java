@@ -76,12 +76,15 @@ public final class AckTimeoutHandler {
         responses.done(connection, request);
     }
 
-    /** Closes the connection of an overdue consumer. Only that consumer's oldest delivery can count as failed. */
-    void closeConnection(BrokerConnection connection, BrokerConsumer overdue, long timeoutMs) {
+    /**
+     * Closes the connection of an overdue consumer.
+     *
+     * @param isSuspected whether that consumer's oldest delivery counts as failed. No other does
+     */
+    void closeConnection(BrokerConnection connection, BrokerConsumer overdue, long timeoutMs, boolean isSuspected) {
         record(overdue, 1, "connection is closed");
-        // The client may be healthy, and have the message in its prefetch buffer.
         long oldest = overdue.queueConsumer().firstInFlight(Long.MIN_VALUE);
-        overdue.requeue(oldest, oldest, RequeueReason.SUSPECTED);
+        overdue.requeue(oldest, oldest, isSuspected ? RequeueReason.SUSPECTED : RequeueReason.UNCOUNTED);
         connection.consumers().all().forEach(consumer -> consumer.requeueAll(RequeueReason.PREFETCHED));
         String reason = describe(overdue.queue(), timeoutMs);
         if (connection.isGateway()) {

@@ -37,6 +37,7 @@ public final class AckTimeoutSweeper implements DestinationListener {
     private final DeliveryStatistics statistics;
     private final BrokerFrameEncoder frames;
     private final BrokerEventLoop loop;
+    private final AckTimeoutSuspects suspects = new AckTimeoutSuspects();
 
     // Each sweep carries over only what it visits, which drops what has been settled or closed.
     private Map<BrokerConsumer, AckTimeoutClock> clocks = Map.of();
@@ -104,13 +105,15 @@ public final class AckTimeoutSweeper implements DestinationListener {
     }
 
     private void sweep(BrokerConnection connection, Map<BrokerConsumer, AckTimeoutClock> former, long elapsedMs) {
-        BrokerConsumer overdue = null;
+        suspects.forgetIfRecovered(connection);
+        BrokerConsumer timedOut = null;
         // A gateway's client has one stream for all its sessions, so an acknowledgement may wait behind a send of any.
         // The collection of sessions reuses its iterator, so this must not move into the loop.
         boolean isStreamBlocked =
                 connection.isGateway() && connection.sessions().stream().anyMatch(BrokerSession::isUnderBackpressure);
         for (BrokerSession session : connection.sessions()) {
             long inFlightCount = connection.isGateway() ? inFlightCount(session) : 0;
+            BrokerConsumer overdue = null;
             for (BrokerConsumer consumer : session.consumers().values()) {
                 long timeoutMs = consumer.unacknowledgedCount() == 0 ? 0 : timeoutMs(consumer.queue());
                 if (timeoutMs == 0) {
@@ -130,10 +133,24 @@ public final class AckTimeoutSweeper implements DestinationListener {
                 }
                 clocks.put(consumer, clock);
             }
+            timedOut = timedOut == null && overdue != null ? timedOutOf(session, overdue) : timedOut;
         }
-        if (overdue != null) {
-            onOverdue(connection, overdue);
+        if (timedOut != null) {
+            onOverdue(connection, timedOut);
         }
+    }
+
+    /**
+     * An overdue delivery may only wait in the prefetch buffer behind the session's oldest, so the timeout of that one decides if it has any.
+     * Returns null until that has passed.
+     */
+    private BrokerConsumer timedOutOf(BrokerSession session, BrokerConsumer overdue) {
+        BrokerConsumer first = AckTimeoutSuspects.firstOf(session);
+        long timeoutMs = timeoutMs(first.queue());
+        if (timeoutMs == 0) {
+            return overdue;
+        }
+        return clocks.get(first).elapsedMs() >= timeoutMs ? first : null;
     }
 
     private static long inFlightCount(BrokerSession session) {
@@ -179,7 +196,9 @@ public final class AckTimeoutSweeper implements DestinationListener {
                     connection, ErrorCode.PEER_SILENT, AckTimeoutHandler.describe(consumer.queue(), timeoutMs));
             connection.awaitResume();
         } else {
-            handler.closeConnection(connection, consumer, timeoutMs);
+            BrokerConsumer first = AckTimeoutSuspects.firstOf(consumer.session());
+            boolean isSuspected = suspects.onTimeout(connection, first) && first == consumer;
+            handler.closeConnection(connection, consumer, timeoutMs, isSuspected);
         }
     }
 

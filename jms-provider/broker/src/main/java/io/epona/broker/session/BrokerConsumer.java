@@ -51,6 +51,7 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
     private final ResumedDeliveryClaims claims = new ResumedDeliveryClaims(this);
 
     private final ConsumerProgress progress;
+    private final DeliveryOrder order;
 
     /** The latest delivery for which {@link SendDeadlockBreaker} has let a message into the full queue. */
     private long lastReplacedId;
@@ -92,6 +93,7 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
             ConsumerBackpressure backpressure) {
         this.session = session;
         this.progress = new ConsumerProgress(session.settlements(), connection.isGateway());
+        this.order = new DeliveryOrder(session.turns());
         this.connection = connection;
         this.number = number;
         this.deliveries = deliveries;
@@ -115,6 +117,7 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
     BrokerConsumer(BrokerSession session, BrokerConnection connection, int number, BrokerConsumer source) {
         this.session = session;
         this.progress = new ConsumerProgress(session.settlements(), connection.isGateway());
+        this.order = new DeliveryOrder(session.turns());
         this.connection = connection;
         this.number = number;
         this.deliveries = source.deliveries;
@@ -205,6 +208,20 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
         return consumer.inFlightCount();
     }
 
+    /** The {@linkplain DeliveryOrder turn} of the oldest unacknowledged delivery. There must be one. */
+    long oldestTurn() {
+        return order.turnOf(consumer.firstInFlight(Long.MIN_VALUE));
+    }
+
+    boolean hasSettled() {
+        return progress.hasSettled();
+    }
+
+    /** Whether a message of a higher priority waited with the oldest delivery when the application took its next one. */
+    boolean mayOldestBeOvertaken() {
+        return consumer.isOldestOutranked(progress.leftCount());
+    }
+
     @Override
     public BrokerSession session() {
         return session;
@@ -246,6 +263,7 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
         consumer.clearCredit();
         consumer.deactivate();
         consumer.resumeAt(nextDeliveryId);
+        order.rewind(nextDeliveryId);
         consumer.limitInFlight(Protocol.MAX_IN_FLIGHT);
         generation = connection.generation();
         // The client's address may have changed.
@@ -382,7 +400,7 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
     void takeInFlight(long from, long to, QueueEntryVisitor visitor) {
         int before = consumer.inFlightCount();
         consumer.takeInFlight(from, to, visitor);
-        progress.onSettled(before - consumer.inFlightCount(), to);
+        progress.onSettled(before, consumer.inFlightCount(), to);
     }
 
     void requeue(long from, long to, RequeueReason reason) {
@@ -393,7 +411,7 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
         int before = consumer.inFlightCount();
         deliveries.redelivery().requeue(consumer, from, to, reason);
         if (reason != RequeueReason.UNSEEN) {
-            progress.onSettled(before - consumer.inFlightCount(), to);
+            progress.onSettled(before, consumer.inFlightCount(), to);
         } else if (!connection.isGateway()) {
             // A gateway's client may release what its application has worked on, and must not loop above the rate.
             deliveries.rates().refund(queue(), before - consumer.inFlightCount());
@@ -503,6 +521,7 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
 
     @Override
     public void deliver(long firstId, QueueEntryChunk chunk, int from, int count) {
+        order.onDelivered(consumer, firstId);
         if (sampledId == 0) {
             sampledId = firstId;
             sampledNs = connection.totals().nanoTime();

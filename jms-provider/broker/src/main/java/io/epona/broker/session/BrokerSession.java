@@ -34,6 +34,7 @@ public final class BrokerSession implements XaParticipantSession {
     private final LocalTransactionCommitter committer;
 
     private final ConsumerProgress.SessionCount settlements = new ConsumerProgress.SessionCount();
+    private final DeliveryOrder.Turns turns = new DeliveryOrder.Turns();
 
     private XaAssociation association;
     private boolean hasStartedBranch;
@@ -65,6 +66,10 @@ public final class BrokerSession implements XaParticipantSession {
 
     ConsumerProgress.SessionCount settlements() {
         return settlements;
+    }
+
+    DeliveryOrder.Turns turns() {
+        return turns;
     }
 
     int number() {

@@ -92,6 +92,53 @@ class AckTimeoutClientsTest {
         }
     }
 
+    private void sendUrgent(String text) {
+        current.createProducer().setPriority(9).send(current.createQueue("orders"), text);
+    }
+
+    /** Its prefetch buffer is sorted by priority, so the oldest delivery is not the one at which it hangs. */
+    @Test
+    void shouldNotCountAMessageThatIsOvertakenInAClientOfTheFirstRelease() throws Exception {
+        send("overtaken");
+        try (ReleasedClient released = ReleasedClient.first(directory);
+                EponaAdmin admin = EponaAdmin.connect(broker.uri())) {
+            for (int i = 0; i < 2; i++) {
+                admin.setQueueProperties("orders", true, Map.of("ackTimeoutMs", "1d"));
+                sendUrgent("done");
+                hangAtAnUrgentMessage(released, admin);
+                try (JMSConsumer urgent = current.createConsumer(current.createQueue("orders"), "JMSPriority = 9")) {
+                    assertEquals("poison", urgent.receiveBody(String.class, DEADLINE_MS));
+                }
+            }
+        }
+
+        Message overtaken =
+                current.createConsumer(current.createQueue("orders")).receive(DEADLINE_MS);
+        assertEquals(2, overtaken.getIntProperty("JMSXDeliveryCount"));
+    }
+
+    private void hangAtAnUrgentMessage(ReleasedClient released, EponaAdmin admin) throws Exception {
+        BlockingQueue<JMSException> failures = new LinkedBlockingQueue<>();
+        try (Connection connection = released.factory(broker.uri()).createConnection()) {
+            connection.setExceptionListener(failures::add);
+            connection.start();
+            Session session = connection.createSession(Session.SESSION_TRANSACTED);
+            Message first =
+                    session.createConsumer(session.createQueue("orders")).receive(DEADLINE_MS);
+            assertEquals("done", first.getBody(String.class));
+            sendUrgent("poison");
+            long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(DEADLINE_MS);
+            while (admin.queue("orders").inFlight() < 3) {
+                assertTrue(System.nanoTime() - deadlineNs < 0, "messages are not prefetched");
+            }
+            session.commit();
+            setTimeout();
+
+            JMSException failure = failures.poll(DEADLINE_MS, TimeUnit.MILLISECONDS);
+            assertTrue(failure.getMessage().contains("EPONA-3006"), failure.getMessage());
+        }
+    }
+
     @Test
     void shouldCloseAHungQpidClient() throws Exception {
         assertRedeliversAndFailsTheCommit(new JmsConnectionFactory("amqp://127.0.0.1:" + broker.amqpPort()));

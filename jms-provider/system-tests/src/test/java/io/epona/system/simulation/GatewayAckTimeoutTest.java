@@ -13,14 +13,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.epona.system.simulation.AckTimeoutFixture.GatewayClient;
 import io.epona.system.simulation.gateway.ProtocolClient;
 import io.epona.system.simulation.world.VirtualScheduler;
+import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The acknowledgement timeout for AMQP and STOMP clients, on a simulated clock. */
 class GatewayAckTimeoutTest {
@@ -79,6 +82,133 @@ class GatewayAckTimeoutTest {
 
             assertEquals(1, world.admin().queue("dead").messages());
         });
+    }
+
+    private void limitDeliveries(String queue, long timeoutMs) throws JMSException {
+        world.set(queue, "ackTimeoutMs", timeoutMs);
+        world.set(queue, "maxDeliveries", 1);
+        world.set(queue, "deadLetterQueue", "DLQ." + queue);
+    }
+
+    /** A new worker takes the message of {@code first}, prefetches that of the fixture's queue, and hangs. */
+    private StompWorker hangAtFirstOfTwoQueues() throws IOException {
+        StompWorker worker = new StompWorker();
+        worker.take("first", 1);
+        worker.take(QUEUE, 1);
+        return worker;
+    }
+
+    private final class StompWorker {
+        private final GatewayClient connection = world.connect(GatewayProtocol.STOMP);
+        private final Queue<ProtocolClient.Delivery> deliveries =
+                connection.wire().newDeliveryQueue();
+
+        StompWorker() throws IOException {}
+
+        void take(String queue, int count) throws IOException {
+            int expected = deliveries.size() + count;
+            connection.client().subscribe("/queue/" + queue, null, ProtocolClient.AckMode.INDIVIDUAL, 100);
+            connection.wire().await(() -> deliveries.size() == expected);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {TIMEOUT_MS / 2, TIMEOUT_MS, 3 * TIMEOUT_MS})
+    void shouldDeadLetterThePoisonMessageAndNotThatOfAnotherQueueBehindIt(long firstTimeoutMs) {
+        world.run(() -> {
+            limitDeliveries("first", firstTimeoutMs);
+            limitDeliveries(QUEUE, TIMEOUT_MS);
+            world.fill("first", 1);
+            world.fill(QUEUE, 1);
+            for (int i = 0; i < 6; i++) {
+                StompWorker worker = hangAtFirstOfTwoQueues();
+                pass(firstTimeoutMs * 3 / 2);
+                assertClosed(worker.connection);
+            }
+
+            assertEquals(List.of("0#2"), drain(world.competitor()));
+            assertEquals(1, world.admin().queue("DLQ.first").messages());
+        });
+    }
+
+    @Test
+    void shouldCountNothingBehindAMessageWithoutATimeout() {
+        world.run(() -> {
+            limitDeliveries(QUEUE, TIMEOUT_MS);
+            world.set("first", "maxDeliveries", 1);
+            world.fill("first", 1);
+            world.fill(QUEUE, 1);
+            for (int i = 0; i < 7; i++) {
+                StompWorker worker = hangAtFirstOfTwoQueues();
+                pass(LATEST_MS);
+                assertClosed(worker.connection);
+            }
+
+            assertEquals(List.of("0#2"), drain(world.competitor()));
+            assertEquals(1, world.admin().queue("first").messages());
+        });
+    }
+
+    @Test
+    void shouldBlameByTheOrderOfDeliveryAndNotOfSubscription() {
+        world.run(() -> {
+            limitDeliveries("first", TIMEOUT_MS);
+            world.fill(QUEUE, 1);
+            StompWorker worker = new StompWorker();
+            worker.take(QUEUE, 1);
+            worker.take("first", 0);
+            pass(100);
+            world.fill("first", 1);
+            pass(100);
+            world.fill(QUEUE, 1);
+            accept(worker.connection, worker.deliveries.remove());
+            pass(2 * LATEST_MS);
+
+            assertEquals(1, world.count("queue://first", "ackTimeouts"));
+            assertEquals(0, world.timeouts());
+        });
+    }
+
+    /** The simulated AMQP client always has the same container id, like one that fails over while its listener hangs. */
+    @Test
+    void shouldDeadLetterOnlyOneMessageForAHungClientThatKeepsReconnecting() {
+        world.run(() -> {
+            limitDeliveries(QUEUE, TIMEOUT_MS);
+            world.fill(QUEUE, 3);
+            hang(GatewayProtocol.AMQP, 20);
+
+            assertEquals(1, world.admin().queue("DLQ." + QUEUE).messages());
+            assertEquals(List.of("1#2", "2#2"), drain(world.competitor()));
+        });
+    }
+
+    @Test
+    void shouldDeadLetterTheNextPoisonMessageOnceTheClientHasRecovered() {
+        world.run(() -> {
+            limitDeliveries(QUEUE, TIMEOUT_MS);
+            world.fill(QUEUE, 2);
+            hang(GatewayProtocol.AMQP, 6);
+            GatewayClient healthy = world.connect(GatewayProtocol.AMQP);
+            accept(healthy, prefetch(healthy, 1).remove());
+            pass(TIMEOUT_MS / 2);
+            healthy.client().disconnect(error -> {});
+            pass(100);
+            world.fill(QUEUE, 1);
+            hang(GatewayProtocol.AMQP, 6);
+
+            assertEquals(2, world.admin().queue("DLQ." + QUEUE).messages());
+        });
+    }
+
+    /** Lets so many connections prefetch, and waits for the timeout of each and the longest backoff. */
+    private void hang(GatewayProtocol protocol, int count) throws IOException {
+        for (int i = 0; i < count; i++) {
+            GatewayClient worker = world.connect(protocol);
+            Queue<ProtocolClient.Delivery> deliveries = worker.wire().newDeliveryQueue();
+            worker.client().subscribe("/queue/" + QUEUE, null, ProtocolClient.AckMode.INDIVIDUAL, 100);
+            worker.wire().await(() -> !deliveries.isEmpty());
+            pass(LATEST_MS + 16_000);
+        }
     }
 
     @ParameterizedTest

@@ -16,6 +16,7 @@ public final class ConsumerProgress {
     private final long countAtOpen;
     private final boolean isOfGateway;
     private long highestSettledId;
+    private int leftCount;
 
     /** The settlements of all consumers of one session. A worker that serves several queues leaves a job of each behind. */
     public static final class SessionCount {
@@ -33,11 +34,22 @@ public final class ConsumerProgress {
     }
 
     /** Notes that the application has acknowledged, failed or taken into a transaction some deliveries up to this id. */
-    public void onSettled(int count, long lastId) {
-        if (count > 0) {
-            session.count += count;
+    public void onSettled(int inFlightBefore, int inFlightAfter, long lastId) {
+        if (inFlightBefore > inFlightAfter) {
+            session.count += inFlightBefore - inFlightAfter;
             highestSettledId = Math.max(highestSettledId, lastId);
+            leftCount = inFlightAfter;
         }
+    }
+
+    /** Whether this consumer has settled a delivery. */
+    public boolean hasSettled() {
+        return highestSettledId > 0;
+    }
+
+    /** How many deliveries were still in flight after the consumer's last settlement. */
+    public int leftCount() {
+        return leftCount;
     }
 
     /** Why the oldest delivery that the consumer has left unsettled is requeued. */

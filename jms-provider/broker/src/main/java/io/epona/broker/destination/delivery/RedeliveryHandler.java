@@ -59,7 +59,10 @@ public final class RedeliveryHandler implements QueueEntryVisitor {
         UNSEEN,
         /** They were delivered to the application. */
         DELIVERED,
-        /** They were delivered to a transaction that a shard has kept from committing. They are only marked, like {@link #PREFETCHED}. */
+        /**
+         * They have failed for another cause: a shard has kept their transaction from committing, or their consumer hangs at another
+         * message. They are only marked, like {@link #PREFETCHED}, but wait for the redelivery delay.
+         */
         UNCOUNTED,
         /** The application has rejected them, so they are dead-lettered whatever their delivery count. */
         REJECTED,

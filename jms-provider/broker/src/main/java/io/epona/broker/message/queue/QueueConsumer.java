@@ -3,6 +3,10 @@ package io.epona.broker.message.queue;
 import io.epona.broker.message.MessageNumbers;
 import io.epona.broker.message.collections.LongHeap;
 import io.epona.protocol.Protocol;
+import io.epona.shaded.org.agrona.collections.IntArrayList;
+import io.epona.shaded.org.agrona.collections.LongArrayList;
+import java.util.Arrays;
+import java.util.List;
 
 /** A consumer attached to a queue: its flow-control credit and its in-flight messages. */
 public final class QueueConsumer {
@@ -221,6 +225,21 @@ public final class QueueConsumer {
     /** The lowest id in flight from this one on. There must be one. */
     public long firstInFlight(long from) {
         return inFlight.first(from);
+    }
+
+    /** The number of the message of the oldest delivery in flight. There must be one. */
+    public long oldestMessageNumber() {
+        LongArrayList numbers = new LongArrayList();
+        inFlight.forEach((chunk, index) -> numbers.addLong(chunk.number(index)));
+        return numbers.getLong(0);
+    }
+
+    /** Whether one of this many oldest deliveries in flight has a higher priority than the first. */
+    public boolean isOldestOutranked(int count) {
+        List<QueuePriorityLane> lanes = Arrays.asList(queue.lanes);
+        IntArrayList priorities = new IntArrayList();
+        inFlight.forEach((chunk, index) -> priorities.addInt(lanes.indexOf(chunk.lane())));
+        return priorities.stream().limit(count).anyMatch(each -> each > priorities.getInt(0));
     }
 
     /** Takes and visits the deliveries in this inclusive range of ids. The caller removes or requeues the messages. */

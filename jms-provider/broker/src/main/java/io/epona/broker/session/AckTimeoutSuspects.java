@@ -1,0 +1,86 @@
+package io.epona.broker.session;
+
+import io.epona.broker.message.queue.MessageQueue;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Decides which message an acknowledgement timeout counts against, for the clients that do not say what their application has received.
+ * Event loop only.
+ *
+ * <p>A session works in the order of delivery, so only its oldest unsettled delivery can be the cause. But a client library may reconnect
+ * while its application still hangs, and prefetch one message after the other. So each client that has an id keeps its <em>suspect</em>,
+ * and no other message counts until that client settles messages again.
+ */
+final class AckTimeoutSuspects {
+    private static final int MAX_CLIENTS = 1_024;
+
+    /** The protocol whose connection name is the container id, which a client keeps when it reconnects. */
+    private static final String AMQP = "amqp";
+
+    private final Map<Client, Suspect> byClient = new LinkedHashMap<>();
+
+    /** @param idHash stands for the id, which may be long */
+    private record Client(String user, int idHash) {}
+
+    private record Suspect(int queueNumber, long messageNumber) {
+        boolean isIn(MessageQueue queue) {
+            return queue.number() == queueNumber;
+        }
+    }
+
+    /** The consumer that has the session's oldest unsettled delivery. There must be one. */
+    static BrokerConsumer firstOf(BrokerSession session) {
+        return session.consumers().values().stream()
+                .filter(consumer -> consumer.unacknowledgedCount() > 0)
+                .min(Comparator.comparingLong(BrokerConsumer::oldestTurn))
+                .orElseThrow();
+    }
+
+    /**
+     * Notes a timeout, and returns whether it may count against the oldest delivery.
+     *
+     * @param first see {@link #firstOf}
+     */
+    boolean onTimeout(BrokerConnection connection, BrokerConsumer first) {
+        if (!connection.isGateway()) {
+            // An older JMS client sorts its prefetch buffer by priority.
+            return !first.mayOldestBeOvertaken();
+        }
+        Client client = clientOf(connection);
+        if (client == null) {
+            return true;
+        }
+        Suspect oldest =
+                new Suspect(first.queue().number(), first.queueConsumer().oldestMessageNumber());
+        Suspect former = byClient.remove(client);
+        Suspect suspect = former == null || first.hasSettled() ? oldest : former;
+        if (byClient.size() == MAX_CLIENTS) {
+            byClient.remove(byClient.keySet().iterator().next());
+        }
+        byClient.put(client, suspect);
+        return suspect.equals(oldest);
+    }
+
+    /** Drops a client's suspect once all its consumers of that queue have settled a message. The hung one may be any of them. */
+    void forgetIfRecovered(BrokerConnection connection) {
+        Client client = byClient.isEmpty() || !connection.isGateway() ? null : clientOf(connection);
+        Suspect suspect = client == null ? null : byClient.get(client);
+        if (suspect != null) {
+            List<BrokerConsumer> consumers = connection.consumers().all().stream()
+                    .filter(consumer -> !consumer.isLoaded() && suspect.isIn(consumer.queue()))
+                    .toList();
+            if (!consumers.isEmpty() && consumers.stream().allMatch(BrokerConsumer::hasSettled)) {
+                byClient.remove(client);
+            }
+        }
+    }
+
+    /** Returns null if the client has no id. */
+    private static Client clientOf(BrokerConnection connection) {
+        String id = connection.protocol().equals(AMQP) ? connection.displayName() : connection.clientId();
+        return id.isEmpty() ? null : new Client(connection.userName(), id.hashCode());
+    }
+}
