@@ -440,6 +440,9 @@
         <data name="clientId" id="1" type="shortText" />
     </sbe:message>
 
+    <!-- The socket of a gateway's client has ended. Its remaining sends follow -->
+    <sbe:message name="ClientGone" id="263" sinceVersion="26" />
+
     <!-- Finds the kind of a destination if that is NONE, and with sends = 1 checks that the client may send to it -->
     <sbe:message name="CheckDestination" id="42" sinceVersion="19">
         <field name="request" id="1" type="uint32" />

@@ -1,5 +1,6 @@
 package io.epona.amqp;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -14,9 +15,14 @@ import jakarta.jms.Queue;
 import jakarta.jms.Session;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.apache.qpid.protonj2.types.messaging.AmqpValue;
+import org.apache.qpid.protonj2.types.transport.Close;
+import org.apache.qpid.protonj2.types.transport.Flow;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Quotas as Qpid JMS meets them. */
 class QuotaTest {
@@ -86,6 +92,37 @@ class QuotaTest {
             Session receiver = connection.createSession(Session.SESSION_TRANSACTED);
             assertNotNull(receiver.createConsumer(receiver.createQueue("q")).receive(TIMEOUT_MS));
             receiver.commit();
+        }
+    }
+
+    /** At the rate, the second send would wait for ten minutes. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldFreeTheMessagesAndTheConnectionOfAThrottledClientThatHasExited(boolean saysClose) throws Exception {
+        String output = "x".repeat(60_000);
+        try (EponaBroker broker = start("* connections=2 sendBytesPerSecond=100");
+                RawClient other = RawClient.open(broker.amqpPort())) {
+            other.attach(RawClient.sender(0, "jobs"));
+            other.sendText(0, "left");
+            other.attach(RawClient.receiver(1, "jobs"));
+            try (RawClient worker = RawClient.open(broker.amqpPort())) {
+                worker.attach(RawClient.sender(0, "out"));
+                worker.attach(RawClient.receiver(1, "jobs"));
+                assertEquals("left", worker.receive(1).value());
+                worker.sendText(0, output);
+                worker.expect(Flow.class);
+                worker.write(worker.transfer(0), RawClient.encode(new AmqpValue<>("last")));
+                if (saysClose) {
+                    worker.write(new Close());
+                }
+            }
+
+            assertEquals("left", other.receive(1).value());
+            try (RawClient restarted = RawClient.open(broker.amqpPort())) {
+                restarted.attach(RawClient.receiver(0, "out"));
+                assertEquals(output, restarted.receive(0).value());
+                assertEquals("last", restarted.receive(0).value());
+            }
         }
     }
 }

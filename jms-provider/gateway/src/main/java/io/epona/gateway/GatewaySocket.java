@@ -177,6 +177,7 @@ public final class GatewaySocket {
 
     /** Reads no more, and lets the protocol finish the frames that have arrived. */
     void endInput(CoreError error) {
+        core.onClientGone();
         if (!hasInputEnded && !core.hasEnded()) {
             hasInputEnded = true;
             awaitSends();
@@ -378,6 +379,8 @@ public final class GatewaySocket {
         public void userEventTriggered(ChannelHandlerContext context, Object event) {
             if (event instanceof ChannelOutputShutdownEvent) {
                 isOutputOpen = false;
+                // A paused socket shows its end only by a failed write.
+                core.onClientGone();
                 requestFlush();
             }
             context.fireUserEventTriggered(event);

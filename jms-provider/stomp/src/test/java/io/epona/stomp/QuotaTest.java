@@ -70,4 +70,33 @@ class QuotaTest {
             consumer.messages(bodies);
         }
     }
+
+    /** At the rate, the sends would take over a quarter of an hour. */
+    @Test
+    void shouldFreeTheMessagesAndTheConnectionOfAThrottledClientThatHasExited() throws Exception {
+        String output = "x".repeat(20_000);
+        try (EponaBroker broker = start("* connections=2 sendBytesPerSecond=1000");
+                RawClient other = new RawClient(broker.stompPort()).connect(TestBroker.LOGIN)) {
+            other.send("/queue/jobs", "done").send("/queue/jobs", "left");
+            try (RawClient worker = new RawClient(broker.stompPort())
+                    .connect(TestBroker.LOGIN)
+                    .subscribe("/queue/jobs", "ack:client-individual")) {
+                String done = worker.message("done").header("ack");
+                worker.message("left");
+                other.subscribe("/queue/jobs");
+                for (int i = 0; i < 50; i++) {
+                    worker.write(RawClient.frame("SEND", i + output, "destination:/queue/out"));
+                }
+                worker.post("ACK", "id:" + done);
+            }
+
+            other.message("left");
+            try (RawClient restarted =
+                    new RawClient(broker.stompPort()).connect(TestBroker.LOGIN).subscribe("/queue/out")) {
+                for (int i = 0; i < 50; i++) {
+                    restarted.message(i + output);
+                }
+            }
+        }
+    }
 }

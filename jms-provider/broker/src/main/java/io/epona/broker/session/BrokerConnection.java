@@ -45,6 +45,7 @@ public final class BrokerConnection implements SendingClient {
     private final long sinceMs;
     private int protocolVersion;
     private boolean isResuming;
+    private boolean isClientGone;
     private String subscriptionScope;
 
     /** Creates a session of a connection. */
@@ -129,6 +130,24 @@ public final class BrokerConnection implements SendingClient {
     /** Whether the client is still restoring what it had before a reconnect. */
     boolean isResuming() {
         return isResuming;
+    }
+
+    /** Lets a gateway pass on the last sends of a client whose socket has ended, without waiting for the user's send rate. */
+    public void onClientGone() {
+        if (!isGateway()) {
+            throw new ProtocolViolationException(
+                    ErrorCode.PROTOCOL_VIOLATION, "only a gateway may report that its client has gone");
+        }
+        isClientGone = true;
+        sessions.values().forEach(BrokerSession::grantCredit);
+    }
+
+    /**
+     * Whether sends are accepted at once, and paid for afterwards. The acknowledgements and commits of a resuming client wait for its
+     * resend. One that has gone keeps its deliveries and its place in the quotas until its last send is stored.
+     */
+    boolean maySendAhead() {
+        return isResuming || isClientGone;
     }
 
     /** Returns null for an anonymous client. */

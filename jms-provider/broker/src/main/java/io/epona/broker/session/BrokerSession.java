@@ -132,6 +132,11 @@ public final class BrokerSession implements XaParticipantSession {
         return !blocked.isEmpty() || credit.isUsedUp();
     }
 
+    /** Grants the credit that has become available. */
+    void grantCredit() {
+        credit.grantUnlessSaturated();
+    }
+
     /** Returns the connection generation in which the session was last opened. */
     int generation() {
         return generation;

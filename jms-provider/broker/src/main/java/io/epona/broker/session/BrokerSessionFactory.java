@@ -99,7 +99,7 @@ public final class BrokerSessionFactory implements BrokerConnection.SessionFacto
 
     private ProducerCredit newCredit(BrokerConnection connection, int number) {
         SessionSendRate rate =
-                new SessionSendRate(connection.quotas(), connection::isResuming, (bytesPerSecond, isThrottled) -> {
+                new SessionSendRate(connection.quotas(), connection::maySendAhead, (bytesPerSecond, isThrottled) -> {
                     if (connection.protocolVersion() >= Protocol.QUOTA_VERSION) {
                         connection.write(socket -> frames.sendRateLimit(socket, number, bytesPerSecond, isThrottled));
                     }

@@ -53,7 +53,7 @@ class CoreSimulationTest {
      * The parts of a message, and the rejection of claimed deliveries, which {@code ResumeSimulationTest} and others
      * cover. Fragments end in the transport and never reach the core; {@code ClientBrokerSimulationTest} and {@code
      * FragmentTest} cover them. The model has one broker, so the frames of shards are left to {@code ClientBrokerSimulationTest} and
-     * {@code FuzzingClientsTest}. So are those of the acknowledgement timeout, which the real client applies, and that of a
+     * {@code FuzzingClientsTest}. So are those of the acknowledgement timeout, which the real client applies, and those of a
      * send rate quota.
      */
     private static final Set<String> NOT_ON_THE_WIRE = Set.of(
@@ -64,6 +64,7 @@ class CoreSimulationTest {
             "SuspendConsumer",
             "TimeOutDeliveries",
             "SendRateLimit",
+            "ClientGone",
             "Fragment",
             "FragmentsGranted",
             "FragmentsReceived",

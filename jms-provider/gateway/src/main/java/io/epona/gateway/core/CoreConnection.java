@@ -59,6 +59,8 @@ public final class CoreConnection {
     private long bufferedBytes;
     private long messageCount;
     private long sendRateLimit;
+    private boolean isClientGone;
+    private boolean hasReportedClientGone;
     private volatile boolean hasEnded;
 
     /** The client's socket. */
@@ -231,6 +233,21 @@ public final class CoreConnection {
 
     void setSendRateLimit(long bytesPerSecond) {
         sendRateLimit = bytesPerSecond;
+        reportClientGone();
+    }
+
+    /** Notes that the client's socket has ended, so that the sends which it has left need not wait for that quota. */
+    public void onClientGone() {
+        isClientGone = true;
+        reportClientGone();
+    }
+
+    /** A client may have gone before its first session is open, and the quota is known. */
+    private void reportClientGone() {
+        if (isClientGone && sendRateLimit > 0 && !hasReportedClientGone && !hasEnded) {
+            hasReportedClientGone = true;
+            frames.clientGone();
+        }
     }
 
     /** Whether a send waits for that quota, and so is certain to advance. */

@@ -9,6 +9,7 @@ import io.epona.protocol.wire.AcknowledgeEncoder;
 import io.epona.protocol.wire.AuthenticateEncoder;
 import io.epona.protocol.wire.BrowseEncoder;
 import io.epona.protocol.wire.CheckDestinationEncoder;
+import io.epona.protocol.wire.ClientGoneEncoder;
 import io.epona.protocol.wire.CloseConsumerEncoder;
 import io.epona.protocol.wire.CloseSessionEncoder;
 import io.epona.protocol.wire.CommitEncoder;
@@ -135,6 +136,12 @@ final class CoreFrameWriter {
                 .shardMapVersion(0)
                 .clientId(clientId)
                 .product(name)
+                .encodedLength());
+    }
+
+    void clientGone() {
+        end(new ClientGoneEncoder()
+                .wrapAndApplyHeader(begin(0), frames.offset(), header)
                 .encodedLength());
     }
 

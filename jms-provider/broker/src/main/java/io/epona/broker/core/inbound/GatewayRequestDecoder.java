@@ -7,6 +7,7 @@ import io.epona.broker.session.BrokerConsumer;
 import io.epona.broker.session.DestinationCheckHandler;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.wire.CheckDestinationDecoder;
+import io.epona.protocol.wire.ClientGoneDecoder;
 import io.epona.protocol.wire.DestinationKind;
 import io.epona.protocol.wire.FailDeliveriesDecoder;
 import io.epona.protocol.wire.MessageHeaderDecoder;
@@ -33,6 +34,7 @@ public final class GatewayRequestDecoder {
                 connection.setSubscriptionScope(subscriptionScope
                         .wrapAndApplyHeader(buffer, offset, header)
                         .clientId());
+            case ClientGoneDecoder.TEMPLATE_ID -> connection.onClientGone();
             case CheckDestinationDecoder.TEMPLATE_ID ->
                 check(connection, checkDestination.wrapAndApplyHeader(buffer, offset, header));
             default -> {

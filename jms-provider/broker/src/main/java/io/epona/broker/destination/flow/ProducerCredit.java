@@ -158,7 +158,8 @@ public final class ProducerCredit implements ProducerThrottle.Waiter {
         grantUnlessSaturated();
     }
 
-    private void grantUnlessSaturated() {
+    /** Grants what the window and the send rate allow, unless the broker is saturated. */
+    public void grantUnlessSaturated() {
         if (grantable() > 0 && !throttle.mustWait(this)) {
             grantCredit();
         }

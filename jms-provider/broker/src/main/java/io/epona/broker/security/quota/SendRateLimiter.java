@@ -23,8 +23,8 @@ final class SendRateLimiter {
     /** Sessions wait at least this long, so that a flood causes few grants. */
     private static final long MIN_WAIT_MS = 5;
 
-    /** Resuming clients may borrow until the debt is this large. */
-    private static final long MAX_RESEND_DEBT = 128L << 20;
+    /** Clients that resume or have gone may send ahead of the rate until the debt is this large. */
+    private static final long MAX_DEBT_AHEAD = 128L << 20;
 
     private final BrokerEventLoop loop;
     private final Set<SessionSendRate> waiting = new LinkedHashSet<>();
@@ -73,9 +73,9 @@ final class SendRateLimiter {
         return waiting.isEmpty() ? Math.max(0, Math.min(maxCredit(), bucket.available(loop.nanoTime()))) : 0;
     }
 
-    /** Whether a resuming client may resend without waiting for its turn. */
-    boolean allowsResend() {
-        return bucket.available(loop.nanoTime()) > -MAX_RESEND_DEBT;
+    /** Whether a client that resumes or has gone may send without waiting for its turn. */
+    boolean allowsSendingAhead() {
+        return bucket.available(loop.nanoTime()) > -MAX_DEBT_AHEAD;
     }
 
     void charge(long bytes) {

@@ -8,7 +8,7 @@ public final class SessionSendRate {
     private static final long UNKNOWN_RATE = -1;
 
     private final ClientQuotas quotas;
-    private final BooleanSupplier isResuming;
+    private final BooleanSupplier maySendAhead;
     private final Listener client;
     private Runnable onTurn;
 
@@ -33,9 +33,9 @@ public final class SessionSendRate {
         void onSendRate(long bytesPerSecond, boolean isThrottled);
     }
 
-    /** @param isResuming whether the client is still restoring what it had before a reconnect */
-    public SessionSendRate(ClientQuotas quotas, BooleanSupplier isResuming, Listener client) {
-        this.isResuming = isResuming;
+    /** @param maySendAhead whether the client's sends are accepted at once, and paid for afterwards */
+    public SessionSendRate(ClientQuotas quotas, BooleanSupplier maySendAhead, Listener client) {
+        this.maySendAhead = maySendAhead;
         this.quotas = quotas;
         this.client = client;
     }
@@ -56,8 +56,7 @@ public final class SessionSendRate {
         }
         if (limiter == null) {
             return Long.MAX_VALUE;
-        } else if (isResuming.getAsBoolean() && limiter.allowsResend()) {
-            // All of the connection's acknowledgements and commits wait for the resend, so that is paid for afterwards.
+        } else if (maySendAhead.getAsBoolean() && limiter.allowsSendingAhead()) {
             return maxCredit();
         }
         long allowed = share > 0 ? Math.min(share, limiter.maxCredit()) : limiter.allowedCredit();
