@@ -535,6 +535,12 @@
         <data name="globalId" id="6" type="shortText" />
         <data name="qualifier" id="7" type="shortText" />
     </sbe:message>
+    <!-- The client begins the first phase of a branch on several shards, which may wait for another of them -->
+    <sbe:message name="BranchPreparing" id="264" sinceVersion="26">
+        <field name="formatId" id="1" type="int32" />
+        <data name="globalId" id="2" type="shortText" />
+        <data name="qualifier" id="3" type="shortText" />
+    </sbe:message>
     <sbe:message name="BranchResponse" id="53">
         <field name="request" id="1" type="uint32" />
         <field name="session" id="2" type="uint32" />

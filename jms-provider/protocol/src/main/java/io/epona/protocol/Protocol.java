@@ -99,6 +99,9 @@ public final class Protocol {
     /** The first version in which a shard reports the progress of its handover. */
     public static final int HANDOVER_PROGRESS_VERSION = 26;
 
+    /** The first version in which a client announces the first phase of a branch on several shards. */
+    public static final int BRANCH_PREPARING_VERSION = 26;
+
     /** The maximum number of connections that share a socket. */
     public static final int MAX_LINKS = 1_000;
     /** Length of the length field in front of each frame. */

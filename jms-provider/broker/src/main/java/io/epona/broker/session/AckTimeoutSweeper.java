@@ -208,7 +208,7 @@ public final class AckTimeoutSweeper implements DestinationListener {
         branchAgesMs = new IdentityHashMap<>();
         for (XaBranch branch : List.copyOf(branches.store().all())) {
             MessageQueue queue = isTimed(branch) ? withShortestTimeout(branch) : null;
-            if (queue == null || branch.work().waitsForDestination()) {
+            if (queue == null || branch.isPreparing() || branch.work().waitsForDestination()) {
                 continue;
             }
             long ageMs = former.containsKey(branch) ? former.get(branch) + elapsedMs : 0;

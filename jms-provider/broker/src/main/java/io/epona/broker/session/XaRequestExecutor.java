@@ -96,6 +96,14 @@ public final class XaRequestExecutor {
         }
     }
 
+    /** Notes that the application has finished a branch, whose first phase waits for another shard. */
+    public void onPreparing(BrokerConnection connection, BranchXid xid) {
+        XaBranch branch = branches.store().find(xid);
+        if (branch != null && branch.is(XaBranch.XaBranchState.ACTIVE)) {
+            branch.onPreparing(() -> connection.clientSocket() != null);
+        }
+    }
+
     /** Prepares, commits, rolls back or forgets a branch, and responds once the outcome is durable. */
     public void complete(
             BrokerConnection connection, BrokerSession session, long request, XaCompleteRequest requested) {
@@ -125,6 +133,8 @@ public final class XaRequestExecutor {
         } else if (waitedMs >= DESTINATION_TIMEOUT_MS
                 || !awaitKeys(requested, DESTINATION_TIMEOUT_MS - waitedMs, retry)) {
             completeNow(connection, session, request, requested);
+        } else {
+            onPreparing(connection, xid);
         }
     }
 

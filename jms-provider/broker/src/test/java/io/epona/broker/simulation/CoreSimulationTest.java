@@ -63,6 +63,7 @@ class CoreSimulationTest {
             "CheckAckTimeout",
             "SuspendConsumer",
             "TimeOutDeliveries",
+            "BranchPreparing",
             "SendRateLimit",
             "ClientGone",
             "Fragment",

@@ -126,6 +126,7 @@ final class ShardedBranchCompleter {
         }
         boolean isFirstPhase = verb == BranchVerb.PREPARE || verb == BranchVerb.COMMIT_ONE_PHASE;
         if (isFirstPhase && !placement.isAssociated() && placement.rollbackReason() == null) {
+            announcePrepare(placement);
             for (int shard : ShardSets.list(placement.unused())) {
                 leaveUnused(placement, shard);
             }
@@ -169,6 +170,18 @@ final class ShardedBranchCompleter {
             branch.decide(verb);
         }
         return XAResource.XA_OK;
+    }
+
+    /** A shard from which the branch has consumed may get its prepare only after another has responded. */
+    private void announcePrepare(BranchPlacements.Placement placement) {
+        if (Integer.bitCount(placement.shards()) > 1) {
+            for (int shard : ShardSets.list(placement.shards() & placement.sources())) {
+                resources
+                        .participants(shard)
+                        .of(placement.xid())
+                        .forEach(each -> each.announcePrepare(placement.xid()));
+            }
+        }
     }
 
     /** Completes the branch as read-only on a shard where it has no work. A drain does not wait for that, so the shard may be gone. */

@@ -451,6 +451,18 @@ public final class SessionXaBranches {
         return transport.protocolVersion() >= Protocol.KEY_HOLD_VERSION;
     }
 
+    /** Stops the acknowledgement timeout of a branch whose first phase may have to wait for another shard. Does not block. */
+    public void announcePrepare(BranchXid xid) {
+        lock.lock();
+        try {
+            if (transport.protocolVersion() >= Protocol.BRANCH_PREPARING_VERSION) {
+                writer.write(XaRequestEncoder.preparing(xid));
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
     int sessionNumber() {
         return sessionNumber;
     }

@@ -5,6 +5,7 @@ import io.epona.jms.session.OutgoingFrame;
 import io.epona.jms.session.RequestsAwaitingResponse;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.wire.BranchPreparingEncoder;
 import io.epona.protocol.wire.BranchVerb;
 import io.epona.protocol.wire.CompleteBranchEncoder;
 import io.epona.protocol.wire.EndBranchEncoder;
@@ -95,6 +96,19 @@ final class XaRequestEncoder {
                     .putGlobalId(globalId, 0, globalId.length)
                     .putQualifier(qualifier, 0, qualifier.length);
             return Protocol.HEADER_LENGTH + complete.encodedLength();
+        });
+    }
+
+    static OutgoingFrame preparing(BranchXid xid) {
+        byte[] globalId = xid.getGlobalTransactionId();
+        byte[] qualifier = xid.getBranchQualifier();
+        return new OutgoingFrame(FIXED_LENGTH, (buffer, offset, header) -> {
+            BranchPreparingEncoder preparing = new BranchPreparingEncoder().wrapAndApplyHeader(buffer, offset, header);
+            preparing
+                    .formatId(xid.getFormatId())
+                    .putGlobalId(globalId, 0, globalId.length)
+                    .putQualifier(qualifier, 0, qualifier.length);
+            return Protocol.HEADER_LENGTH + preparing.encodedLength();
         });
     }
 

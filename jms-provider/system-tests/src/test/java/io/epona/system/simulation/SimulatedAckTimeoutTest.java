@@ -37,6 +37,7 @@ import javax.transaction.xa.Xid;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The acknowledgement timeout for the JMS client, on a simulated clock. */
@@ -160,6 +161,33 @@ class SimulatedAckTimeoutTest {
 
             assertEquals(XAResource.XA_OK, xa.prepare(XID));
             assertEquals(0, world.timeouts());
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"orders,false", "orders,true", "out,false", "out,true"})
+    void shouldLetATimelyPrepareWaitForAnotherShard(String onSecondShard, boolean isOnePhase) {
+        world.run(() -> {
+            world.admin().createQueue("out");
+            world.admin().shards().add(world.secondAddress(), MoveOptions.DEFAULT);
+            world.admin().shards().move("queue://" + onSecondShard, List.of(1), false, MoveOptions.DEFAULT);
+            world.set(QUEUE, "ackTimeoutMs", TIMEOUT_MS / 2);
+            world.fill(QUEUE, 1);
+            XASession session = world.xaSession();
+            XAResource xa = session.getXAResource();
+            xa.start(XID, XAResource.TMNOFLAGS);
+            session.createProducer(session.createQueue("out"))
+                    .send(consumer(session).receive());
+            xa.end(XID, XAResource.TMSUCCESS);
+            world.pauseProducers("out", LATEST_MS);
+
+            if (!isOnePhase) {
+                assertEquals(XAResource.XA_OK, xa.prepare(XID));
+            }
+            xa.commit(XID, isOnePhase);
+
+            assertEquals(0, world.admin().queue(QUEUE).messages());
+            assertEquals(1, world.admin().queue("out").messages());
         });
     }
 

@@ -13,6 +13,7 @@ import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.shard.BranchResolution;
 import io.epona.protocol.wire.BranchEnd;
+import io.epona.protocol.wire.BranchPreparingDecoder;
 import io.epona.protocol.wire.BranchStart;
 import io.epona.protocol.wire.BranchVerb;
 import io.epona.protocol.wire.CompleteBranchDecoder;
@@ -47,6 +48,8 @@ public final class XaRequestDecoder {
             case EndBranchDecoder.TEMPLATE_ID -> end(connection, end.wrap(buffer, body, length, version));
             case CompleteBranchDecoder.TEMPLATE_ID ->
                 complete(connection, complete.wrap(buffer, body, length, version));
+            case BranchPreparingDecoder.TEMPLATE_ID ->
+                preparing(connection, new BranchPreparingDecoder().wrap(buffer, body, length, version));
             case ListBranchesDecoder.TEMPLATE_ID -> list(connection, list.wrap(buffer, body, length, version));
             case ResolveBranchDecoder.TEMPLATE_ID ->
                 requests.resolve(connection, decode(new ResolveBranchDecoder().wrap(buffer, body, length, version)));
@@ -138,6 +141,15 @@ public final class XaRequestDecoder {
                 request,
                 new XaCompleteRequest(
                         verb, xid, parts, frame.shards(), firstPart, frame.uncounted() == 1, frame.sendsOnly() == 1));
+    }
+
+    private void preparing(BrokerConnection connection, BranchPreparingDecoder frame) {
+        int formatId = frame.formatId();
+        byte[] globalId = new byte[frame.globalIdLength()];
+        frame.getGlobalId(globalId, 0, globalId.length);
+        byte[] qualifier = new byte[frame.qualifierLength()];
+        frame.getQualifier(qualifier, 0, qualifier.length);
+        requests.onPreparing(connection, xid(formatId, globalId, qualifier));
     }
 
     private void list(BrokerConnection connection, ListBranchesDecoder frame) {

@@ -10,6 +10,7 @@ import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 
 /** An XA transaction branch, from its start until its completion is reported. */
 public final class XaBranch {
@@ -58,6 +59,8 @@ public final class XaBranch {
     private boolean isCommitting;
     private long position;
     private long recordedLength;
+    /** Null unless a client has begun the first phase, and that waits for another shard. */
+    private BooleanSupplier isPreparerConnected;
 
     /** @param timeoutMs the time allowed until the branch is prepared; 0 for no limit */
     public XaBranch(BranchXid xid, BranchOrigin origin, long timeoutMs, XaBranchWork work) {
@@ -69,6 +72,16 @@ public final class XaBranch {
 
     public BranchXid xid() {
         return xid;
+    }
+
+    /** Notes that a client has begun the first phase. */
+    public void onPreparing(BooleanSupplier isClientConnected) {
+        isPreparerConnected = isClientConnected;
+    }
+
+    /** Whether the first phase has begun, and its client is still there to finish it. */
+    public boolean isPreparing() {
+        return isPreparerConnected != null && isPreparerConnected.getAsBoolean();
     }
 
     public BranchOrigin origin() {
