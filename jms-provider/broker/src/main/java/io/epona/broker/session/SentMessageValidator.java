@@ -9,6 +9,7 @@ import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.compression.MessageCompression;
 import io.epona.protocol.message.OmittedMessage;
+import io.epona.protocol.message.SenderStamper;
 
 /**
  * Checks the checksum and length of the messages that clients send. Of a compressed one it checks the declared length only: decompressing every
@@ -39,7 +40,7 @@ final class SentMessageValidator {
     }
 
     private ProtocolViolationException violationOf(int length) {
-        return length <= Math.max(limit, Protocol.MAX_MESSAGE_LENGTH)
+        return length <= Math.max(limit, Protocol.MAX_MESSAGE_LENGTH) + SenderStamper.MAX_ALLOWANCE
                 ? null
                 : new ProtocolViolationException(
                         ErrorCode.FRAME_TOO_LONG, "message too long: length=" + length + " limit=" + limit);
@@ -67,11 +68,14 @@ final class SentMessageValidator {
     /**
      * Rejects a message whose client did not know the limit: it is older, or sent it to another broker first.
      *
-     * @param growth what the broker has added, which does not count
+     * @param growth what the broker has added, which does not count. Nor does the stamp that an imported message already has
      */
     void checkLimit(StoredMessage message, int growth) throws RequestRejectedException {
         int length = plainLength(message) - growth;
-        if (length > activeLimit() || isOmitted(message)) {
+        boolean isTooLong = length > activeLimit()
+                && length - SenderStamper.importAllowance(message.buffer(), message.offset(), message.length())
+                        > activeLimit();
+        if (isTooLong || isOmitted(message)) {
             throw new RequestRejectedException(ErrorCode.MESSAGE_TOO_LONG, describeExcess(message, length));
         }
     }

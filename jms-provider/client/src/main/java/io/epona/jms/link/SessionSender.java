@@ -80,6 +80,11 @@ public final class SessionSender {
         return writer.messageLimit();
     }
 
+    /** See {@link FrameWriter#isWithinLimit}. */
+    public boolean isWithinLimit(EncodedMessageSlice message) {
+        return writer.isWithinLimit(message, message.plainLength());
+    }
+
     /**
      * Blocks while there is no credit and, unless a completion listener receives the outcome, while disconnected. Lock held.
      *

@@ -4,6 +4,7 @@ import io.epona.buffer.NioBuffer;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.compression.MessageCompression;
 import io.epona.protocol.message.FixedFields;
+import io.epona.protocol.message.SenderStamper;
 
 /** An encoded message in a slice of an array; valid only during the call that it is passed to. */
 public record EncodedMessageSlice(byte[] array, int offset, int length) {
@@ -27,9 +28,14 @@ public record EncodedMessageSlice(byte[] array, int offset, int length) {
         return FixedFields.isCompressed(array, offset, length);
     }
 
-    EncodedMessageSlice decompressed() {
+    public EncodedMessageSlice decompressed() {
         byte[] plain = MessageCompression.decompress(buffer(), offset, length);
         return new EncodedMessageSlice(plain, 0, plain.length);
+    }
+
+    /** By how much a current broker lets the message exceed its limit. */
+    int importAllowance() {
+        return SenderStamper.importAllowance(buffer(), offset, length);
     }
 
     private NioBuffer buffer() {

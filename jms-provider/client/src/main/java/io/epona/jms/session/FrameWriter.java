@@ -61,6 +61,8 @@ public final class FrameWriter {
 
     private volatile boolean acceptsCompression;
     private volatile int messageLimit = Protocol.HIGHEST_MESSAGE_LIMIT;
+
+    private volatile boolean allowsImportedStamps = true;
     private volatile long lastFlushNs;
 
     public FrameWriter(ClientLoop loop) {
@@ -79,6 +81,7 @@ public final class FrameWriter {
             acceptsBatches = protocolVersion >= Protocol.BATCH_VERSION;
             acceptsCompression = isCompressionAccepted;
             messageLimit = newMessageLimit;
+            allowsImportedStamps = protocolVersion >= Protocol.IMPORTED_STAMP_VERSION;
         } finally {
             lock.unlock();
         }
@@ -104,6 +107,12 @@ public final class FrameWriter {
     /** The message limit of the broker of the current or last link; the highest possible one before the first. */
     public int messageLimit() {
         return messageLimit;
+    }
+
+    /** Whether a message of this length is within the {@link #messageLimit}, apart from what does not count towards that. */
+    public boolean isWithinLimit(EncodedMessageSlice message, int length) {
+        int excess = length - messageLimit;
+        return excess <= 0 || allowsImportedStamps && excess <= message.importAllowance();
     }
 
     public long lastFlushNs() {
@@ -291,7 +300,7 @@ public final class FrameWriter {
     /** The message may have been accepted and compressed for an earlier link. */
     private EncodedMessageSlice fitToLink(EncodedMessageSlice message) {
         EncodedMessageSlice fitted = !acceptsCompression && message.isCompressed() ? message.decompressed() : message;
-        if (fitted.length() <= messageLimit) {
+        if (isWithinLimit(fitted, fitted.length())) {
             return fitted;
         }
         byte[] placeholder = OmittedMessage.encode();

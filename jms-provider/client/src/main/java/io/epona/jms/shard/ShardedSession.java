@@ -157,9 +157,9 @@ public final class ShardedSession {
             ClientSession session = router.route(destination, group);
             session.link().setNeeded();
             ShardMap routedBy = shards.map();
-            int limit = session.sender().messageLimit();
-            if (message.plainLength() > limit) {
-                throw JmsExceptionFactory.messageTooLong(message.plainLength(), limit);
+            if (!session.sender().isWithinLimit(message)) {
+                throw JmsExceptionFactory.messageTooLong(
+                        message.plainLength(), session.sender().messageLimit());
             }
             branches.beforeSend(session);
             try {

@@ -15,6 +15,9 @@ public final class SenderStamper {
     /** Enough for both properties without their values, and for the header of the properties. */
     private static final int OVERHEAD = 128;
 
+    /** The most that {@link #allowance} returns. */
+    public static final int MAX_ALLOWANCE = OVERHEAD + 2 * Protocol.MAX_USER_LENGTH;
+
     private SenderStamper() {}
 
     /**
@@ -51,6 +54,27 @@ public final class SenderStamper {
                     + (Protocol.MAX_GROUP_COUNT - 2));
         }
         return new Claim(isPresent, name, name != null && name.equals(stamp), otherCount);
+    }
+
+    /** Room for the stamp that a broker has added to a message; 0 if it has none, or is malformed. The body may be missing. */
+    public static int allowance(EncodedMessage message) {
+        try {
+            Claim claim = read(message);
+            return claim.isInherited() ? Math.min(MAX_ALLOWANCE, OVERHEAD + 2 * Utf8.encode(claim.name()).length) : 0;
+        } catch (MalformedMessageException e) {
+            return 0;
+        }
+    }
+
+    /** By how much these bytes may exceed the message limit: the {@link #allowance} of an imported message, otherwise 0. */
+    public static int importAllowance(DirectBuffer buffer, int offset, int length) {
+        EncodedMessage message = new EncodedMessage();
+        return message.wrap(buffer, offset, length) && message.isWellFormed() ? importAllowance(message) : 0;
+    }
+
+    /** Like {@link #importAllowance(DirectBuffer, int, int)}, for a well-formed message. */
+    public static int importAllowance(EncodedMessage message) {
+        return ImportedMessageFlag.isSet(message.buffer(), message.start()) ? allowance(message) : 0;
     }
 
     private static String nameIn(ValueReader property) {

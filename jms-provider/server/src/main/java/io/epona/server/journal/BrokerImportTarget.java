@@ -85,10 +85,11 @@ final class BrokerImportTarget implements MessageImportTarget {
     @Override
     public void check(ExportFileSurvey survey, PrintWriter err)
             throws InvalidImportException, IOException, JMSException {
-        if (survey.requiredLimit() > session.messageLimit()) {
+        ExportFileSurvey.Longest longest = survey.longest(!hasVersion(Protocol.IMPORTED_STAMP_VERSION));
+        if (longest.requiredLimit() > session.messageLimit()) {
             throw new InvalidImportException(
                     "a message has grown beyond what a client may send, or comes from a broker with a higher limit; raise limits.messageSize, import into the"
-                            + " directory of a stopped broker, or delete that line: line=" + survey.longestLine()
+                            + " directory of a stopped broker, or delete that line: line=" + longest.line()
                             + " limit="
                             + session.messageLimit());
         }
@@ -119,11 +120,14 @@ final class BrokerImportTarget implements MessageImportTarget {
         err.println("a running broker gives the messages new arrival times, from which age limits and retention count");
     }
 
+    private boolean hasVersion(int version) throws JMSException {
+        return session.shards().all().stream().allMatch(shard -> shard.protocolVersion() >= version);
+    }
+
     /** Nobody can tell afterwards which messages an earlier broker has dropped, so this is fatal even for messages only. */
     private void checkDuplicateIds(ExportFileSurvey survey, BrokerDefinitions current, PrintWriter err)
             throws InvalidImportException, IOException, JMSException {
-        boolean keepsAll =
-                session.shards().all().stream().allMatch(shard -> shard.protocolVersion() >= Protocol.IMPORT_VERSION);
+        boolean keepsAll = hasVersion(Protocol.IMPORT_VERSION);
         long count = keepsAll ? 0 : OnlineImportDifferences.countDuplicateIds(survey, current);
         if (count > 0) {
             err.println(
@@ -189,7 +193,7 @@ final class BrokerImportTarget implements MessageImportTarget {
         session.lock().lock();
         try {
             session.send(
-                    new EncodedMessageSlice(message.encoded(), 0, message.encoded().length),
+                    sendable(message),
                     headers.isPersistent(),
                     true,
                     to.isQueue() ? new EponaQueue(to.name()) : EponaTopic.named(to.name()),
@@ -203,6 +207,14 @@ final class BrokerImportTarget implements MessageImportTarget {
         if (batchCount == BATCH_COUNT || batchLength >= BATCH_LENGTH) {
             confirm();
         }
+    }
+
+    /** The broker's properties may have taken a compressed message beyond the length up to which a client may compress. */
+    private static EncodedMessageSlice sendable(ImportedMessage message) {
+        EncodedMessageSlice slice = new EncodedMessageSlice(message.encoded(), 0, message.encoded().length);
+        return message.headers().isCompressed() && slice.plainLength() > Protocol.MAX_MESSAGE_LENGTH
+                ? slice.decompressed()
+                : slice;
     }
 
     @Override

@@ -23,8 +23,8 @@ final class ExportFileSurvey {
     private final Set<String> unknownFields = new TreeSet<>();
     private final Set<BranchXid> sendingBranches = new HashSet<>();
     private long firstNumber;
-    private long longestLine;
-    private int requiredLimit;
+    private Longest longest = new Longest(0, 0);
+    private Longest longestWithStamp = longest;
     private long messageCount;
     private long topicCount;
     private long redeliveredCount;
@@ -68,9 +68,9 @@ final class ExportFileSurvey {
         if (messageCount++ == 0) {
             firstNumber = message.history().number();
         }
-        if (!message.targets().isEmpty() && message.requiredLimit() > requiredLimit) {
-            requiredLimit = message.requiredLimit();
-            longestLine = reader.lineNumber();
+        if (!message.targets().isEmpty() && message.requiredLimit(true) > longest.requiredLimit()) {
+            longest = longest.max(message.requiredLimit(false), reader.lineNumber());
+            longestWithStamp = longestWithStamp.max(message.requiredLimit(true), reader.lineNumber());
         }
         if (message.branch() != null) {
             sendingBranches.add(message.branch().xid());
@@ -128,14 +128,16 @@ final class ExportFileSurvey {
         return firstNumber;
     }
 
-    /** The highest {@link ImportedMessage#requiredLimit} of the queued messages. */
-    int requiredLimit() {
-        return requiredLimit;
+    /** A message's {@link ImportedMessage#requiredLimit}, and its line. */
+    record Longest(int requiredLimit, long line) {
+        private Longest max(int otherLimit, long otherLine) {
+            return otherLimit > requiredLimit ? new Longest(otherLimit, otherLine) : this;
+        }
     }
 
-    /** The line of the message that requires it. */
-    long longestLine() {
-        return longestLine;
+    /** The queued message that requires the highest limit. */
+    Longest longest(boolean countsStamp) {
+        return countsStamp ? longestWithStamp : longest;
     }
 
     /** The number of entries for messages in durable subscriptions. */

@@ -1,5 +1,6 @@
 package io.epona.system.sender;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -7,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.EponaBroker;
+import io.epona.broker.settings.Limits;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.MoveOptions;
 import io.epona.jms.admin.Replay;
@@ -18,7 +20,10 @@ import io.epona.server.http.HttpBrokerFixture;
 import io.epona.testing.production.ProductionConditions;
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
+import jakarta.jms.JMSProducer;
 import jakarta.jms.JMSSecurityException;
+import jakarta.jms.Message;
+import jakarta.jms.ResourceAllocationRuntimeException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,6 +34,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The sender of a message that the broker or a tool copies or creates. */
 @Tag("slow")
@@ -68,6 +75,10 @@ class SenderSurvivalTest extends VerifyingBrokerTest {
     private Path exportOfAliceAndNobody() throws Exception {
         connect("alice").createProducer().send(ORDERS, "text");
         connect(null).createProducer().send(ORDERS, "text");
+        return export();
+    }
+
+    private Path export() throws Exception {
         stopBroker();
         Path export = directory.resolve("export.jsonl");
         succeeds(
@@ -100,6 +111,47 @@ class SenderSurvivalTest extends VerifyingBrokerTest {
         succeeds(run("relay", "", "journal", "import", "--messages-only", "--file", export));
         assertEquals("alice", receiveSender("orders"));
         assertNull(receiveSender("orders"));
+    }
+
+    /** Returns the longest body that the producer can send, which it has then done. */
+    private static byte[] sendAtLimit(JMSProducer producer, int limit) {
+        for (int length = limit; ; ) {
+            try {
+                producer.send(ORDERS, new byte[length]);
+                return new byte[length];
+            } catch (ResourceAllocationRuntimeException e) {
+                length--;
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"65536,''", "16777216,''", "16777216,?compression=lz4", "17825792,''"})
+    void shouldImportOnlineWhatWasStampedAtTheLimit(int limit, String options) throws Exception {
+        Limits limits = Limits.defaults().withMessageSize(limit);
+        int smallest = 64 * 1024;
+        restart(builder("probe").limits(Limits.defaults().withMessageSize(smallest)));
+        int overhead = smallest - sendAtLimit(connect(LONG_NAME).createProducer(), smallest).length;
+        restart(builder("data").limits(limits));
+        JMSProducer producer =
+                connect(LONG_NAME, options, JMSContext.AUTO_ACKNOWLEDGE).createProducer();
+        byte[] body = sendAtLimit(producer, limit - overhead + 1);
+        Path export = export();
+
+        broker = builder("copy")
+                .limits(limits.withMessageSize(Math.max(smallest, limit - 1024)))
+                .start();
+        if (limit > smallest) {
+            CliRun tooLong = run("relay", "", "journal", "import", "--messages-only", "--file", export);
+            assertTrue(tooLong.toString().contains("nothing was imported"), tooLong::toString);
+        }
+        restart(builder("copy").limits(limits));
+        succeeds(run("relay", "", "journal", "import", "--messages-only", "--file", export));
+        restart(builder("copy").limits(limits));
+
+        Message imported = receive("orders");
+        assertEquals(LONG_NAME, imported.getStringProperty(USER_ID));
+        assertArrayEquals(body, imported.getBody(byte[].class));
     }
 
     @Test

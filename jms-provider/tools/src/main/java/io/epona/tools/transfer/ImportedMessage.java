@@ -5,6 +5,7 @@ import io.epona.protocol.BranchXid;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.compression.MessageCompression;
 import io.epona.protocol.message.EncodedMessage;
+import io.epona.protocol.message.SenderStamper;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
@@ -68,13 +69,15 @@ public record ImportedMessage(
     }
 
     /**
-     * The lowest message limit under which a client may send it; the highest int if there is none. The broker's properties can
-     * take a stored message beyond the limit under which it was sent.
+     * The lowest message limit under which a client may send it. The broker's properties can take a stored message beyond the limit
+     * under which it was sent.
+     *
+     * @param countsStamp whether the broker is too old to exempt the sender's stamp
      */
-    public int requiredLimit() {
+    public int requiredLimit(boolean countsStamp) {
         EncodedMessage headers = headers();
         int length = MessageCompression.plainLength(headers.buffer(), 0, encoded.length);
-        return headers.isCompressed() && length > Protocol.MAX_MESSAGE_LENGTH ? Integer.MAX_VALUE : length;
+        return countsStamp ? length : length - SenderStamper.allowance(headers);
     }
 
     /** Whether it is too long to be stored in one record. */

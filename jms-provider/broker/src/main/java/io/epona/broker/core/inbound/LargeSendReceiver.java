@@ -10,6 +10,7 @@ import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.compression.MessageCompression;
 import io.epona.protocol.message.EncodedMessage;
+import io.epona.protocol.message.SenderStamper;
 import io.epona.protocol.wire.MessageHeaderDecoder;
 import io.epona.protocol.wire.SendDecoder;
 import org.agrona.DirectBuffer;
@@ -54,7 +55,7 @@ public final class LargeSendReceiver {
     ExternalBodyWriter beginBody(BrokerConnection connection, EncodedMessage message, int messageLength) {
         String name = message.text(EncodedMessage.MessagePart.DESTINATION);
         PermissionScope destination = message.isForQueue() ? PermissionScope.queue(name) : PermissionScope.topic(name);
-        boolean isStored = messageLength <= messageLimit
+        boolean isStored = messageLength - SenderStamper.importAllowance(message) <= messageLimit
                 && versions.allows(EffectsSchemaVersions.EXTERNAL_BODIES)
                 && connection.authorizer().maySend(destination)
                 && !isDiskFull()
