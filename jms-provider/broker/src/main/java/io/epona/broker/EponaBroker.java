@@ -13,6 +13,7 @@ import io.epona.broker.runtime.CoreSettings;
 import io.epona.broker.security.reload.ReloadErrorMonitor;
 import io.epona.broker.security.reload.UsersAndPermissionsReloader;
 import io.epona.broker.storage.effect.UnsupportedJournalFormatException;
+import io.epona.broker.users.ReloadOrigin;
 import io.epona.broker.users.Users;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalCorruptException;
@@ -374,7 +375,7 @@ public final class EponaBroker implements AutoCloseable {
         if (reloader == null) {
             throw new IllegalStateException("nothing to reload: broker has no users file");
         }
-        String problem = reloader.reload(UsersAndPermissionsReloader.BY_PROCESS);
+        String problem = reloader.reload(ReloadOrigin.PROCESS);
         if (problem != null) {
             throw new IllegalArgumentException(problem);
         }

@@ -36,14 +36,15 @@ public final class BrokerControlHandler {
     /** Reloads users and permissions. */
     public void reload(AdminRequest request) throws RequestRejectedException {
         request.require(Permission.ADMINISTER, PermissionScope.BROKER);
-        access.reload(problem -> loop.schedule(0, () -> {
-            request.authorizer().audit(problem == null ? "reloaded" : "not reloaded");
-            if (problem == null) {
-                request.done();
-            } else {
-                request.reject(new RequestRejectedException(ErrorCode.ILLEGAL_STATE, problem));
-            }
-        }));
+        access.reload(
+                request.authorizer().asReloadOrigin(),
+                problem -> loop.schedule(0, () -> {
+                    if (problem == null) {
+                        request.done();
+                    } else {
+                        request.reject(new RequestRejectedException(ErrorCode.ILLEGAL_STATE, problem));
+                    }
+                }));
     }
 
     /** Makes the leader of this term step down. A failure affects only this request. */

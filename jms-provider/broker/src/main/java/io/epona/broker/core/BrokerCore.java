@@ -22,6 +22,7 @@ import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.index.IndexedJournal;
 import io.epona.broker.storage.reserve.DiskReserve;
+import io.epona.broker.users.ReloadOrigin;
 import io.epona.broker.users.Users;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalOpenException;
@@ -32,6 +33,7 @@ import io.epona.protocol.shard.SupervisedShard;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.LongFunction;
@@ -135,10 +137,10 @@ public final class BrokerCore {
     /**
      * Sets the function that reloads users and permissions at an administrator's request.
      *
-     * @param reloader must not block; calls its argument on any thread, with null on success and otherwise the error
+     * @param reloader must not block; calls its second argument on any thread, with null on success and otherwise the error
      *     text
      */
-    public void setReloader(Consumer<Consumer<String>> reloader) {
+    public void setReloader(BiConsumer<ReloadOrigin, Consumer<String>> reloader) {
         access.setReloader(reloader);
     }
 

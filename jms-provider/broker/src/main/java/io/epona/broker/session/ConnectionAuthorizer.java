@@ -20,6 +20,7 @@ import io.epona.broker.users.AuthorizationDecision;
 import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;
 import io.epona.broker.users.Quota;
+import io.epona.broker.users.ReloadOrigin;
 import io.epona.broker.users.SecurityAuditLog;
 import io.epona.broker.users.User;
 import io.epona.protocol.ErrorCode;
@@ -106,6 +107,11 @@ public final class ConnectionAuthorizer implements DestinationAuthorizer, Report
     /** Writes an action of this client to the audit log; see {@link SecurityAuditLog#log}. */
     public void audit(String event, Object... details) {
         SecurityAuditLog.log(event, user == null ? null : user.name(), socket.address(), details);
+    }
+
+    /** Names the client in the audit lines of a reload that it has requested. */
+    public ReloadOrigin asReloadOrigin() {
+        return new ReloadOrigin(user == null ? null : user.name(), socket.address());
     }
 
     /** Audits an action that has removed messages from a durable subscription. */

@@ -31,43 +31,33 @@ public final class PermissionChangeAuditor {
     /**
      * Writes one line for each difference; nothing if there is none.
      *
-     * @param trigger what caused the reload
+     * @param origin what caused the reload
      */
-    public static void noteChanges(Users before, Users after, String trigger) {
+    public static void noteChanges(Users before, Users after, ReloadOrigin origin) {
         Set<String> names = new TreeSet<>(before.names());
         names.addAll(after.names());
-        names.forEach(name -> noteUser(before.user(name), after.user(name), trigger));
-        noteRules(before.rules(), after.rules(), trigger);
+        names.forEach(name -> noteUser(before.user(name), after.user(name), origin));
+        noteRules(before.rules(), after.rules(), origin);
         if (!before.quotaTexts().equals(after.quotaTexts())) {
-            SecurityAuditLog.log(
-                    "quotas changed", null, trigger, "rules", after.quotaTexts().size());
+            origin.audit("quotas changed", "rules", after.quotaTexts().size());
         }
         String fingerprint = fingerprint(after);
         if (!fingerprint.equals(fingerprint(before))) {
-            SecurityAuditLog.log("access changed", null, trigger, "fingerprint", fingerprint);
+            origin.audit("access changed", "fingerprint", fingerprint);
         }
     }
 
-    private static void noteUser(User before, User after, String trigger) {
+    private static void noteUser(User before, User after, ReloadOrigin origin) {
         if (before == null) {
-            SecurityAuditLog.log("user added", null, trigger, "name", after.name(), "roles", roles(after));
+            origin.audit("user added", "name", after.name(), "roles", roles(after));
         } else if (after == null) {
-            SecurityAuditLog.log("user removed", null, trigger, "name", before.name(), "roles", roles(before));
+            origin.audit("user removed", "name", before.name(), "roles", roles(before));
         } else {
             if (!before.roles().equals(after.roles())) {
-                SecurityAuditLog.log(
-                        "roles changed",
-                        null,
-                        trigger,
-                        "name",
-                        after.name(),
-                        "before",
-                        roles(before),
-                        "roles",
-                        roles(after));
+                origin.audit("roles changed", "name", after.name(), "before", roles(before), "roles", roles(after));
             }
             if (!before.hasPasswordOf(after)) {
-                SecurityAuditLog.log("password changed", null, trigger, "name", after.name());
+                origin.audit("password changed", "name", after.name());
             }
         }
     }
@@ -77,7 +67,7 @@ public final class PermissionChangeAuditor {
     }
 
     /** The first matching rule decides, so order matters: all between the first and the last difference counts as replaced. */
-    private static void noteRules(List<PermissionRule> before, List<PermissionRule> after, String trigger) {
+    private static void noteRules(List<PermissionRule> before, List<PermissionRule> after, ReloadOrigin origin) {
         int common = Math.min(before.size(), after.size());
         int head = 0;
         while (head < common && before.get(head).text().equals(after.get(head).text())) {
@@ -91,10 +81,10 @@ public final class PermissionChangeAuditor {
             tail++;
         }
         for (PermissionRule rule : before.subList(head, before.size() - tail)) {
-            SecurityAuditLog.log("rule removed", null, trigger, "line", rule.line(), "rule", rule.text());
+            origin.audit("rule removed", "line", rule.line(), "rule", rule.text());
         }
         for (PermissionRule rule : after.subList(head, after.size() - tail)) {
-            SecurityAuditLog.log("rule added", null, trigger, "line", rule.line(), "rule", rule.text());
+            origin.audit("rule added", "line", rule.line(), "rule", rule.text());
         }
     }
 

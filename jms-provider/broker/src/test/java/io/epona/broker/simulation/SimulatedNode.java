@@ -104,7 +104,7 @@ final class SimulatedNode implements DurabilityListener {
         recoveryCompactionCount = core.queueMemory().compactor().compactionCount();
         recoveryPageCount =
                 core.queueMemory().isPaged() ? core.queueMemory().pager().pageCount() : 0;
-        core.setReloader(onDone -> {
+        core.setReloader((origin, onDone) -> {
             core.changeUsers(settings.core().users());
             onDone.accept(null);
         });

@@ -16,7 +16,8 @@ public record QuotaRow(
 
         @Metric(
                 name = "used",
-                help = "Usage of the `quota` by the `user`; for the send rate, the bytes of the last second")
+                help =
+                        "Usage of the `quota` by the `user`; for the send rate, the bytes of the last second, and at least the limit while throttled")
         long used,
 
         @Metric(name = "limit", help = "Limit of the `quota` for the `user`")

@@ -4,6 +4,7 @@ import io.epona.broker.EponaBroker;
 import io.epona.broker.users.PermissionRules;
 import io.epona.broker.users.QuotaRules;
 import io.epona.broker.users.UsersFile;
+import io.epona.protocol.text.TextLineReader;
 import io.epona.protocol.tls.ServerTls;
 import io.epona.protocol.tls.TlsException;
 import io.epona.server.config.BrokerConfigurer;
@@ -17,6 +18,7 @@ import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 /** Checks the files, certificate and ports that the configuration refers to. */
@@ -91,7 +93,16 @@ final class SettingsCheck {
     private void checkQuotas() {
         try {
             if (configuration.has(ConfigKey.QUOTAS)) {
-                QuotaRules.read(Path.of(configuration.text(ConfigKey.QUOTAS)));
+                Path file = Path.of(configuration.text(ConfigKey.QUOTAS));
+                List<String> lines = TextLineReader.all(file);
+                QuotaRules.parse(lines, file.toString());
+                if (lines.stream().allMatch(String::isBlank)) {
+                    report.addFinding(
+                            "quotas",
+                            "file is empty, so a start limits nobody, and a broker that has quotas rejects a reload: file="
+                                    + file,
+                            "restore the file, or put a # comment line into it if this is intended");
+                }
             }
         } catch (IOException | IllegalArgumentException e) {
             report.addFinding("quotas", "cannot be read: " + CommandErrorReporter.cause(e), "correct the file");

@@ -75,21 +75,29 @@ final class QuotasCheckCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws CommandFailedException, IOException {
-        Users users = read(UsersFileOption.configuration(configFile));
+        ServerConfiguration configuration = UsersFileOption.configuration(configFile);
+        Path rights = orConfigured(rightsFile, configuration, ConfigKey.RIGHTS);
+        Users users = read(configuration, rights);
         User user = users.user(name);
         if (user == null) {
             throw new CommandFailedException(CliExitCode.FAILED, "no such user: user=" + name, null);
         }
         List<Limit> limits = new ArrayList<>();
         users.quotasOf(user).forEach((quota, limit) -> limits.add(new Limit(quota.key(), limit.value(), limit.line())));
+        // A configuration without a permissions file says that the broker has none.
+        if (rights == null && configFile == null && !limits.isEmpty()) {
+            PrintWriter err = spec.commandLine().getErr();
+            err.println("epona: warning: no permissions file was read, which may exempt the user as an administrator;"
+                    + " give --rights or --config: user=" + name);
+            err.flush();
+        }
         print(new Result(name, users.isExemptFromQuotas(user), limits));
         return CliExitCode.OK;
     }
 
-    private Users read(ServerConfiguration configuration) throws CommandFailedException, IOException {
+    private Users read(ServerConfiguration configuration, Path rights) throws CommandFailedException, IOException {
         Path quotas = Objects.requireNonNullElse(
                 orConfigured(quotaFile, configuration, ConfigKey.QUOTAS), Path.of("quotas.txt"));
-        Path rights = orConfigured(rightsFile, configuration, ConfigKey.RIGHTS);
         try {
             List<User> all = UsersFile.read(usersFile == null ? UsersFileOption.usersFile(configuration) : usersFile);
             QuotaRules rules = QuotaRules.read(quotas);

@@ -4,7 +4,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
+import io.epona.broker.EponaBroker;
+import io.epona.broker.users.SecurityAuditLog;
 import io.epona.jms.EponaConnectionFactory;
+import io.epona.jms.admin.EponaAdmin;
+import io.epona.logging.AsyncLogger;
 import io.epona.server.cli.CliRun;
 import io.epona.server.config.ConfigKey;
 import io.epona.server.config.ServerConfiguration;
@@ -13,10 +21,14 @@ import jakarta.jms.Connection;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 /** The command line, the HTTP API and the metrics show the usage of quotas. */
 class QuotaMonitoringTest {
@@ -71,8 +83,50 @@ class QuotaMonitoringTest {
         }
     }
 
-    private CliRun check(String user) {
-        return CliRun.run("", "quotas", "check", user, "--file", users.toString(), "--quotas", quotas.toString());
+    /** The file's time and size stay the same, so that the broker does not reload it by itself first. */
+    @Test
+    void shouldAuditWhoHasReloadedTheQuotas() throws Exception {
+        List<String> lines = new CopyOnWriteArrayList<>();
+        AppenderBase<ILoggingEvent> appender = new AppenderBase<>() {
+            @Override
+            protected void append(ILoggingEvent event) {
+                lines.add(event.getFormattedMessage());
+            }
+        };
+        appender.start();
+        Logger audit = (Logger) LoggerFactory.getLogger(SecurityAuditLog.LOGGER_NAME);
+        Level level = audit.getLevel();
+        audit.setLevel(Level.INFO);
+        audit.addAppender(appender);
+        try (EponaBroker broker = EponaBroker.builder()
+                        .inMemory()
+                        .port(0)
+                        .users(users)
+                        .quotas(quotas)
+                        .start();
+                EponaAdmin admin = EponaAdmin.connect(broker.uri(), "ops", HttpBrokerFixture.PASSWORD)) {
+            FileTime modified = Files.getLastModifiedTime(quotas);
+            Files.writeString(quotas, Files.readString(quotas).replace('9', '8'));
+            Files.setLastModifiedTime(quotas, modified);
+
+            admin.reload();
+            AsyncLogger.flush();
+        } finally {
+            audit.detachAppender(appender);
+            audit.setLevel(level);
+        }
+
+        for (String event : List.of("quotas changed", "access changed", "reloaded")) {
+            assertTrue(
+                    lines.stream().anyMatch(line -> line.startsWith(event + ": user=ops from=127.0.0.1:")),
+                    lines::toString);
+        }
+    }
+
+    private CliRun check(String user, String... options) {
+        Stream<String> command =
+                Stream.of("quotas", "check", user, "--file", users.toString(), "--quotas", quotas.toString());
+        return CliRun.run("", Stream.concat(command, Stream.of(options)).toArray(String[]::new));
     }
 
     @Test
@@ -88,10 +142,38 @@ class QuotaMonitoringTest {
 
         assertEquals(1, check("alice").exitCode());
         assertTrue(check("alice").err().toString().contains("line=2"));
+        String findings = doctor();
+        assertTrue(findings.contains("invalid quota file") && findings.contains("line=2"), findings);
+    }
+
+    @Test
+    void shouldSayThatItHasReadNoPermissions() throws Exception {
+        Path rights = Files.writeString(directory.resolve("rights.txt"), "allow shop administer broker\n");
+
+        CliRun without = check("alice");
+        CliRun with = check("alice", "--rights", rights.toString());
+
+        assertTrue(without.err().toString().contains("no permissions file was read"), without::toString);
+        assertEquals(List.of("exempt as an administrator: user=alice"), with.out());
+        assertFalse(with.toString().contains("no permissions file"), with::toString);
+        assertFalse(check("ops").toString().contains("no permissions file"));
+    }
+
+    @Test
+    void shouldReportAnEmptyFileUnlessItHasAComment() throws Exception {
+        Files.writeString(quotas, "\n");
+        String findings = doctor();
+        assertTrue(findings.contains("file is empty"), findings);
+
+        Files.writeString(quotas, "# none yet\n");
+        assertFalse(doctor().contains("file is empty"));
+    }
+
+    private String doctor() throws IOException {
         Path config = Files.writeString(
                 directory.resolve("epona.properties"),
                 "quotas=" + quotas.toString().replace('\\', '/') + "\n");
-        String findings = CliRun.run(
+        return CliRun.run(
                         "",
                         "doctor",
                         "--config",
@@ -99,6 +181,5 @@ class QuotaMonitoringTest {
                         "--data",
                         directory.resolve("data").toString())
                 .toString();
-        assertTrue(findings.contains("invalid quota file") && findings.contains("line=2"), findings);
     }
 }

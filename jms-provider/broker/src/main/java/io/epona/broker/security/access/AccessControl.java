@@ -1,8 +1,10 @@
 package io.epona.broker.security.access;
 
 import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.users.ReloadOrigin;
 import io.epona.broker.users.Users;
 import io.epona.protocol.ErrorCode;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -11,7 +13,7 @@ public final class AccessControl {
     private final LoginFailureBackoff loginBackoff;
     private Users users;
     /** Null if the broker has no users file. */
-    private Consumer<Consumer<String>> reloader;
+    private BiConsumer<ReloadOrigin, Consumer<String>> reloader;
 
     private Supplier<String> reloadErrors = () -> "";
 
@@ -39,7 +41,7 @@ public final class AccessControl {
     }
 
     /** Sets the function that reloads users and permissions. */
-    public void setReloader(Consumer<Consumer<String>> newReloader) {
+    public void setReloader(BiConsumer<ReloadOrigin, Consumer<String>> newReloader) {
         reloader = newReloader;
     }
 
@@ -58,10 +60,10 @@ public final class AccessControl {
      *
      * @param onEnd called on any thread, with null on success and otherwise the error text
      */
-    public void reload(Consumer<String> onEnd) throws RequestRejectedException {
+    public void reload(ReloadOrigin origin, Consumer<String> onEnd) throws RequestRejectedException {
         if (reloader == null) {
             throw new RequestRejectedException(ErrorCode.ILLEGAL_STATE, "nothing to reload: broker has no users file");
         }
-        reloader.accept(onEnd);
+        reloader.accept(origin, onEnd);
     }
 }

@@ -77,7 +77,7 @@ final class QuotaAccount {
         return switch (quota) {
             case CONNECTIONS, CONSUMERS -> held[quota.ordinal()];
             case DESTINATIONS -> held[quota.ordinal()] + createdCounts.getOrDefault(name, 0);
-            case SEND_RATE -> sendRate.lastSecondBytes();
+            case SEND_RATE -> sendRate.usage();
         };
     }
 

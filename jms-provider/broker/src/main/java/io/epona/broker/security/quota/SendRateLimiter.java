@@ -133,10 +133,15 @@ final class SendRateLimiter {
         }
     }
 
-    /** The bytes charged in the last complete second. */
-    long lastSecondBytes() {
-        advanceSecond(loop.nanoTime());
-        return lastSecondBytes;
+    /**
+     * The bytes charged in the last complete second. A user who waits, or is in debt, uses the whole rate even if no message has arrived
+     * in that second.
+     */
+    long usage() {
+        long nowNs = loop.nanoTime();
+        advanceSecond(nowNs);
+        boolean isAtLimit = rate > 0 && (isThrottling() || bucket.available(nowNs) < 0);
+        return isAtLimit ? Math.max(rate, lastSecondBytes) : lastSecondBytes;
     }
 
     /** Whether credit has been withheld within the last second. A throttled session waits many times in that. */

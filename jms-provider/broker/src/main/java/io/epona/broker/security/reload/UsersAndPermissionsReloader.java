@@ -2,7 +2,7 @@ package io.epona.broker.security.reload;
 
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.users.PermissionChangeAuditor;
-import io.epona.broker.users.SecurityAuditLog;
+import io.epona.broker.users.ReloadOrigin;
 import io.epona.broker.users.Users;
 import io.epona.logging.AsyncLogger;
 import java.util.List;
@@ -26,11 +26,6 @@ public final class UsersAndPermissionsReloader implements AutoCloseable {
     static final long POLL_MS = 1_000;
 
     private static final long LOOP_TIMEOUT_MS = 10_000;
-
-    // The trigger of a reload, as the audit log names it.
-    public static final String BY_PROCESS = "process";
-    private static final String BY_FILE = "file";
-    private static final String BY_REQUEST = "request";
 
     private final UserAndPermissionFiles files;
     private final Supplier<Optional<Users>> lastValid;
@@ -92,8 +87,8 @@ public final class UsersAndPermissionsReloader implements AutoCloseable {
      * months.
      */
     public synchronized void catchUp() {
-        if (!files.stamp().equals(readStamp) && reload(BY_FILE) != null) {
-            lastValid.get().ifPresent(valid -> applyAsync(valid, BY_FILE));
+        if (!files.stamp().equals(readStamp) && reload(ReloadOrigin.FILE) != null) {
+            lastValid.get().ifPresent(valid -> applyAsync(valid, ReloadOrigin.FILE));
         }
     }
 
@@ -106,26 +101,23 @@ public final class UsersAndPermissionsReloader implements AutoCloseable {
         boolean isSettled = stamp.equals(seenStamp);
         seenStamp = stamp;
         if (isSettled && !stamp.equals(readStamp)) {
-            reload(BY_FILE);
+            reload(ReloadOrigin.FILE);
         }
     }
 
     /** Reads the files and blocks until they are applied. Returns the error text, or null on success. */
-    public synchronized String reload(String trigger) {
-        String problem = readFiles(trigger);
+    public synchronized String reload(ReloadOrigin origin) {
+        String problem = readFiles(origin);
         error = problem == null ? "" : problem;
-        // The handler of a request writes this line itself, with the user.
-        if (!trigger.equals(BY_REQUEST)) {
-            SecurityAuditLog.log(problem == null ? "reloaded" : "not reloaded", null, trigger);
-        }
+        origin.audit(problem == null ? "reloaded" : "not reloaded");
         return problem;
     }
 
-    private String readFiles(String trigger) {
+    private String readFiles(ReloadOrigin origin) {
         readStamp = files.stamp();
         String problem;
         try {
-            apply(files.read(lastValid.get().orElse(users)), trigger);
+            apply(files.read(lastValid.get().orElse(users)), origin);
             LOGGER.info("users and permissions reloaded: users={} rights={}", files.users(), files.rights());
             return null;
         } catch (IllegalArgumentException e) {
@@ -138,15 +130,16 @@ public final class UsersAndPermissionsReloader implements AutoCloseable {
         return problem;
     }
 
-    private void apply(Users read, String trigger) throws InterruptedException, ExecutionException, TimeoutException {
-        applyAsync(read, trigger).get(LOOP_TIMEOUT_MS, TimeUnit.MILLISECONDS);
+    private void apply(Users read, ReloadOrigin origin)
+            throws InterruptedException, ExecutionException, TimeoutException {
+        applyAsync(read, origin).get(LOOP_TIMEOUT_MS, TimeUnit.MILLISECONDS);
     }
 
-    private CompletableFuture<Void> applyAsync(Users read, String trigger) {
+    private CompletableFuture<Void> applyAsync(Users read, ReloadOrigin origin) {
         CompletableFuture<Void> isInForce = new CompletableFuture<>();
         loop.schedule(0, () -> {
             // Audit here, because the change takes effect even if the caller has stopped waiting.
-            PermissionChangeAuditor.noteChanges(users, read, trigger);
+            PermissionChangeAuditor.noteChanges(users, read, origin);
             onChange.accept(read);
             users = read;
             isInForce.complete(null);
@@ -155,8 +148,8 @@ public final class UsersAndPermissionsReloader implements AutoCloseable {
     }
 
     /** Reloads without blocking the caller. */
-    public void reloadOnRequest(Consumer<String> onEnd) {
-        thread.execute(() -> onEnd.accept(reload(BY_REQUEST)));
+    public void reloadOnRequest(ReloadOrigin origin, Consumer<String> onEnd) {
+        thread.execute(() -> onEnd.accept(reload(origin)));
     }
 
     @Override

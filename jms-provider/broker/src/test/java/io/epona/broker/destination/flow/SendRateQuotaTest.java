@@ -8,10 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.CoreSettings;
 import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.runtime.report.ReportPageBuilder;
 import io.epona.broker.security.access.AccessControl;
 import io.epona.broker.security.access.LoginFailureBackoff;
 import io.epona.broker.security.quota.ClientQuotas;
 import io.epona.broker.security.quota.QuotaAccounts;
+import io.epona.broker.security.quota.QuotaReport;
 import io.epona.broker.security.quota.SessionSendRate;
 import io.epona.broker.settings.DestinationSettings;
 import io.epona.broker.settings.Limits;
@@ -27,6 +29,8 @@ import io.epona.journal.VolatileJournal;
 import io.epona.protocol.Durability;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.report.QuotaRow;
+import io.epona.protocol.row.RowType;
 import io.epona.protocol.scram.ScramVerifier;
 import java.util.ArrayList;
 import java.util.List;
@@ -157,6 +161,25 @@ class SendRateQuotaTest implements BrokerEventLoop, DurabilityListener {
         long share = 20L * RATE / sessionCount;
         senders.forEach(
                 sender -> assertBetween(share - length - share / 100, share + length + share / 100, sender.sentBytes));
+    }
+
+    private long reportedUsage() {
+        ReportPageBuilder<QuotaRow> page = new ReportPageBuilder<>(RowType.of(QuotaRow.class), 1, null);
+        new QuotaReport(accounts).fill(page, "", 0);
+        return (Long) page.rows().get(0)[2];
+    }
+
+    @Test
+    void shouldReportTheLimitAsUsedWhileLargeMessagesArePaidFor() {
+        List<Sender> senders = List.of(new Sender("alice"));
+        flood(2_500, 10 * RATE, senders);
+
+        for (int i = 0; i < 30; i++) {
+            flood(700, 10 * RATE, senders);
+            assertTrue(reportedUsage() >= RATE, "used=" + reportedUsage());
+        }
+        run(15_000, () -> {});
+        assertEquals(0, reportedUsage());
     }
 
     @Test
