@@ -5,9 +5,9 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Who has created each queue, topic and durable subscription that counts against a quota. Event loop only. */
+/** This table maps each queue, topic and durable subscription that counts against a quota to the user who created it. Event loop only. */
 public final class DestinationCreators {
-    /** The creator of what counts against no quota. */
+    /** The creator of a destination that counts against no quota. */
     public static final String NONE = "";
 
     private final Int2ObjectHashMap<String> byNumber = new Int2ObjectHashMap<>();

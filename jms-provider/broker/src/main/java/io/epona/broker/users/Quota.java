@@ -2,7 +2,7 @@ package io.epona.broker.users;
 
 import java.util.Arrays;
 
-/** What a quota limits for one user. */
+/** A quota limits one of these resources for each user. */
 public enum Quota {
     /** Connections of all protocols, including those that may still resume. */
     CONNECTIONS("connections", 0),

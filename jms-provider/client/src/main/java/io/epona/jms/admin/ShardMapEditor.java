@@ -409,7 +409,7 @@ final class ShardMapEditor {
         return lines;
     }
 
-    /** What a move, or else a drain, would wait for if it were resumed now. */
+    /** Lists the conditions that would block the unfinished move if it were resumed now, or those of the drain if no move is unfinished. */
     List<String> blockers(ShardMap map) throws JMSException {
         ShardRule rule = map.moving();
         if (rule == null) {

@@ -22,7 +22,7 @@ import org.apache.qpid.jms.message.JmsMessage;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What AMQP and STOMP clients send and receive. */
+/** The broker verifies the sender of messages from AMQP and STOMP clients, and shows it to their consumers. */
 @Tag("slow")
 class GatewaySenderTest extends VerifyingBrokerTest {
     @Override

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What JMS clients send. */
+/** The broker stamps the messages of JMS clients with their user, and rejects a forged sender. */
 @Tag("slow")
 class VerifiedSenderTest extends VerifyingBrokerTest {
     private static void assertForged(Executable send) {

@@ -306,7 +306,7 @@ public final class QueueConsumer {
         return isAdmitted;
     }
 
-    /** Has a message that was found for this consumer, and not delivered, found again. */
+    /** The dispatcher calls this for a message that it has selected but not delivered, so that the consumer's cursor returns it again. */
     void putBack(QueueEntryChunk chunk, int index) {
         if (isSelective()) {
             cursor.onReturned(chunk, index);

@@ -15,7 +15,7 @@ final class QuotaAccount {
     private final SendRateLimiter sendRate;
     private final BooleanSupplier isStarting;
 
-    /** What ends with the user's connections, by quota: they themselves, consumers and temporary destinations. */
+    /** The user's open connections, consumers and temporary destinations, counted by quota. These counts are not journaled. */
     private final long[] held = new long[Quota.values().length];
 
     /** The highest usage so far, by quota. */
