@@ -8,6 +8,7 @@ import io.epona.jms.send.LocalTransactionState;
 import io.epona.jms.send.SendFlowControlWindow;
 import io.epona.jms.session.ErrorCodeAndText;
 import io.epona.jms.session.LinkCall;
+import io.epona.jms.session.LinkState;
 import io.epona.jms.session.RequestsAwaitingResponse;
 import io.epona.jms.session.SessionLink;
 import io.epona.jms.session.SessionLock;
@@ -146,11 +147,13 @@ public final class TransactionParticipant {
         lock.lock();
         try {
             session.checkNotEnded();
-            link.awaitUp("acknowledge");
+            link.await(() -> link.allows(LinkCall.EXCHANGE) || isRemoved(), link.responseWait("acknowledge"));
             session.checkNotEnded();
             transaction.checkNotTimedOut(consumer, delivery.id());
             boolean isTaken = consumer.deliveries().takeLost(delivery.id());
-            if (!isTaken && consumer.deliveries().acknowledgeAlone(delivery.id())) {
+            if (isRemoved()) {
+                isTaken = isTaken || consumer.deliveries().acknowledgeAlone(delivery.id());
+            } else if (!isTaken && consumer.deliveries().acknowledgeAlone(delivery.id())) {
                 ErrorCodeAndText reason = sends.awaitOutcome(sends.commit(consumer, delivery.id()), "acknowledge");
                 session.forgetSettled();
                 if (reason != null && reason.code() == ErrorCode.OUTCOME_UNKNOWN) {
@@ -164,6 +167,11 @@ public final class TransactionParticipant {
         } finally {
             lock.unlock();
         }
+    }
+
+    /** The messages that the session has not settled on a removed shard have gone elsewhere. */
+    private boolean isRemoved() {
+        return link.state() == LinkState.REMOVED;
     }
 
     /** Whether a rollback has anything to undo. Lock held. */

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.epona.demo.ConditionPoller;
+import io.epona.jms.EponaJms;
 import io.epona.jms.admin.MoveOptions;
 import io.epona.jms.destination.EponaQueue;
 import io.epona.protocol.BranchXid;
@@ -13,11 +14,16 @@ import io.epona.protocol.wire.BranchResponseDecoder;
 import io.epona.protocol.wire.HeartbeatDecoder;
 import io.epona.protocol.wire.SendConfirmedDecoder;
 import io.epona.system.proxy.FrameProxy;
+import jakarta.jms.Connection;
+import jakarta.jms.JMSException;
+import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Queue;
 import jakarta.jms.Session;
 import jakarta.jms.XASession;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -95,6 +101,32 @@ class RemovedShardOutcomeTest extends ShardedJmsTest {
         AtomicInteger code = new AtomicInteger();
         ConditionPoller.await(() -> code.updateAndGet(last -> codeOf(retry)) != XAException.XAER_RMFAIL, TIMEOUT_MS);
         assertEquals(XAException.XA_HEURHAZ, code.get());
+    }
+
+    @Test
+    void shouldTellTheOutcomeOfEachIndividualAcknowledgement() throws Exception {
+        admin.setQueueProperties("orders", true, Map.of("ackTimeoutMs", "1000"));
+        Connection connection = connect(uri(0));
+        CompletableFuture<JMSException> failure = new CompletableFuture<>();
+        connection.setExceptionListener(e -> {
+            if (ErrorCode.WRONG_SHARD.label().equals(e.getErrorCode())) {
+                failure.complete(e);
+            }
+        });
+        Session session = connection.createSession(EponaJms.INDIVIDUAL_ACKNOWLEDGE);
+        send(session, ORDERS, null, "acknowledged");
+        send(session, ORDERS, null, "overdue");
+        MessageConsumer consumer = session.createConsumer(ORDERS);
+        Message acknowledged = consumer.receive(TIMEOUT_MS);
+        acknowledged.acknowledge();
+        Message overdue = consumer.receive(TIMEOUT_MS);
+        assertEquals(List.of("overdue"), receive(connect(uri(0)).createSession().createConsumer(ORDERS), 1));
+
+        admin.shards().drain(2, MoveOptions.DEFAULT);
+        failure.get(TIMEOUT_MS, TimeUnit.MILLISECONDS);
+
+        acknowledged.acknowledge();
+        assertFails(ErrorCode.ACK_TIMED_OUT, "not acknowledged", overdue::acknowledge);
     }
 
     private static int codeOf(Executable call) {
