@@ -1,6 +1,5 @@
 package io.epona.jms.admin;
 
-import io.epona.protocol.shard.BacklogSelection;
 import io.epona.jms.destination.EponaDestination;
 import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.link.AdminRequest;
@@ -11,6 +10,7 @@ import io.epona.protocol.ErrorCode;
 import io.epona.protocol.report.ReportType;
 import io.epona.protocol.report.ScheduleRow;
 import io.epona.protocol.report.ShardBacklogRow;
+import io.epona.protocol.shard.BacklogSelection;
 import io.epona.protocol.shard.MovePhase;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.ShardRule;
@@ -164,7 +164,8 @@ final class ShardMapEditor {
         long startNs = lock.nowNs();
         ShardMap map = current();
         // A shard reports a map only once that is durable, but rejects offers and handovers for the former one at once.
-        boolean isOvertaken = hasLostRace || String.valueOf(failure.getMessage()).contains(BacklogSelection.MAP_CHANGED);
+        boolean isOvertaken =
+                hasLostRace || String.valueOf(failure.getMessage()).contains(BacklogSelection.MAP_CHANGED);
         while (map.version() <= known.version() && isOvertaken && lock.nowNs() - startNs < FENCE_NS) {
             pause(RACE_POLL_MS);
             map = current();
