@@ -56,12 +56,15 @@ public final class AckTimeoutHandler {
         responses.done(connection, request);
     }
 
-    /** Like {@link #timeOut}, for what a {@link DeliveryRecall} has asked for. The application has not failed, so no attempt is counted. */
+    /**
+     * Like {@link #timeOut}, for what a {@link DeliveryRecall} has asked for. The application has not failed, so no attempt is counted.
+     * Nor does the redelivery delay apply, which would let the held messages overtake.
+     */
     public void onRecalled(BrokerConnection connection, long request, int number, List<DeliveryIdRange> ranges) {
         BrokerConsumer consumer = connection.consumers().find(number);
         if (consumer != null) {
             long before = consumer.unacknowledgedCount();
-            ranges.forEach(range -> consumer.fail(range.from(), range.to(), RequeueReason.UNCOUNTED));
+            ranges.forEach(range -> consumer.fail(range.from(), range.to(), RequeueReason.PREFETCHED));
             if (consumer.unacknowledgedCount() < before) {
                 deliveries.withholdLeavingKeys(consumer.queue());
                 LOGGER.warn(
@@ -79,12 +82,12 @@ public final class AckTimeoutHandler {
     /**
      * Closes the connection of an overdue consumer.
      *
-     * @param isSuspected whether that consumer's oldest delivery counts as failed. No other does
+     * @param ofOldest how that consumer's oldest delivery is requeued. No other can count as failed
      */
-    void closeConnection(BrokerConnection connection, BrokerConsumer overdue, long timeoutMs, boolean isSuspected) {
+    void closeConnection(BrokerConnection connection, BrokerConsumer overdue, long timeoutMs, RequeueReason ofOldest) {
         record(overdue, 1, "connection is closed");
         long oldest = overdue.queueConsumer().firstInFlight(Long.MIN_VALUE);
-        overdue.requeue(oldest, oldest, isSuspected ? RequeueReason.SUSPECTED : RequeueReason.UNCOUNTED);
+        overdue.requeue(oldest, oldest, ofOldest);
         connection.consumers().all().forEach(consumer -> consumer.requeueAll(RequeueReason.PREFETCHED));
         String reason = describe(overdue.queue(), timeoutMs);
         if (connection.isGateway()) {

@@ -1,5 +1,6 @@
 package io.epona.broker.session;
 
+import io.epona.broker.destination.delivery.RedeliveryHandler.RequeueReason;
 import io.epona.broker.message.queue.MessageQueue;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -40,18 +41,18 @@ final class AckTimeoutSuspects {
     }
 
     /**
-     * Notes a timeout, and returns whether it may count against the oldest delivery.
+     * Notes a timeout, and returns how the oldest delivery is requeued.
      *
      * @param first see {@link #firstOf}
      */
-    boolean onTimeout(BrokerConnection connection, BrokerConsumer first) {
+    RequeueReason onTimeout(BrokerConnection connection, BrokerConsumer first) {
         if (!connection.isGateway()) {
             // An older JMS client sorts its prefetch buffer by priority.
-            return !first.mayOldestBeOvertaken();
+            return first.mayOldestBeOvertaken() ? RequeueReason.PREFETCHED : RequeueReason.SUSPECTED;
         }
         Client client = clientOf(connection);
         if (client == null) {
-            return true;
+            return RequeueReason.SUSPECTED;
         }
         Suspect oldest =
                 new Suspect(first.queue().number(), first.queueConsumer().oldestMessageNumber());
@@ -61,7 +62,8 @@ final class AckTimeoutSuspects {
             byClient.remove(byClient.keySet().iterator().next());
         }
         byClient.put(client, suspect);
-        return suspect.equals(oldest);
+        // The redelivery delay lets a restarted worker with the same id get past a second poison message.
+        return suspect.equals(oldest) ? RequeueReason.SUSPECTED : RequeueReason.UNCOUNTED;
     }
 
     /** Drops a client's suspect once all its consumers of that queue have settled a message. The hung one may be any of them. */

@@ -3,6 +3,7 @@ package io.epona.broker.session;
 import io.epona.broker.destination.DestinationListener;
 import io.epona.broker.destination.TemporaryDestinations;
 import io.epona.broker.destination.delivery.DeliveryStatistics;
+import io.epona.broker.destination.delivery.RedeliveryHandler.RequeueReason;
 import io.epona.broker.destination.policy.DestinationPolicyResolver;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueName;
@@ -197,8 +198,9 @@ public final class AckTimeoutSweeper implements DestinationListener {
             connection.awaitResume();
         } else {
             BrokerConsumer first = AckTimeoutSuspects.firstOf(consumer.session());
-            boolean isSuspected = suspects.onTimeout(connection, first) && first == consumer;
-            handler.closeConnection(connection, consumer, timeoutMs, isSuspected);
+            RequeueReason ofFirst = suspects.onTimeout(connection, first);
+            handler.closeConnection(
+                    connection, consumer, timeoutMs, first == consumer ? ofFirst : RequeueReason.PREFETCHED);
         }
     }
 

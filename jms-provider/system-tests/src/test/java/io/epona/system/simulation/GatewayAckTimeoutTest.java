@@ -150,6 +150,23 @@ class GatewayAckTimeoutTest {
     }
 
     @Test
+    void shouldKeepTheOrderOfMessagesThatDoNotCountDespiteARedeliveryDelay() {
+        world.run(() -> {
+            limitDeliveries(QUEUE, TIMEOUT_MS);
+            world.set(QUEUE, "redeliveryDelayMs", 60_000);
+            world.fill("first", 1);
+            world.fill(QUEUE, 2);
+            StompWorker worker = new StompWorker();
+            worker.take("first", 1);
+            worker.take(QUEUE, 2);
+            pass(LATEST_MS);
+            assertClosed(worker.connection);
+
+            assertEquals(List.of("0#2", "1#2"), drain(world.competitor()));
+        });
+    }
+
+    @Test
     void shouldBlameByTheOrderOfDeliveryAndNotOfSubscription() {
         world.run(() -> {
             limitDeliveries("first", TIMEOUT_MS);

@@ -117,6 +117,26 @@ class SplitBatchSimulationTest {
     }
 
     @Test
+    void shouldNotLetHeldMessagesOvertakeTheRecalledOneDespiteARedeliveryDelay() {
+        shards.start(admin -> {
+            MessageConsumer consumer =
+                    shards.connect().createSession(Session.SESSION_TRANSACTED).createConsumer(ORDERS);
+            while (batch.size() <= BATCH.size()) {
+                batch.add(consumer.receive().getBody(String.class));
+            }
+        });
+        shards.run(admin -> {
+            admin.setQueueProperties("orders", true, Map.of("redeliveryDelayMs", "20000"));
+            splitBatch(admin, null);
+
+            admin.shards().resume(BOUNDED);
+
+            Coroutine.delay(VirtualScheduler.ms(30_000));
+            assertEquals(List.of("first", "first", "second", "third"), batch);
+        });
+    }
+
+    @Test
     void shouldRollBackAnXaBranchWhoseBatchIsRecalled() {
         shards.start(admin -> {
             XASession session = shards.connect().createXASession();
