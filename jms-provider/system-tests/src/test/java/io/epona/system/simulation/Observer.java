@@ -28,6 +28,7 @@ final class Observer {
             ErrorCode.FORGED_SENDER,
             ErrorCode.NOT_AUTHORIZED);
 
+    private static final String KEY_MOVED = "key has moved to another shard";
     private static final String FORGOTTEN = "no longer remembers it";
 
     /** Texts that tell apart the causes behind one code. */
@@ -109,11 +110,19 @@ final class Observer {
     private boolean hasMissedFence(JMSException e) {
         ErrorCode code = codeOf(e);
         boolean isRolledBack =
-                code == ErrorCode.TRANSACTION_ROLLED_BACK && e.getMessage().contains("key has moved to another shard");
+                code == ErrorCode.TRANSACTION_ROLLED_BACK && e.getMessage().contains(KEY_MOVED);
         boolean isResponsePending =
                 code == ErrorCode.OUTCOME_UNKNOWN && e.getMessage().contains("shard was removed");
-        return (code == ErrorCode.WRONG_SHARD || isRolledBack || isResponsePending)
-                && scenario.has(Feature.SHARD_MOVES)
+        return (code == ErrorCode.WRONG_SHARD || isRolledBack || isResponsePending) && mayMissFence();
+    }
+
+    /** Like the above, for the reason of an XA branch's rollback. */
+    boolean hasMissedFence(String rollbackReason) {
+        return rollbackReason.contains(KEY_MOVED) && mayMissFence();
+    }
+
+    private boolean mayMissFence() {
+        return scenario.has(Feature.SHARD_MOVES)
                 && scenario.has(Feature.SLOW_MACHINE)
                 && scenario.has(Feature.LARGE_MESSAGES);
     }

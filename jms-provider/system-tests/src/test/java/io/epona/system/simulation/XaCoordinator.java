@@ -106,6 +106,8 @@ final class XaCoordinator {
 
         private boolean wasSame;
         private boolean hasJoined;
+        /** The last work that was rolled back because its send missed the fence of a move. */
+        private Work fencedOut;
 
         private Resource(XAResource xa, ApplicationConnection connection) {
             this.xa = xa;
@@ -180,7 +182,10 @@ final class XaCoordinator {
             } else {
                 commitInTwoPhases(work);
             }
-            if (workload.scenario.isHealthy() && !mayBeRejected && work.outcome() != Outcome.CONFIRMED) {
+            if (workload.scenario.isHealthy()
+                    && !mayBeRejected
+                    && work != fencedOut
+                    && work.outcome() != Outcome.CONFIRMED) {
                 observer.fail("branch failed without a fault: work=" + work, null);
             }
         }
@@ -275,6 +280,9 @@ final class XaCoordinator {
             } catch (XAException e) {
                 code = e.errorCode;
                 text = " " + e.getMessage();
+            }
+            if (isRollback(code) && observer.hasMissedFence(text)) {
+                fencedOut = work;
             }
             Thread.interrupted();
             observer.count("xa " + verb + " " + nameOf(code), work + text);
