@@ -22,7 +22,7 @@ final class CanStopInvariant {
     }
 
     static boolean allows(FaultTestCluster rig, ClusterNodeProcess node) {
-        CliRun run = CliRun.run("", "cluster", "can-stop", Integer.toString(node.number), "--url", rig.cluster.uri());
+        CliRun run = rig.cluster.command("cluster", "can-stop", Integer.toString(node.number));
         FaultLogClock.print("  can-stop: " + run);
         assertNotEquals(CliExitCode.USAGE, run.exitCode(), run::toString);
         return run.exitCode() == CliExitCode.OK;

@@ -143,6 +143,17 @@ final class ProcessCluster implements AutoCloseable {
         return nodes.stream().filter(other -> other != node).toList();
     }
 
+    /** Runs a command against the cluster, as its operator if it is secured. */
+    CliRun command(String... arguments) {
+        List<String> all = new ArrayList<>(List.of(arguments));
+        all.addAll(List.of("--url", isSecured ? LoopbackTls.secure(uri()) : uri()));
+        if (isSecured) {
+            all.addAll(
+                    List.of("--user", Login.OPERATOR.user(), "--password-file=" + ProductionConditions.passwordFile()));
+        }
+        return CliRun.run("", all.toArray(String[]::new));
+    }
+
     /** Fails at the deadline, or as soon as a node exits unexpectedly. */
     void await(String what, BooleanSupplier condition) {
         long startNs = System.nanoTime();
