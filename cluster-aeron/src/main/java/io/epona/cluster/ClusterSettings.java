@@ -23,18 +23,32 @@ public record ClusterSettings(
         Path directory,
         long logLength,
         int heartbeatTimeoutMs,
-        NetworkSettings network) {
+        NetworkSettings network,
+        PreferredLeaders preferredLeaders) {
     /** The minimum Raft log size in bytes; the log is purged in whole files. */
     public static final long MIN_LOG_LENGTH = 64L << 20;
 
+    static final int MAX_MEMBERS = 7;
+
     private static final int MIN_MEMBERS = 3;
-    private static final int MAX_MEMBERS = 7;
+
     private static final int LAST_PORT = 65_535;
 
     /** With {@link NetworkSettings#DEFAULT}. */
     public ClusterSettings(
             int node, List<ClusterMember> members, Path directory, long logLength, int heartbeatTimeoutMs) {
         this(node, members, directory, logLength, heartbeatTimeoutMs, NetworkSettings.DEFAULT);
+    }
+
+    /** Without preferred leaders. */
+    public ClusterSettings(
+            int node,
+            List<ClusterMember> members,
+            Path directory,
+            long logLength,
+            int heartbeatTimeoutMs,
+            NetworkSettings network) {
+        this(node, members, directory, logLength, heartbeatTimeoutMs, network, PreferredLeaders.NONE);
     }
 
     /** Validates the whole. */
@@ -107,6 +121,8 @@ public record ClusterSettings(
                 network.mtu(),
                 network.sourcePorts(),
                 network.tls(),
-                network.tls() != null && network.isTlsRequired());
+                network.tls() != null && network.isTlsRequired(),
+                preferredLeaders.nodes(),
+                preferredLeaders.delayMs());
     }
 }

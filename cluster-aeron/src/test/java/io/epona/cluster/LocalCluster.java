@@ -51,6 +51,7 @@ final class LocalCluster implements AutoCloseable {
     private int size = 3;
     private UnaryOperator<BrokerBuilder> brokerSettings = UnaryOperator.identity();
     private NetworkSettings network = NetworkSettings.DEFAULT;
+    private PreferredLeaders preferredLeaders = PreferredLeaders.NONE;
 
     LocalCluster(Path directory) {
         this.directory = directory;
@@ -63,6 +64,10 @@ final class LocalCluster implements AutoCloseable {
 
     void setNetwork(NetworkSettings settings) {
         network = settings;
+    }
+
+    void setPreferredLeaders(PreferredLeaders preferred) {
+        preferredLeaders = preferred;
     }
 
     void setBrokerSettings(UnaryOperator<BrokerBuilder> settings) {
@@ -106,7 +111,8 @@ final class LocalCluster implements AutoCloseable {
                 data(node).resolve("cluster"),
                 ClusterSettings.MIN_LOG_LENGTH,
                 1_000,
-                network);
+                network,
+                preferredLeaders);
     }
 
     void start(int... numbers) {

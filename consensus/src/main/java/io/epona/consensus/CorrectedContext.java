@@ -9,6 +9,7 @@ public final class CorrectedContext extends ConsensusModule.Context {
     private final Set<Correction> corrections;
     private final long committedPosition;
     private final TruncationListener truncations;
+    private Set<Integer> preferredLeaders = Set.of();
     private CorrectedAgent agent;
 
     /** @param committedPosition how far the node knows from earlier runs that its log is committed */
@@ -41,6 +42,15 @@ public final class CorrectedContext extends ConsensusModule.Context {
     /** Where the log ends while an election is under way. No counter shows that after the recording has stopped. */
     public OptionalLong logEndInElection() {
         return agent.election == null ? OptionalLong.empty() : OptionalLong.of(agent.election.appendPosition);
+    }
+
+    /** Lets these members stand for election before others with the same log. Votes do not depend on it. */
+    public void preferLeaders(Set<Integer> members) {
+        preferredLeaders = members;
+    }
+
+    boolean yieldsTo(int member) {
+        return preferredLeaders.contains(member) && !preferredLeaders.contains(clusterMemberId());
     }
 
     boolean has(Correction correction) {

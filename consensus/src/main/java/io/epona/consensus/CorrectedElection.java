@@ -89,14 +89,18 @@ public final class CorrectedElection extends Election {
     @Override
     public int nominate(long nowNs) {
         for (ClusterMember member : clusterMembers) {
-            if (!isDeferred
-                    && ClusterMember.compareLog(member, thisMember) > 0
-                    && context.has(Correction.MAJORITY_VOTE)) {
+            if (!isDeferred && standsFirst(member)) {
                 isDeferred = true;
                 nominationDeadlineNs += context.electionTimeoutNs();
             }
         }
         return super.nominate(nowNs);
+    }
+
+    /** A member that has not canvassed ranks last, so a preferred leader that is down delays no election. */
+    private boolean standsFirst(ClusterMember member) {
+        int order = ClusterMember.compareLog(member, thisMember);
+        return order > 0 ? context.has(Correction.MAJORITY_VOTE) : order == 0 && context.yieldsTo(member.id());
     }
 
     @Override

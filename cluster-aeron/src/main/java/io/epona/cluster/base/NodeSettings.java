@@ -6,6 +6,7 @@ import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -25,7 +26,9 @@ public record NodeSettings(
         int configuredMtu,
         String sourcePorts,
         TlsFiles tls,
-        boolean isTlsRequired) {
+        boolean isTlsRequired,
+        Set<Integer> preferredLeaders,
+        int handoverDelayMs) {
     public static final int LOG_TERM_LENGTH = 16 << 20;
     public static final int SOCKET_BUFFER_LENGTH = 2 << 20;
 
@@ -43,6 +46,31 @@ public record NodeSettings(
 
     private static final int NETWORK_MTU = 1_408;
     private static final int LARGE_INTERFACE_MTU = 65_536;
+
+    /** Without preferred leaders. */
+    public NodeSettings(
+            int node,
+            List<MemberEndpoints> members,
+            Path directory,
+            long logLength,
+            int heartbeatTimeoutMs,
+            int configuredMtu,
+            String sourcePorts,
+            TlsFiles tls,
+            boolean isTlsRequired) {
+        this(
+                node,
+                members,
+                directory,
+                logLength,
+                heartbeatTimeoutMs,
+                configuredMtu,
+                sourcePorts,
+                tls,
+                isTlsRequired,
+                Set.of(),
+                0);
+    }
 
     public MemberEndpoints own() {
         return members.get(node);

@@ -41,6 +41,7 @@ public final class PeerHealthMonitor implements AutoCloseable {
     private final ReplicaConsistencyChecker checks;
     private final FormatVersionNegotiator formats;
     private final MemberListGuard memberList;
+    private final PreferredLeaderRule preference;
     private final ClusterWarningLogger warnings = new ClusterWarningLogger();
     private final ClockOffsetMonitor clockOffset = new ClockOffsetMonitor();
     private final ChangedConditionLogger failureLogger = new ChangedConditionLogger();
@@ -77,6 +78,7 @@ public final class PeerHealthMonitor implements AutoCloseable {
         checks = new ReplicaConsistencyChecker(settings, directory);
         memberList = new MemberListGuard(settings, directory, peers);
         formats = new FormatVersionNegotiator(settings);
+        preference = new PreferredLeaderRule(settings.preferredLeaders(), settings.handoverDelayMs());
     }
 
     public void start() {
@@ -116,7 +118,7 @@ public final class PeerHealthMonitor implements AutoCloseable {
     }
 
     private void round() throws IOException {
-        health = disk.measure(node.membership(), commonSettings.get(), node.checkFiles());
+        health = disk.measure(node.membership(), preference.advertise(commonSettings.get()), node.checkFiles());
         alarm = directory.alarm();
         Optional<ClusterMembershipRunner> current = node.membership();
         LastCommittedJournalBatch lastCommitted =
@@ -139,7 +141,9 @@ public final class PeerHealthMonitor implements AutoCloseable {
         if (own.role() == Role.LEADER && membership.member().activeEffectsVersion() < EffectsSchemaVersions.SUPPORTED) {
             membership.member().onCommonEffectsVersion(formats.commonVersion(reports));
         }
-        if (clockOffset.run(view, System.nanoTime())) {
+        List<ClusterNodeHealth> healths =
+                reports.stream().map(NodeStatusReport::health).toList();
+        if (clockOffset.run(view, System.nanoTime()) || preference.run(view, healths, System.nanoTime())) {
             membership.stepDown();
         }
         disk.run(membership, own, reports, view);

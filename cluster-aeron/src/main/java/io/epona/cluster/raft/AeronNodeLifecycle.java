@@ -126,6 +126,7 @@ public final class AeronNodeLifecycle implements AutoCloseable {
         truncations = new RaftLogTruncations(settings.directory(), cause -> fault = cause);
         module = new CorrectedContext(platform.corrections(), log.committed(), truncations);
         module.random(platform.random());
+        module.preferLeaders(settings.preferredLeaders());
         this.settings = settings;
         this.clusterSocketFactory = clusterSocketFactory;
         this.errors = errors;

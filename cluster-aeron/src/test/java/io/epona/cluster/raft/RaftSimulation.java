@@ -51,6 +51,7 @@ final class RaftSimulation {
     /** Overlapping faults, after which the cluster must recover by itself. */
     Result runFaults() throws Exception {
         return runRandom(cluster -> {
+            cluster.preferLeaders(seed % 4 == 3 ? Set.of(1) : Set.of());
             RaftFaults faults = new RaftFaults(cluster, random, coverage);
             cluster.startAll();
             if (random.nextInt(4) > 0) {

@@ -42,6 +42,7 @@ final class SimulatedCluster {
     private final int electionTimeoutMs;
     private Consumer<SimulatedNode> onElectionState = node -> {};
     private Runnable onBlocked = () -> {};
+    private Set<Integer> preferredLeaders = Set.of();
     private long nowNs;
     private long proposalDueNs;
     private Throwable failure;
@@ -68,7 +69,22 @@ final class SimulatedCluster {
 
     NodeSettings settings(int node, Path directory) {
         return new NodeSettings(
-                node, members, directory, ClusterSettings.MIN_LOG_LENGTH, electionTimeoutMs, MTU, "", null, false);
+                node,
+                members,
+                directory,
+                ClusterSettings.MIN_LOG_LENGTH,
+                electionTimeoutMs,
+                MTU,
+                "",
+                null,
+                false,
+                preferredLeaders,
+                0);
+    }
+
+    /** Affects the nodes that start from now on. */
+    void preferLeaders(Set<Integer> numbers) {
+        preferredLeaders = numbers;
     }
 
     RaftPlatform platform(Set<Correction> corrections) {

@@ -7,6 +7,7 @@ import io.epona.cluster.AeronAgreement;
 import io.epona.cluster.ClusterMember;
 import io.epona.cluster.ClusterSettings;
 import io.epona.cluster.NetworkSettings;
+import io.epona.cluster.PreferredLeaders;
 import io.epona.cluster.net.InterNodeTls;
 import io.epona.protocol.tls.ReloadingSslContext;
 import io.epona.protocol.tls.TlsException;
@@ -66,7 +67,10 @@ public final class ClusterNodeConfigurer {
                         .resolve("cluster"),
                 configuration.number(ConfigKey.CLUSTER_LOG_LENGTH),
                 configuration.integer(ConfigKey.CLUSTER_TIMEOUT_MS),
-                network(configuration));
+                network(configuration),
+                PreferredLeaders.parse(
+                        configuration.text(ConfigKey.CLUSTER_PREFERRED_LEADERS),
+                        configuration.integer(ConfigKey.CLUSTER_HANDOVER_DELAY_MS)));
         AeronAgreement agreement = new AeronAgreement(cluster, new ClusterSettingHashes(configuration));
         // A pipe, such as standard input, cannot be read again.
         configuration

@@ -68,6 +68,8 @@ final class ClusterSettingHashes implements Supplier<Map<String, Integer>> {
             ConfigKey.VERIFY_SENDER,
             ConfigKey.SHARD_REQUIRED,
             ConfigKey.HTTP_CLIENT_CERTIFICATES,
+            ConfigKey.CLUSTER_PREFERRED_LEADERS,
+            ConfigKey.CLUSTER_HANDOVER_DELAY_MS,
             ConfigKey.CLUSTER_MTU);
 
     private final ServerConfiguration configuration;

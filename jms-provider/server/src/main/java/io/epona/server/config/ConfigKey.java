@@ -409,6 +409,18 @@ public enum ConfigKey {
             "1000",
             ConfigValueRule.number(300, 60_000, "ms"),
             "election timeout: how long followers wait for a heartbeat from the leader"),
+    /** Preferred leaders. */
+    CLUSTER_PREFERRED_LEADERS(
+            "cluster.preferredLeaders",
+            "",
+            ConfigValueRule.text(),
+            "the nodes that [should lead](../operations/cluster.md#preferred-leaders), such as `0,1`; if unset, any"),
+    /** Handover delay. */
+    CLUSTER_HANDOVER_DELAY_MS(
+            "cluster.handoverDelayMs",
+            "30000",
+            ConfigValueRule.number(1_000, 3_600_000, "ms"),
+            "how long the cluster must be stable before the leader hands over to a preferred one"),
     /** Frame length. */
     CLUSTER_MTU(
             "cluster.mtu",
