@@ -480,4 +480,27 @@
         <data name="clientId" id="4" type="shortText" />
         <data name="name" id="5" type="shortText" />
     </sbe:message>
+    <!-- This site's role and epoch. It is not shipped to the other site. -->
+    <sbe:message name="SiteStateSet" id="110" sinceVersion="21">
+        <field name="deploymentId" id="1" type="int64" />
+        <field name="siteId" id="2" type="int64" />
+        <field name="epoch" id="3" type="int64" />
+        <field name="primarySiteId" id="4" type="int64" />
+        <field name="startedMs" id="5" type="int64" />
+        <field name="forcedMs" id="6" type="int64" />
+        <field name="forcedSequence" id="7" type="int64" />
+        <field name="forcedRunId" id="8" type="int64" />
+        <field name="restorableSequence" id="9" type="int64" />
+        <field name="role" id="10" type="uint8" />
+    </sbe:message>
+    <!-- A point in the log that both sites, and all their nodes, know by the same sequence. Only a checkpoint sets the position. -->
+    <sbe:message name="SiteMarked" id="111" sinceVersion="21">
+        <field name="sequence" id="1" type="int64" />
+        <field name="runId" id="2" type="int64" />
+        <field name="timeMs" id="3" type="int64" />
+        <field name="droppedSequence" id="4" type="int64" />
+        <field name="acknowledgedSequence" id="5" type="int64" />
+        <field name="position" id="6" type="int64" />
+        <field name="indexed" id="7" type="uint8" />
+    </sbe:message>
 </sbe:messageSchema>

@@ -160,7 +160,7 @@ final class JournalRecoveryScan {
     }
 
     private void onRecord(int index, long position) throws IOException {
-        if (!scanner.endsGroup()) {
+        if (!scanner.endsGroup() || onRecord.joinsNextGroup(scanner.type())) {
             if (groupStart == NO_GROUP) {
                 groupStart = position;
                 groupSegment = index;
@@ -204,8 +204,10 @@ final class JournalRecoveryScan {
                 throw new IOException(
                         "record has changed while it was read: file=" + segment.fileName() + " position=" + position);
             }
-            reader.point(view);
-            onRecord.onRecord(view);
+            if (!reader.isBatch()) {
+                reader.point(view);
+                onRecord.onRecord(view);
+            }
             position += length;
         }
     }

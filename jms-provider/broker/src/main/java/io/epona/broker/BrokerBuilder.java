@@ -4,6 +4,7 @@ import io.epona.broker.runtime.CoreSettings;
 import io.epona.broker.settings.Budgets;
 import io.epona.broker.settings.DestinationSettings;
 import io.epona.broker.settings.Limits;
+import io.epona.broker.settings.SiteSettings;
 import io.epona.broker.users.DirectoryAuthenticator;
 import io.epona.broker.users.DirectorySettings;
 import io.epona.journal.JournalConfig;
@@ -45,6 +46,7 @@ public final class BrokerBuilder {
     private Limits limits = Limits.defaults();
     private Budgets budgets;
     private long queueCache;
+    private SiteSettings site;
     private boolean isShardRequired;
     private int resumeGraceMs = CoreSettings.DEFAULT_GRACE_MS;
     private int busyPollUs;
@@ -194,7 +196,7 @@ public final class BrokerBuilder {
                 new TreeMap<>(gatewayPorts), Map.copyOf(idleTimeoutsMs), gatewayKeepAliveMs, stompOrigins);
         return new BrokerConfig(
                 new BrokerConfig.Storage(
-                        directory, isInMemory, isShardRequired, durability, scrubRate, journalSettings),
+                        directory, isInMemory, isShardRequired, durability, scrubRate, journalSettings, site),
                 new ListenerConfig(host, port, usesTcp, tls, tlsPort, vmName, gateways),
                 new BrokerConfig.Access(users, rights, quotas, isAnonymousAllowed, directoryLogins, verifiesSenders),
                 destinations,
@@ -257,6 +259,12 @@ public final class BrokerBuilder {
      */
     public BrokerBuilder shardRequired(boolean isRequired) {
         isShardRequired = isRequired;
+        return this;
+    }
+
+    /** Gives the broker a second site. It must then be started as a {@link BrokerNode}, since it serves only while its site is the primary. */
+    public BrokerBuilder site(SiteSettings settings) {
+        site = settings;
         return this;
     }
 

@@ -5,6 +5,7 @@ import io.epona.broker.security.reload.UserAndPermissionFiles;
 import io.epona.broker.settings.Budgets;
 import io.epona.broker.settings.DestinationSettings;
 import io.epona.broker.settings.Limits;
+import io.epona.broker.settings.SiteSettings;
 import io.epona.broker.users.DirectoryAuthenticator;
 import io.epona.journal.DurabilityLevel;
 import io.epona.journal.JournalConfig;
@@ -38,14 +39,18 @@ record BrokerConfig(
         CoreSettings.XaSettings xa,
         List<Supplier<String>> applicationReloadChecks) {
 
-    /** @param directory null if none was set */
+    /**
+     * @param directory null if none was set
+     * @param site null without a second site
+     */
     record Storage(
             Path directory,
             boolean isInMemory,
             boolean isShardRequired,
             Durability durability,
             long scrubRate,
-            UnaryOperator<JournalConfig.Builder> journalSettings) {}
+            UnaryOperator<JournalConfig.Builder> journalSettings,
+            SiteSettings site) {}
 
     /** Authentication and authorization. A component is null if it was not set. */
     record Access(
@@ -123,13 +128,16 @@ record BrokerConfig(
     }
 
     /** Rejects settings that are out of range or contradict each other. */
-    void check(boolean isClusterNode) throws BrokerStartException {
+    void check(boolean isNode) throws BrokerStartException {
         if (storage.isInMemory() == (directory() != null)) {
             throw BrokerStartException.invalidSetting(
                     "choose either a data directory or inMemory: dataDirectory=" + directory());
         }
-        if (storage.isInMemory() && isClusterNode) {
+        if (storage.isInMemory() && isNode) {
             throw BrokerStartException.invalidSetting("a node of a cluster needs a data directory");
+        }
+        if (storage.site() != null && !isNode) {
+            throw BrokerStartException.invalidSetting("a broker with a second site must be started as a BrokerNode");
         }
         listeners.check();
         checkDurations();

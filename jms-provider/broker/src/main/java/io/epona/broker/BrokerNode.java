@@ -7,18 +7,23 @@ import io.epona.broker.replica.LeaderFollowerStateMachine;
 import io.epona.broker.replica.Place;
 import io.epona.broker.security.reload.FollowerAccessControl;
 import io.epona.broker.security.reload.ReloadErrorMonitor;
+import io.epona.broker.site.LocalSite;
 import io.epona.broker.users.Users;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.tls.ReloadingSslContext;
+import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.agrona.concurrent.SystemEpochClock;
 
 /**
  * One node of a replicated cluster. The nodes replicate the journal, the leader serves clients, and a follower takes
  * over when the leader fails. Clients list all nodes in their URI.
+ *
+ * <p>A single broker that has a {@linkplain BrokerBuilder#site second site} is a node too: it serves only while its site is the primary.
  *
  * <p>Thread-safe.
  */
@@ -26,20 +31,25 @@ public final class BrokerNode implements AutoCloseable {
     private static final AsyncLogger LOGGER = AsyncLogger.of(BrokerNode.class);
 
     private final BrokerConfig config;
-    private final LeaderFollowerStateMachine stateMachine;
+    private final Optional<LeaderFollowerStateMachine> cluster;
+    private final Optional<LocalSite> site;
     private final FollowerAccessControl users = new FollowerAccessControl();
     private final Consumer<EponaBroker> onServing;
     private final CountDownLatch end = new CountDownLatch(1);
     private final Thread thread = new Thread(this::run, "epona-node");
     /** Set before the thread starts. */
-    private ClusterReplica replica;
+    private NodeState state;
 
     private EponaBroker serving;
     private boolean isClosed;
     private volatile Throwable failure;
 
-    private BrokerNode(BrokerConfig config, LeaderFollowerStateMachine stateMachine, Consumer<EponaBroker> onServing) {
-        this.stateMachine = stateMachine;
+    private BrokerNode(
+            BrokerConfig config, Optional<LeaderFollowerStateMachine> cluster, Consumer<EponaBroker> onServing) {
+        this.cluster = cluster;
+        this.site = Optional.ofNullable(config.storage().site())
+                .filter(settings -> config.directory() != null)
+                .map(settings -> new LocalSite(settings, config.directory()));
         this.config = config;
         this.onServing = onServing;
     }
@@ -55,10 +65,19 @@ public final class BrokerNode implements AutoCloseable {
     public static BrokerNode start(BrokerBuilder builder, Agreement agreement, Consumer<EponaBroker> onServing) {
         BrokerConfig config = builder.config();
         long scrubRate = config.storage().scrubRate();
-        BrokerNode node = new BrokerNode(config, new LeaderFollowerStateMachine(agreement, scrubRate), onServing);
-        node.openFiles();
-        node.thread.start();
-        return node;
+        return new BrokerNode(config, Optional.of(new LeaderFollowerStateMachine(agreement, scrubRate)), onServing)
+                .begin();
+    }
+
+    /** Likewise, for a single broker that has a {@linkplain BrokerBuilder#site second site}. */
+    public static BrokerNode start(BrokerBuilder builder, Consumer<EponaBroker> onServing) {
+        return new BrokerNode(builder.config(), Optional.empty(), onServing).begin();
+    }
+
+    private BrokerNode begin() {
+        openFiles();
+        thread.start();
+        return this;
     }
 
     /** Runs on the caller's thread, so that the caller sees a failure before it reports the node as started. */
@@ -67,13 +86,12 @@ public final class BrokerNode implements AutoCloseable {
             config.checkMemory();
             config.listeners().gateways().check();
             ReloadingSslContext tls = config.listeners().newTlsContext();
-            replica = new ClusterReplica(stateMachine, users, tls);
+            state = new NodeState(cluster, site, users, tls);
             List<Supplier<String>> checks = config.reloadChecks(tls);
             users.start(config.accessFiles());
-            stateMachine
-                    .consensus()
-                    .reportReloadErrors(() -> ReloadErrorMonitor.join(
-                            users.error(), checks.stream().map(Supplier::get).toList()));
+            consensus()
+                    .ifPresent(agreement -> agreement.reportReloadErrors(() -> ReloadErrorMonitor.join(
+                            users.error(), checks.stream().map(Supplier::get).toList())));
         } catch (BrokerStartException e) {
             fail(e);
         } catch (IllegalArgumentException e) {
@@ -85,13 +103,13 @@ public final class BrokerNode implements AutoCloseable {
         warmUp();
         try {
             while (failure == null && serve()) {
-                LOGGER.info("node is a follower again");
+                LOGGER.info(cluster.isPresent() ? "node is a follower again" : "site reopens its journal");
             }
-        } catch (BrokerStartException | RuntimeException | InterruptedException e) {
+        } catch (BrokerStartException | IOException | RuntimeException | InterruptedException e) {
             fail(e);
         } finally {
             users.close();
-            stateMachine.close();
+            cluster.ifPresent(LeaderFollowerStateMachine::close);
             end.countDown();
         }
     }
@@ -106,14 +124,13 @@ public final class BrokerNode implements AutoCloseable {
     }
 
     /** Runs as follower, then as leader until leadership is lost. Returns false if the node is to stop. */
-    private boolean serve() throws BrokerStartException, InterruptedException {
-        int lossCount = stateMachine.lossCount();
+    private boolean serve() throws BrokerStartException, IOException, InterruptedException {
+        int lossCount = lossCount();
         EponaBroker broker;
         try {
-            broker = EponaBroker.start(config, replica);
+            broker = EponaBroker.start(config, state);
         } catch (BrokerStartException | RuntimeException e) {
-            if (stateMachine.resyncAfter(e) || stateMachine.lossCount() > lossCount) {
-                // The node's files are damaged, or it lost leadership before it could serve.
+            if (restartsAfter(Optional.of(e), lossCount)) {
                 return true;
             }
             throw e;
@@ -124,11 +141,37 @@ public final class BrokerNode implements AutoCloseable {
             broker.close();
         }
         broker.awaitEnd();
-        if (!broker.failure().map(stateMachine::resyncAfter).orElse(false) && stateMachine.lossCount() == lossCount) {
-            broker.failure().ifPresent(this::fail);
-            return false;
+        if (restartsAfter(broker.failure(), lossCount)) {
+            return true;
         }
-        return true;
+        broker.failure().ifPresent(this::fail);
+        return false;
+    }
+
+    private int lossCount() {
+        return cluster.map(LeaderFollowerStateMachine::lossCount).orElse(0);
+    }
+
+    /** Whether a broker has ended because the node's files are damaged, it has lost the leadership, or its site changes roles. */
+    private boolean restartsAfter(Optional<Throwable> cause, int formerLossCount) throws IOException {
+        boolean isRoleChange = site.isPresent() && site.get().detach(SystemEpochClock.INSTANCE.time());
+        if (cluster.flatMap(member -> cause.map(member::resyncAfter)).orElse(false) || lossCount() > formerLossCount) {
+            return true;
+        }
+        if (isRoleChange) {
+            // A journal is opened for writing only at the start of a term.
+            consensus().ifPresent(Agreement::stepDown);
+        }
+        return isRoleChange;
+    }
+
+    private Optional<Agreement> consensus() {
+        return cluster.map(LeaderFollowerStateMachine::consensus);
+    }
+
+    /** Empty without a second site. */
+    Optional<LocalSite> site() {
+        return site;
     }
 
     private synchronized boolean enter(EponaBroker broker) {
@@ -144,17 +187,18 @@ public final class BrokerNode implements AutoCloseable {
 
     /** Returns the broker while this node is the serving leader. */
     public synchronized Optional<EponaBroker> serving() {
-        return Optional.ofNullable(serving).filter(broker -> broker.failure().isEmpty());
+        return Optional.ofNullable(serving)
+                .filter(broker -> broker.failure().isEmpty() && (site.isEmpty() || !broker.isClosed()));
     }
 
     /** Returns the cluster as this node sees it; empty if its {@link Agreement} provides no view. Never blocks. */
     public Optional<ClusterView> view() {
-        return stateMachine.consensus().view();
+        return consensus().flatMap(Agreement::view);
     }
 
     /** Whether the node's consensus thread has made no progress for this long, in any role. Never blocks. */
     public boolean isStalled(long durationMs) {
-        return stateMachine.consensus().isStalled(durationMs);
+        return consensus().filter(agreement -> agreement.isStalled(durationMs)).isPresent();
     }
 
     /** Returns the current users and permissions, also on a follower; empty if their files have never been valid. */
@@ -169,7 +213,7 @@ public final class BrokerNode implements AutoCloseable {
      * Returns the last committed batch of records that this node has. It is the same on all nodes of an idle cluster.
      */
     public BatchId batchId() {
-        return stateMachine.batchId();
+        return cluster.map(LeaderFollowerStateMachine::batchId).orElse(BatchId.START);
     }
 
     /** Returns {@link #batchId} in the type that {@link Agreement} uses. */
@@ -198,7 +242,8 @@ public final class BrokerNode implements AutoCloseable {
         if (served != null) {
             served.close();
         }
-        stateMachine.close();
+        site.ifPresent(LocalSite::close);
+        cluster.ifPresent(LeaderFollowerStateMachine::close);
         try {
             end.await();
             AsyncLogger.flush();

@@ -4,14 +4,19 @@ import io.epona.broker.BrokerStartException.Reason;
 import io.epona.broker.admin.backup.DataDirectoryLayout;
 import io.epona.broker.admin.report.RowTypePreloader;
 import io.epona.broker.core.BrokerCore;
+import io.epona.broker.core.CoreRecovery;
 import io.epona.broker.core.transport.BrokerTransport;
 import io.epona.broker.message.page.TemporaryScratchFile;
 import io.epona.broker.message.queue.QueueMemorySettings;
+import io.epona.broker.replica.LeaderFollowerStateMachine;
 import io.epona.broker.replica.LeadershipLostException;
 import io.epona.broker.replica.ResyncJournalFile;
 import io.epona.broker.runtime.CoreSettings;
 import io.epona.broker.security.reload.ReloadErrorMonitor;
 import io.epona.broker.security.reload.UsersAndPermissionsReloader;
+import io.epona.broker.site.LocalSite;
+import io.epona.broker.site.SiteAgentRunner;
+import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.broker.storage.effect.UnsupportedJournalFormatException;
 import io.epona.broker.users.ReloadOrigin;
 import io.epona.broker.users.Users;
@@ -35,6 +40,7 @@ import io.epona.protocol.tls.ReloadingSslContext;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -63,8 +69,14 @@ public final class EponaBroker implements AutoCloseable {
 
     private final BrokerConfig config;
     private final ListenerConfig listeners;
+    /** Null unless a {@link BrokerNode} runs this broker. */
+    private final NodeState node;
+
     /** Null for a single broker. */
-    private final ClusterReplica replica;
+    private final LeaderFollowerStateMachine cluster;
+
+    /** Null without a second site, and until the journal is read. */
+    private volatile SiteAgentRunner site;
 
     private final AtomicBoolean isClosed = new AtomicBoolean();
     private final AtomicReference<Throwable> failure = new AtomicReference<>();
@@ -89,10 +101,11 @@ public final class EponaBroker implements AutoCloseable {
     /** Equal to the main port if TLS has no port of its own; 0 without TLS. */
     private int tlsPort;
 
-    private EponaBroker(BrokerConfig config, ClusterReplica replica) {
+    private EponaBroker(BrokerConfig config, NodeState node) {
         this.config = config;
         this.listeners = config.listeners();
-        this.replica = replica;
+        this.node = node;
+        this.cluster = node == null ? null : node.cluster().orElse(null);
         this.shares = GatewayShares.of(
                 config.budgets(),
                 config.limits().messageSize(),
@@ -113,12 +126,12 @@ public final class EponaBroker implements AutoCloseable {
         return new BrokerBuilder();
     }
 
-    /** @param replica null for a single broker; otherwise this blocks until the node is the leader */
-    static EponaBroker start(BrokerConfig config, ClusterReplica replica) throws BrokerStartException {
+    /** @param node null for none; otherwise this blocks until it is the leader of the primary site */
+    static EponaBroker start(BrokerConfig config, NodeState node) throws BrokerStartException {
         boolean isBare = NettyThreadLocalCleaner.areNone();
         try {
-            config.check(replica != null);
-            return openOrRelease(new EponaBroker(config, replica));
+            config.check(node != null);
+            return openOrRelease(new EponaBroker(config, node));
         } finally {
             NettyThreadLocalCleaner.clear(isBare);
         }
@@ -137,7 +150,7 @@ public final class EponaBroker implements AutoCloseable {
     private void open() throws BrokerStartException {
         rejectNodeDirectory();
         rejectUnrestoredDirectory();
-        ReloadingSslContext tls = replica == null ? listeners.newTlsContext() : replica.tls();
+        ReloadingSslContext tls = node == null ? listeners.newTlsContext() : node.tls();
         reloadErrors.start(config.reloadChecks(tls));
         if (config.isDurable() && config.storage().durability() == Durability.MEMORY) {
             LOGGER.warn(
@@ -148,26 +161,7 @@ public final class EponaBroker implements AutoCloseable {
         reloader = openAccess();
         CoreSettings coreSettings = coreSettings();
         try {
-            BrokerCore core = new BrokerCore(coreSettings, this::openJournal, transport, clock());
-            if (config.isDurable()) {
-                core.openIndexes(config.journalConfig().directory());
-            }
-            if (replica != null) {
-                core.limitFormatTo(replica.stateMachine()::commonEffectsVersion);
-                core.resumeNumbersAfter(replica.stateMachine().formerLeaderMs());
-                core.attach(replica.stateMachine().consensus());
-            }
-            if (reloader != null) {
-                core.setReloader(reloader::reloadOnRequest);
-                reloader.start(core::changeUsers);
-            }
-            core.setReloadErrors(() -> reloadErrors.errors(reloader == null ? "" : reloader.error()));
-            supervisedShard = core.supervisedShard();
-            transport.start(core);
-            core.startScrubber(config.storage().scrubRate());
-            if (reloader != null) {
-                reloader.catchUp();
-            }
+            startCore(new BrokerCore(recover(coreSettings), transport));
         } catch (JournalLockedException e) {
             throw new BrokerStartException(Reason.DIRECTORY_IN_USE, e.getMessage(), e);
         } catch (JournalCorruptException e) {
@@ -192,6 +186,50 @@ public final class EponaBroker implements AutoCloseable {
         }
         listen(tls);
         rowTypes.start();
+        if (site != null) {
+            site.serveOn(transport, () -> stopAsync(ErrorCode.BROKER_CLOSING, "this site is no longer the primary"));
+        }
+    }
+
+    /** Blocks while the broker is a follower, or its site is not the primary. */
+    private CoreRecovery recover(CoreSettings settings) throws JournalOpenException {
+        CoreRecovery recovery = new CoreRecovery(settings, this::openJournal, clock());
+        if (node != null && node.site().isPresent()) {
+            LocalSite local = node.site().get();
+            site = local.attach(recovery.openSite(
+                    local.settings(recovery.isEmpty()),
+                    cluster == null ? () -> EffectsSchemaVersions.SUPPORTED : cluster::commonEffectsVersion,
+                    System::nanoTime,
+                    () -> new SecureRandom().nextLong(1, Long.MAX_VALUE)));
+            if (failure.get() != null) {
+                // The thread that stops the broker may have found no site to close.
+                site.abort();
+            }
+            site.awaitServing();
+        }
+        return recovery;
+    }
+
+    private void startCore(BrokerCore core) {
+        if (config.isDurable()) {
+            core.openIndexes(config.journalConfig().directory());
+        }
+        if (cluster != null) {
+            core.limitFormatTo(cluster::commonEffectsVersion);
+            core.resumeNumbersAfter(cluster.formerLeaderMs());
+            core.attach(cluster.consensus());
+        }
+        if (reloader != null) {
+            core.setReloader(reloader::reloadOnRequest);
+            reloader.start(core::changeUsers);
+        }
+        core.setReloadErrors(() -> reloadErrors.errors(reloader == null ? "" : reloader.error()));
+        supervisedShard = core.supervisedShard();
+        transport.start(core);
+        core.startScrubber(config.storage().scrubRate());
+        if (reloader != null) {
+            reloader.catchUp();
+        }
     }
 
     private CoreSettings coreSettings() {
@@ -203,7 +241,7 @@ public final class EponaBroker implements AutoCloseable {
                         config.destinations(),
                         users(),
                         config.xa(),
-                        replica == null ? CoreSettings.MAX_HEARTBEAT_MS : CoreSettings.CLUSTER_HEARTBEAT_MS,
+                        cluster == null ? CoreSettings.MAX_HEARTBEAT_MS : CoreSettings.CLUSTER_HEARTBEAT_MS,
                         shares.core().heap(),
                         CoreSettings.REJECTION_LIMIT,
                         pageFile == null
@@ -217,7 +255,7 @@ public final class EponaBroker implements AutoCloseable {
     /** A single broker would deliver messages that the cluster delivers too, and make this replica diverge. */
     private void rejectNodeDirectory() throws BrokerStartException {
         Path directory = config.directory();
-        if (config.isDurable() && replica == null && ResyncJournalFile.isOfClusterNode(directory)) {
+        if (config.isDurable() && cluster == null && ResyncJournalFile.isOfClusterNode(directory)) {
             throw new BrokerStartException(
                     Reason.DIRECTORY_NOT_USABLE,
                     "this is the directory of a cluster node; start it with cluster.members, or convert it with"
@@ -246,18 +284,16 @@ public final class EponaBroker implements AutoCloseable {
 
     /** The users of a node's last valid files; empty for a single broker. */
     private Optional<Users> lastValidUsers() {
-        return replica == null ? Optional.empty() : replica.users().current();
+        return node == null ? Optional.empty() : node.users().current();
     }
 
     private EpochClock clock() {
-        return replica == null
-                ? SystemEpochClock.INSTANCE
-                : replica.stateMachine().clock();
+        return cluster == null ? SystemEpochClock.INSTANCE : cluster.clock();
     }
 
     private Journal openJournal(JournalRecoveryHandler onRecovered) throws JournalOpenException {
-        if (replica != null) {
-            journal = replica.stateMachine().open(config.journalConfig(), onRecovered, transport);
+        if (cluster != null) {
+            journal = cluster.open(config.journalConfig(), onRecovered, transport);
             if (isClosed.get()) {
                 // 1. The node lost leadership right after its election. 2. The thread that stopped the broker found no
                 // journal to close.
@@ -449,6 +485,9 @@ public final class EponaBroker implements AutoCloseable {
         if (!failure.compareAndSet(null, cause)) {
             return;
         }
+        if (site != null) {
+            site.abort();
+        }
         if (cause instanceof LeadershipLostException) {
             LOGGER.info("broker is stopping, this node is no longer the leader");
             stopAsync(ErrorCode.BROKER_CLOSING, "this node is no longer the leader");
@@ -490,6 +529,7 @@ public final class EponaBroker implements AutoCloseable {
                 if (reloader != null) {
                     reloader.close();
                 }
+                closeSite();
                 closeJournal();
                 rowTypes.close();
             } finally {
@@ -498,6 +538,17 @@ public final class EponaBroker implements AutoCloseable {
                 }
                 end.countDown();
             }
+        }
+    }
+
+    /** A switchover ships the rest of the log before the journal is closed. */
+    private void closeSite() {
+        try (SiteAgentRunner closing = site) {
+            if (closing != null && transport.hasStopped()) {
+                closing.finish();
+            }
+        } catch (JournalOpenException | RuntimeException e) {
+            onFailed(e);
         }
     }
 

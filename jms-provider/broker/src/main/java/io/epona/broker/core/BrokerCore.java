@@ -18,6 +18,7 @@ import io.epona.broker.runtime.CoreSettings;
 import io.epona.broker.security.access.AccessControl;
 import io.epona.broker.session.ConnectionRegistry;
 import io.epona.broker.session.outbound.ClientSocket;
+import io.epona.broker.site.SiteAgent;
 import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.index.IndexedJournal;
@@ -32,6 +33,7 @@ import io.epona.protocol.ErrorCode;
 import io.epona.protocol.shard.SupervisedShard;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -71,6 +73,7 @@ public final class BrokerCore {
     private final List<Runnable> startupTasks;
     private final LongFunction<JournalCorruptionScanner> scrubberFactory;
     private final SupervisedShard supervisedShard;
+    private final Optional<SiteAgent> site;
     private IntSupplier commonVersion = () -> EffectsSchemaVersions.SUPPORTED;
 
     /**
@@ -80,8 +83,18 @@ public final class BrokerCore {
      */
     public BrokerCore(CoreSettings settings, JournalOpener opener, BrokerEventLoop loop, EpochClock clock)
             throws JournalOpenException {
-        CoreComponents components = new CoreComponents(settings, opener, loop, clock);
-        isDurable = settings.isDurable();
+        this(new CoreRecovery(settings, opener, clock), loop);
+    }
+
+    /**
+     * Finishes a recovery.
+     *
+     * @throws JournalOpenException if the journal belongs to a site that is not the primary
+     */
+    public BrokerCore(CoreRecovery recovered, BrokerEventLoop loop) throws JournalOpenException {
+        CoreComponents components = new CoreComponents(recovered, loop);
+        isDurable = recovered.settings.isDurable();
+        site = recovered.site();
         journal = components.journal;
         indexedJournal = components.indexedJournal;
         effects = components.effects;
@@ -176,6 +189,7 @@ public final class BrokerCore {
     public void start() {
         gracePeriod.start();
         activateFormat();
+        site.ifPresent(SiteAgent::beforeCycle);
         startupTasks.forEach(Runnable::run);
     }
 
@@ -192,6 +206,7 @@ public final class BrokerCore {
     public void endCycle() {
         DutyCycleEvent event = FlightRecorderDetector.isOn() ? DutyCycleEvent.begun() : null;
         activateFormat();
+        site.ifPresent(SiteAgent::beforeCycle);
         dutyCycle.run();
         sweeper.onCycle();
         if (event != null) {

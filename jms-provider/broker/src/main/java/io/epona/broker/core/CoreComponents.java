@@ -104,7 +104,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.agrona.concurrent.EpochClock;
 
-/** Recovers the broker's state and wires its components together. {@link BrokerCore} takes those that it drives, at construction. */
+/** Finishes recovery, and wires the broker's components together. {@link BrokerCore} takes those that it drives, at construction. */
 final class CoreComponents {
     final Journal journal;
     final IndexedJournal indexedJournal;
@@ -140,17 +140,15 @@ final class CoreComponents {
     private final LargeTransactionCommitter largeCommitter;
     private final BrokerFrameEncoder frames = new BrokerFrameEncoder();
 
-    CoreComponents(CoreSettings settings, BrokerCore.JournalOpener opener, BrokerEventLoop loop, EpochClock clock)
-            throws JournalOpenException {
-        this.settings = settings;
+    CoreComponents(CoreRecovery recovered, BrokerEventLoop loop) throws JournalOpenException {
+        this.settings = recovered.settings;
         this.loop = loop;
-        this.clock = clock;
-        DeadlineHeap<QueueEntryChunk> deadlines = new DeadlineHeap<>();
-        DestinationPolicyResolver policies = new DestinationPolicyResolver(settings.destinations());
-        this.state = BrokerState.empty(settings, policies, deadlines, this::onWork, clock);
-        BrokerRecovery recovery = new BrokerRecovery(state);
-        this.journal = opener.open(recovery);
-        finishRecovery(recovery);
+        this.clock = recovered.clock;
+        this.state = recovered.state;
+        this.journal = recovered.journal;
+        recovered.finish();
+        BrokerRecovery recovery = recovered.handler;
+        DestinationPolicyResolver policies = state.destinations().policies();
         this.effects = state.effects();
         this.numbers = state.numbers();
         this.queueMemory = state.destinations().queueMemory();
@@ -177,6 +175,7 @@ final class CoreComponents {
         this.access = new AccessControl(settings.users(), new LoginFailureBackoff(clock));
         this.awaitingDurability = new ResponsesAwaitingDurability(deliveries.stages());
         this.flow = new FlowControl(loop, throttle, settings.limits().producerWindow());
+        recovered.onWork(this::onWork);
         this.largeCommitter = largeCommitter(reader);
         this.catchUp = catchUp(throttle);
         this.temporaryRequests = new TemporaryDestinationHandler(state.destinations(), deliveries);
@@ -196,7 +195,7 @@ final class CoreComponents {
         this.quarantine = new DamagedMessageQuarantine(
                 state, indexedJournal, deliveries, throttle, loop, clock, checkpoints::request);
         this.check = new ConsistencyCheck(state, journal, recovery.unknownQueues());
-        this.dutyCycle = dutyCycle(deadlines, deadLetters, expiry, recorded);
+        this.dutyCycle = dutyCycle(recovered.deadlines, deadLetters, expiry, recorded);
     }
 
     /** The tasks that start the background work, in order, when the broker begins to serve. */
@@ -264,14 +263,6 @@ final class CoreComponents {
 
     private ProducerThrottle producerThrottle(CoreSettings coreSettings) {
         return new ProducerThrottle(loop, journal, state.memory(), coreSettings, clock, numbers::refine);
-    }
-
-    private void finishRecovery(BrokerRecovery recovery) {
-        recovery.finish(clock.time());
-        state.numbers().skipIfClockWentBack();
-        state.open(journal);
-        // These queues cannot be consumed, but compaction must stall rather than drop their messages.
-        recovery.unknownQueues().forEach(state.references()::retainAll);
     }
 
     private QueueMemoryControl queueMemoryControl() {
@@ -567,10 +558,7 @@ final class CoreComponents {
     }
 
     private void onWork(MessageQueue queue) {
-        // During recovery there are no consumers yet.
-        if (flow != null) {
-            deliveries.schedule(queue);
-            loop.requestCycle();
-        }
+        deliveries.schedule(queue);
+        loop.requestCycle();
     }
 }

@@ -26,6 +26,7 @@ public final class BrokerRecovery implements JournalRecoveryHandler {
 
     private long checkpointPosition;
     private long checkpointLength;
+    private boolean hasEffects;
 
     /** @param state an empty state */
     public BrokerRecovery(BrokerState state) {
@@ -58,6 +59,16 @@ public final class BrokerRecovery implements JournalRecoveryHandler {
     }
 
     @Override
+    public boolean joinsNextGroup(int type) {
+        return state.site().joinsNextGroup(type);
+    }
+
+    /** Whether a broker has ever written to the journal. */
+    public boolean hasEffects() {
+        return hasEffects;
+    }
+
+    @Override
     public void onEnd(JournalSegment oldest) throws JournalCorruptException {
         MissingOldSegmentsCheck check = new MissingOldSegmentsCheck(oldest);
         if (checkpointPosition == 0) {
@@ -87,6 +98,7 @@ public final class BrokerRecovery implements JournalRecoveryHandler {
         if (type == null) {
             throw EffectApplier.unknownEffect(id, position);
         }
+        hasEffects = true;
         effects.read(type, buffer, offset, position);
     }
 

@@ -27,6 +27,8 @@ import io.epona.broker.storage.effect.PendingCorruptionReports;
 import io.epona.broker.storage.memory.InMemoryMessageStore;
 import io.epona.broker.storage.memory.JournalReferenceCounts;
 import io.epona.broker.storage.producer.DuplicateSendDetector;
+import io.epona.broker.storage.site.SiteRole;
+import io.epona.broker.storage.site.SiteStore;
 import io.epona.broker.transaction.large.LargeTransactionStore;
 import io.epona.broker.transaction.xa.XaBranchStore;
 import io.epona.journal.Journal;
@@ -52,7 +54,8 @@ public record BrokerState(
         XaBranchStore branches,
         CronScheduleRegistry schedules,
         MessageHistoryMetadata history,
-        ExpectedJournalStart logStart) {
+        ExpectedJournalStart logStart,
+        SiteStore site) {
     /**
      * Creates an empty state.
      *
@@ -109,7 +112,8 @@ public record BrokerState(
                 new XaBranchStore(settings, memory, large, clock),
                 new CronScheduleRegistry(),
                 history,
-                new ExpectedJournalStart());
+                new ExpectedJournalStart(),
+                new SiteStore());
     }
 
     /**
@@ -118,6 +122,9 @@ public record BrokerState(
     public void open(Journal journal) {
         effects.open(journal);
         history.open(journal);
+        if (site.state().role() != SiteRole.NONE) {
+            history.segments().setDroppedElsewhere(history.gaps().lastDroppedByLeaders());
+        }
         bodies.open(journal);
         retainAll(journal);
     }
@@ -148,6 +155,7 @@ public record BrokerState(
     public List<JournaledState> journaledParts() {
         return List.of(
                 effects.versions(),
+                site,
                 destinations.shards(),
                 destinations.shards().changes(),
                 destinations.shards().task(),

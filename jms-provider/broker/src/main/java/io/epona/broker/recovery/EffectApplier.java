@@ -32,6 +32,8 @@ import io.epona.broker.effects.SegmentsDroppedDecoder;
 import io.epona.broker.effects.SequenceRejectedDecoder;
 import io.epona.broker.effects.ShardMapSetDecoder;
 import io.epona.broker.effects.ShardTaskSetDecoder;
+import io.epona.broker.effects.SiteMarkedDecoder;
+import io.epona.broker.effects.SiteStateSetDecoder;
 import io.epona.broker.effects.SubscriptionCreatedDecoder;
 import io.epona.broker.effects.SubscriptionDeletedDecoder;
 import io.epona.broker.effects.TransactionCommittedDecoder;
@@ -54,6 +56,7 @@ import io.epona.broker.storage.effect.ExpectedJournalStart;
 import io.epona.broker.storage.effect.JournalMessageRecord;
 import io.epona.broker.storage.effect.MessageTargets;
 import io.epona.broker.storage.producer.DuplicateSendDetector;
+import io.epona.broker.storage.site.SiteStore;
 import io.epona.protocol.message.EncodedMessage;
 import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
 import java.util.List;
@@ -83,6 +86,7 @@ final class EffectApplier implements EffectHandler {
     private final Int2ObjectHashMap<MessageQueue> unknownQueues = new Int2ObjectHashMap<>();
 
     private final ExpectedJournalStart logStart;
+    private final SiteStore site;
 
     /** @param state an empty state */
     EffectApplier(BrokerState state) {
@@ -93,6 +97,7 @@ final class EffectApplier implements EffectHandler {
         history = state.history();
         bodies = state.bodies();
         logStart = state.logStart();
+        site = state.site();
         versions = state.versions();
         largeTransactions = new LargeTransactionRecovery(state.large(), state.bodies(), numbers, this::queue);
         branches = new XaBranchRecovery(state.branches(), state.memory(), numbers, largeTransactions);
@@ -195,6 +200,16 @@ final class EffectApplier implements EffectHandler {
     @Override
     public void onShardTaskSet(ShardTaskSetDecoder effect, long position) {
         destinations.shards().task().restore(effect, position);
+    }
+
+    @Override
+    public void onSiteStateSet(SiteStateSetDecoder effect, long position) {
+        site.restore(effect, position);
+    }
+
+    @Override
+    public void onSiteMarked(SiteMarkedDecoder effect, long position) {
+        site.restore(effect, position);
     }
 
     @Override

@@ -24,12 +24,15 @@ import io.epona.broker.effects.SegmentsDroppedDecoder;
 import io.epona.broker.effects.SequenceRejectedDecoder;
 import io.epona.broker.effects.ShardMapSetDecoder;
 import io.epona.broker.effects.ShardTaskSetDecoder;
+import io.epona.broker.effects.SiteMarkedDecoder;
+import io.epona.broker.effects.SiteStateSetDecoder;
 import io.epona.broker.effects.SubscriptionCreatedDecoder;
 import io.epona.broker.effects.SubscriptionDeletedDecoder;
 import io.epona.broker.effects.TransactionCommittedDecoder;
 import io.epona.broker.storage.effect.ConnectionId;
 import io.epona.broker.storage.effect.DestinationOrigin;
 import io.epona.broker.storage.effect.EffectHandler;
+import io.epona.broker.storage.site.SiteRole;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -222,6 +225,22 @@ final class EffectFieldDescriber implements EffectHandler {
     @Override
     public void onShardTaskSet(ShardTaskSetDecoder effect, long position) {
         rows.accept(new EffectRows.ShardTaskSet(effect.text()));
+    }
+
+    @Override
+    public void onSiteStateSet(SiteStateSetDecoder effect, long position) {
+        rows.accept(new EffectRows.SiteStateSet(
+                effect.deploymentId(),
+                effect.siteId(),
+                SiteRole.of(effect.role()).label(),
+                effect.epoch(),
+                effect.forcedSequence()));
+    }
+
+    @Override
+    public void onSiteMarked(SiteMarkedDecoder effect, long position) {
+        rows.accept(new EffectRows.SiteMarked(
+                effect.sequence(), effect.timeMs(), effect.droppedSequence(), effect.acknowledgedSequence()));
     }
 
     @Override

@@ -68,6 +68,12 @@ final class EffectRows {
 
     record ShardTaskSet(String task) implements EffectRow {}
 
+    record SiteStateSet(long deploymentId, long siteId, String role, long epoch, long forcedSequence)
+            implements EffectRow {}
+
+    record SiteMarked(long sequence, long markedMs, long droppedSequence, long acknowledgedSequence)
+            implements EffectRow {}
+
     record HandoverTaken(long batch, long destination, long target, long count) implements EffectRow {}
 
     record HandoverReceived(long mapVersion, long after, long lastFree, long last) implements EffectRow {}

@@ -128,6 +128,8 @@ public final class JournalContentSummary implements AutoCloseable {
                     SHARD_MAP_SET,
                     DEFINITION_CHANGED,
                     SHARD_TASK_SET,
+                    SITE_STATE_SET,
+                    SITE_MARKED,
                     HANDOVER_TAKEN,
                     HANDOVER_RECEIVED,
                     DUPLICATE_IDS_ADDED,

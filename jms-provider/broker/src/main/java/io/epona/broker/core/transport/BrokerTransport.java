@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.Timer;
 import java.util.UUID;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -396,6 +397,11 @@ public final class BrokerTransport implements BrokerEventLoop, DurabilityListene
         if (tls != null) {
             tls.close();
         }
+    }
+
+    /** Whether the event loop has exited, which {@link #stop} waits for only so long. */
+    public boolean hasStopped() {
+        return group.terminationFuture().isDone();
     }
 
     private static void awaitStop(Future<?> step, String what) {

@@ -17,6 +17,8 @@ import io.epona.broker.storage.effect.RewriteBudget;
 import io.epona.broker.storage.effect.VerifyingJournalCursor;
 import io.epona.broker.storage.effect.VerifyingJournalCursor.StepResult;
 import io.epona.broker.storage.reserve.DiskReserve;
+import io.epona.broker.storage.site.SiteRole;
+import io.epona.broker.storage.site.SiteStore;
 import io.epona.broker.transaction.large.LargeTransaction;
 import io.epona.broker.transaction.large.LargeTransactionStore;
 import io.epona.journal.Journal;
@@ -82,6 +84,7 @@ public final class JournalCompactor {
     private final LongSupplier nanoTime;
     private final JournalEffectWriter effects;
     private final ExpectedJournalStart logStart;
+    private final SiteStore site;
     private final DiskReserve reserve;
     private final FullDiskPass pass;
     private final MessageRelocator relocator;
@@ -144,6 +147,7 @@ public final class JournalCompactor {
         this.recorded = recorded;
         effects = state.effects();
         logStart = state.logStart();
+        site = state.site();
         reserve = effects.reserve();
         pass = new FullDiskPass(journal, reserve);
         relocator = new MessageRelocator(router.lookup(), state.effects(), state.references(), state.origins(), clock);
@@ -429,7 +433,7 @@ public final class JournalCompactor {
 
     private void drop() {
         long length = segmentEnd - journal.oldestPosition();
-        if (journal.isReplicated()) {
+        if (journal.isReplicated() || site.state().role() != SiteRole.NONE) {
             history.gaps().onLeaderDrops(history.lastDroppedWith(segmentEnd));
         }
         effects.numbersGiven(router.numbers().last(), router.numbers().lastCoarse(), destinations.lastNumber());

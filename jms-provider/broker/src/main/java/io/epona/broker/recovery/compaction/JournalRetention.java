@@ -62,6 +62,11 @@ public final class JournalRetention {
 
     /** The first position that must stay in the log, or the append position if none must. */
     long start() {
+        return Math.min(
+                startOfHistory(), state == null ? Long.MAX_VALUE : state.site().pinnedPosition());
+    }
+
+    private long startOfHistory() {
         long pin = pinned.getAsLong();
         boolean isInUse =
                 isArchiving() ? archiver.isInUse() : !policies.retentions().isEmpty();

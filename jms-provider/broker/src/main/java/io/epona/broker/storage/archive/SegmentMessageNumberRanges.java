@@ -33,6 +33,7 @@ public final class SegmentMessageNumberRanges {
     private final JournalMessageRecord message = new JournalMessageRecord();
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private long markedEnd = UNKNOWN;
+    private long droppedBeforeStart;
 
     SegmentMessageNumberRanges(Journal journal, LongSupplier lastNumber) {
         this.journal = journal;
@@ -57,20 +58,38 @@ public final class SegmentMessageNumberRanges {
     /** An upper bound of the message numbers before the segment with this position. Blocks for one read per segment. */
     public long before(long position) {
         JournalSegment segment = segmentAt(position);
-        Long known = segment.basePosition() == 0 ? Long.valueOf(0) : bounds.get(segment.basePosition());
+        Long known =
+                segment.basePosition() == 0 ? Long.valueOf(droppedBeforeStart) : bounds.get(segment.basePosition());
         if (known != null) {
             return known;
         }
-        long bound = probe(segment);
-        while (bound == UNKNOWN && endOf(segment) < journal.appendPosition()) {
-            segment = journal.segment(endOf(segment));
-            bound = bounds.containsKey(segment.basePosition()) ? bounds.get(segment.basePosition()) : probe(segment);
-        }
+        long bound = boundFrom(segment);
         if (bound == UNKNOWN) {
             return lastNumber.getAsLong();
         }
         bounds.headMap(journal.oldestPosition()).clear();
         bounds.put(segmentAt(position).basePosition(), bound);
+        return bound;
+    }
+
+    /**
+     * Notes that another site has dropped the messages up to a number. A log that was seeded from there starts at position 0, and may
+     * still lack them.
+     */
+    public void setDroppedElsewhere(long number) {
+        if (number > 0 && journal.oldestPosition() == 0) {
+            long bound = boundFrom(segmentAt(0));
+            droppedBeforeStart = bound == UNKNOWN ? number : Math.min(bound, number);
+        }
+    }
+
+    private long boundFrom(JournalSegment first) {
+        JournalSegment segment = first;
+        long bound = probe(segment);
+        while (bound == UNKNOWN && endOf(segment) < journal.appendPosition()) {
+            segment = journal.segment(endOf(segment));
+            bound = bounds.containsKey(segment.basePosition()) ? bounds.get(segment.basePosition()) : probe(segment);
+        }
         return bound;
     }
 

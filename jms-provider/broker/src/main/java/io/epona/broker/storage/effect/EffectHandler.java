@@ -43,6 +43,8 @@ import io.epona.broker.effects.SegmentsDroppedDecoder;
 import io.epona.broker.effects.SequenceRejectedDecoder;
 import io.epona.broker.effects.ShardMapSetDecoder;
 import io.epona.broker.effects.ShardTaskSetDecoder;
+import io.epona.broker.effects.SiteMarkedDecoder;
+import io.epona.broker.effects.SiteStateSetDecoder;
 import io.epona.broker.effects.SubscriptionCreatedDecoder;
 import io.epona.broker.effects.SubscriptionDeletedDecoder;
 import io.epona.broker.effects.TransactionCommittedDecoder;
@@ -98,6 +100,10 @@ public interface EffectHandler {
     void onDefinitionChanged(DefinitionChangedDecoder effect, long position);
 
     void onShardTaskSet(ShardTaskSetDecoder effect, long position);
+
+    void onSiteStateSet(SiteStateSetDecoder effect, long position);
+
+    void onSiteMarked(SiteMarkedDecoder effect, long position);
 
     void onHandoverTaken(HandoverTakenDecoder effect, long position);
 

@@ -48,6 +48,8 @@ import io.epona.broker.effects.SegmentsDroppedDecoder;
 import io.epona.broker.effects.SequenceRejectedDecoder;
 import io.epona.broker.effects.ShardMapSetDecoder;
 import io.epona.broker.effects.ShardTaskSetDecoder;
+import io.epona.broker.effects.SiteMarkedDecoder;
+import io.epona.broker.effects.SiteStateSetDecoder;
 import io.epona.broker.effects.SubscriptionCreatedDecoder;
 import io.epona.broker.effects.SubscriptionDeletedDecoder;
 import io.epona.broker.effects.TransactionCommittedDecoder;
@@ -314,7 +316,17 @@ public enum EffectType {
             ShardTaskSetDecoder.TEMPLATE_ID,
             20,
             MessageRole.NONE,
-            handler -> decode(new ShardTaskSetDecoder()::wrapAndApplyHeader, handler::onShardTaskSet));
+            handler -> decode(new ShardTaskSetDecoder()::wrapAndApplyHeader, handler::onShardTaskSet)),
+    SITE_STATE_SET(
+            SiteStateSetDecoder.TEMPLATE_ID,
+            21,
+            MessageRole.NONE,
+            handler -> decode(new SiteStateSetDecoder()::wrapAndApplyHeader, handler::onSiteStateSet)),
+    SITE_MARKED(
+            SiteMarkedDecoder.TEMPLATE_ID,
+            21,
+            MessageRole.NONE,
+            handler -> decode(new SiteMarkedDecoder()::wrapAndApplyHeader, handler::onSiteMarked));
 
     private static final EffectType[] BY_ID = indexById();
 

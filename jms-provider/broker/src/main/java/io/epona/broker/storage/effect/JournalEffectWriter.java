@@ -362,6 +362,12 @@ public final class JournalEffectWriter {
         commit();
     }
 
+    /** Records an effect that is already encoded, with its header. */
+    public long encoded(EffectType type, DirectBuffer effect) {
+        claim(type, effect.capacity()).putBytes(claimOffset(), effect, 0, effect.capacity());
+        return commit();
+    }
+
     /** The position of the last effect, or -1 if there is none. Its result may be confirmed once that is durable. */
     public long lastPosition() {
         return lastPosition;

@@ -1,0 +1,21 @@
+package io.epona.broker.site;
+
+import java.util.zip.CRC32C;
+
+/**
+ * Consecutive records of the primary's log, possibly none. A chunk may end within a group.
+ *
+ * @param start what it follows: an earlier chunk, or else a mark, or else it begins a seed
+ * @param seedSequence if it begins a seed, the mark that completes it
+ * @param records as {@link ShippedRecords} encodes them
+ * @param checksum their CRC-32C
+ * @param hasMore whether the primary has further durable records
+ */
+public record LogChunk(
+        SiteRequest.Fetch start, LogOffset end, long seedSequence, byte[] records, int checksum, boolean hasMore) {
+    static int checksumOf(byte[] records) {
+        CRC32C crc = new CRC32C();
+        crc.update(records);
+        return (int) crc.getValue();
+    }
+}

@@ -1,0 +1,216 @@
+package io.epona.broker.site;
+
+import io.epona.broker.storage.effect.EffectType;
+import io.epona.broker.storage.site.MarkId;
+import io.epona.broker.storage.site.SiteMark;
+import io.epona.broker.storage.site.SiteRole;
+import io.epona.broker.storage.site.SiteState;
+import io.epona.broker.storage.site.SiteStore;
+import io.epona.journal.Journal;
+import io.epona.journal.JournalRecordView;
+import io.epona.journal.RecoveredRecordHandler;
+import io.epona.journal.segment.JournalRecordFormat;
+import java.util.Optional;
+
+/**
+ * On the standby: applies shipped records to the journal, and to the memory of a core whose recovery has not finished. A promotion only has to
+ * finish it, whatever the size of the backlog.
+ *
+ * <p>The records up to a mark are applied together, so the state is always the primary's at some mark. A seed is applied group by group.
+ * Confined to the journal's owner.
+ */
+final class LogReceiver {
+    /** The records that wait for their mark may take this fraction of the heap. */
+    private static final int HEAP_DIVISOR = 3;
+
+    private static final int MAX_PENDING_LENGTH = 1 << 30;
+
+    /** This fraction of a segment stays free for the records of a drop or a promotion. */
+    private static final int MARGIN_DIVISOR = 16;
+
+    private final Journal journal;
+    private final SiteJournal siteJournal;
+    private final SiteStore store;
+    private final RecoveredRecordHandler memory;
+    private final StandbyRetention retention;
+    private final ShippedRecords pending = new ShippedRecords();
+    private final JournalRecordView view = new JournalRecordView();
+    private LogOffset received = LogOffset.NONE;
+    private long seedSequence;
+    private boolean hasPartialSeed;
+
+    /** The disk space that the next records have not found; 0 if they have. */
+    private long neededLength;
+
+    LogReceiver(
+            Journal journal,
+            SiteJournal siteJournal,
+            SiteStore store,
+            RecoveredRecordHandler memory,
+            StandbyRetention retention) {
+        this.journal = journal;
+        this.siteJournal = siteJournal;
+        this.store = store;
+        this.memory = memory;
+        this.retention = retention;
+    }
+
+    private boolean isSeeding() {
+        return store.state().role() == SiteRole.SEEDING;
+    }
+
+    /** Empty while the disk has no room for the records that would come. */
+    Optional<SiteRequest.Fetch> nextFetch() {
+        if (neededLength > 0 && !isSeeding()) {
+            retention.dropUnneeded();
+        }
+        return neededLength > journal.freeLength()
+                ? Optional.empty()
+                : Optional.of(new SiteRequest.Fetch(appliedMark(), received));
+    }
+
+    private MarkId appliedMark() {
+        return isSeeding() ? MarkId.NONE : store.lastMark().id();
+    }
+
+    /** Whether a chunk begins the seed again, which cannot be applied on top of the part that the journal has. */
+    boolean restartsSeed(LogChunk chunk) {
+        return isSeeding() && hasPartialSeed && chunk.start().received().equals(LogOffset.NONE);
+    }
+
+    /**
+     * Applies what a chunk completes.
+     *
+     * @param maxVersion the highest effects version that this site can store
+     * @return false if the chunk is ignored, because it does not follow what this site has
+     */
+    boolean accept(LogChunk chunk, SiteState primary, int maxVersion) throws SiteProblemException {
+        boolean isFirst = chunk.start().received().equals(LogOffset.NONE);
+        if (isFirst
+                ? !chunk.start().after().equals(appliedMark())
+                : !chunk.start().received().equals(received)) {
+            return false;
+        }
+        if (chunk.checksum() != LogChunk.checksumOf(chunk.records())) {
+            throw new SiteProblemException(
+                    SiteProblem.Kind.DAMAGED_STREAM, "position=" + chunk.end().position());
+        }
+        if (isFirst) {
+            pending.clear();
+            seedSequence = chunk.seedSequence();
+        }
+        if (isSeeding()) {
+            // Checked before the chunk is taken, so that the seed can continue once there is room.
+            requireRoom(4L * (pending.length() + chunk.records().length));
+        }
+        long start = journal.appendPosition();
+        received = LogOffset.NONE;
+        try {
+            add(chunk.records());
+            applyComplete(primary, maxVersion);
+            received = chunk.end();
+        } finally {
+            if (journal.appendPosition() > start) {
+                siteJournal.sync();
+            }
+        }
+        return true;
+    }
+
+    private void add(byte[] records) throws SiteProblemException {
+        long limit = Math.min(MAX_PENDING_LENGTH, Runtime.getRuntime().maxMemory() / HEAP_DIVISOR);
+        if (pending.length() + records.length > limit) {
+            pending.clear();
+            throw new SiteProblemException(SiteProblem.Kind.INTERVAL_TOO_LONG, "limit=" + limit);
+        }
+        pending.addAll(records);
+    }
+
+    private void applyComplete(SiteState primary, int maxVersion) throws SiteProblemException {
+        int applied = 0;
+        while (pending.next()) {
+            check(maxVersion);
+            if (isSeeding() ? pending.endsGroup() : isNextMark()) {
+                int end = pending.end();
+                if (!isSeeding()) {
+                    requireRoom(journalLength(applied, end));
+                }
+                apply(applied, end);
+                applied = end;
+                onApplied(primary);
+            }
+        }
+        if (pending.end() != pending.length()) {
+            throw new SiteProblemException(SiteProblem.Kind.DAMAGED_STREAM, "recordOffset=" + pending.end());
+        }
+        pending.removeBefore(applied);
+    }
+
+    /** Checked before a record is stored, so that this release can still open the journal. */
+    private void check(int maxVersion) throws SiteProblemException {
+        if (pending.version() > maxVersion) {
+            throw new SiteProblemException(
+                    SiteProblem.Kind.OLDER_VERSION, "primary=" + pending.version() + " standby=" + maxVersion);
+        } else if (EffectType.of(pending.type()) == null || !SiteStore.isShipped(pending.type())) {
+            throw new SiteProblemException(SiteProblem.Kind.DAMAGED_STREAM, "recordType=" + pending.type());
+        }
+    }
+
+    /**
+     * An earlier mark is a repetition: the stream starts with the mark that it follows, and a cluster node that crashes within a batch appends all
+     * of it again. Effects are idempotent, but the state is consistent again only at the next new mark.
+     */
+    private boolean isNextMark() throws SiteProblemException {
+        long sequence = pending.mark().sequence();
+        long expected = store.lastMark().sequence() + 1;
+        if (sequence > expected) {
+            throw new SiteProblemException(
+                    SiteProblem.Kind.CUT_OFF, "expectedMark=" + expected + " nextMark=" + sequence);
+        }
+        return sequence == expected;
+    }
+
+    /** An upper bound: a record that does not fit into the rest of a segment wastes that rest. */
+    private long journalLength(int start, int end) {
+        long length = 0;
+        int longest = 0;
+        pending.seek(start);
+        while (pending.end() < end && pending.next()) {
+            int recordLength = JournalRecordFormat.recordLength(pending.bodyLength());
+            length += recordLength;
+            longest = Math.max(longest, recordLength);
+        }
+        return length + Math.min(length, longest * (1 + 2 * length / journal.segmentLength()));
+    }
+
+    private void requireRoom(long length) throws SiteProblemException {
+        neededLength = length + journal.segmentLength() / MARGIN_DIVISOR;
+        if (neededLength > journal.freeLength()) {
+            throw new SiteProblemException(SiteProblem.Kind.DISK_FULL, journal.describeSpace());
+        }
+        neededLength = 0;
+    }
+
+    private void apply(int start, int end) {
+        pending.seek(start);
+        while (pending.end() < end && pending.next()) {
+            if (pending.type() != SiteMark.TYPE
+                    || pending.mark().sequence() > store.lastMark().sequence()) {
+                journal.read(pending.appendTo(journal), view);
+                memory.onRecord(view);
+            }
+        }
+    }
+
+    private void onApplied(SiteState primary) {
+        long sequence = store.lastMark().sequence();
+        if (!isSeeding()) {
+            retention.dropUnneeded();
+        } else if (sequence >= seedSequence) {
+            siteJournal.write(new SiteState(
+                    primary.deploymentId(), store.state().siteId(), SiteRole.STANDBY, primary.epoch(), sequence));
+        } else {
+            hasPartialSeed = true;
+        }
+    }
+}

@@ -1,0 +1,157 @@
+package io.epona.broker.site;
+
+import io.epona.broker.storage.site.MarkId;
+import io.epona.broker.storage.site.MarkIndex;
+import io.epona.broker.storage.site.SiteRole;
+import io.epona.broker.storage.site.SiteStore;
+import io.epona.journal.Journal;
+import io.epona.journal.JournalCursor;
+import io.epona.journal.JournalFailedException;
+import io.epona.journal.JournalRecordView;
+import java.util.LinkedHashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/** On the primary: reads the durable log for the standby, one bounded chunk at a time. Confined to the journal's owner. */
+final class LogShipper {
+    /** Clients wait while a chunk is read. */
+    private static final int CHUNK_LENGTH = 128 * 1024;
+
+    private static final int REMEMBERED_CHUNKS = 4096;
+
+    /** A mark waits this long for a client's fsync, before it gets one that clients would queue behind. */
+    private static final long SYNC_DELAY_NS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    private final Journal journal;
+    private final SiteJournal siteJournal;
+    private final SiteStore store;
+    private final MarkWriter marks;
+    private final StandbyProgress progress;
+    private final LongSupplier nanoTime;
+    private final long runId;
+    private final ShippedRecords records = new ShippedRecords();
+    private final JournalRecordView view = new JournalRecordView();
+
+    /** The ends of the last chunks. A read at any other position that a request names would look like damage. */
+    private final Set<Long> chunkEnds = new LinkedHashSet<>();
+
+    /** Kept between chunks for its read buffer; null at its limit. */
+    private JournalCursor cursor;
+
+    private long awaitedPosition = -1;
+    private long awaitedNs;
+
+    LogShipper(
+            Journal journal,
+            SiteJournal siteJournal,
+            SiteStore store,
+            MarkWriter marks,
+            StandbyProgress progress,
+            LongSupplier nanoTime,
+            long runId) {
+        this.journal = journal;
+        this.siteJournal = siteJournal;
+        this.store = store;
+        this.marks = marks;
+        this.progress = progress;
+        this.nanoTime = nanoTime;
+        this.runId = runId;
+    }
+
+    /** Takes a standby's acknowledgement, and returns the first chunk that it lacks. */
+    LogChunk fetch(SiteRequest.Fetch fetch, SiteStatus standby) throws SiteProblemException {
+        syncLastMark();
+        boolean isSeed = fetch.after().equals(MarkId.NONE);
+        boolean isContinued = canContinue(fetch.received());
+        SiteRequest.Fetch start = isContinued ? fetch : new SiteRequest.Fetch(fetch.after(), LogOffset.NONE);
+        if (isSeed && !isContinued) {
+            progress.onSeedStarted();
+            // The live records of the last dropped segment may have their only copies at the very end of the log.
+            return read(start, journal.oldestPosition(), marks.request());
+        }
+        long position = isContinued ? fetch.received().position() : positionOf(fetch.after());
+        if (isSeed) {
+            progress.onSeeded(position);
+        } else if (standby.role() == SiteRole.STANDBY) {
+            progress.onAcknowledged(standby.mark(), standby.markTimeMs());
+        }
+        return read(start, position, 0);
+    }
+
+    /** The chunk after one that was just shipped; empty if its records have been dropped. */
+    Optional<LogChunk> next(LogChunk previous) throws SiteProblemException {
+        return canContinue(previous.end())
+                ? Optional.of(read(
+                        new SiteRequest.Fetch(previous.start().after(), previous.end()),
+                        previous.end().position(),
+                        0))
+                : Optional.empty();
+    }
+
+    private boolean canContinue(LogOffset offset) {
+        return offset.runId() == runId
+                && chunkEnds.contains(offset.position())
+                && offset.position() >= journal.oldestPosition();
+    }
+
+    private long positionOf(MarkId mark) throws SiteProblemException {
+        Optional<MarkIndex.Entry> found;
+        try {
+            found = store.marks().find(mark.sequence(), journal);
+        } catch (JournalFailedException e) {
+            throw unreadable(e);
+        }
+        if (found.isPresent() && found.get().mark().id().equals(mark)) {
+            return found.get().position();
+        }
+        progress.forget();
+        long last = store.lastMark().sequence();
+        throw new SiteProblemException(
+                found.isPresent() || mark.sequence() > last ? SiteProblem.Kind.DIVERGED : SiteProblem.Kind.CUT_OFF,
+                "standbyMark=" + mark.sequence() + " primaryMark=" + last);
+    }
+
+    private void syncLastMark() {
+        if (awaitedPosition < siteJournal.durablePosition()) {
+            awaitedPosition = store.marks().last().position();
+            awaitedNs = nanoTime.getAsLong();
+        } else if (!journal.isReplicated() && nanoTime.getAsLong() - awaitedNs >= SYNC_DELAY_NS) {
+            journal.requestSync();
+        }
+    }
+
+    private LogChunk read(SiteRequest.Fetch start, long position, long seedSequence) throws SiteProblemException {
+        long limit = siteJournal.durablePosition();
+        JournalCursor reading =
+                cursor != null && cursor.position() == position ? cursor : journal.cursor(position, limit);
+        boolean hasNext = true;
+        try {
+            while (hasNext && reading.position() - position < CHUNK_LENGTH) {
+                hasNext = reading.next(view);
+                if (hasNext && SiteStore.isShipped(view.type())) {
+                    records.add(view);
+                }
+            }
+        } catch (JournalFailedException e) {
+            throw unreadable(e);
+        }
+        cursor = hasNext ? reading : null;
+        long end = reading.position();
+        if (chunkEnds.add(end) && chunkEnds.size() > REMEMBERED_CHUNKS) {
+            chunkEnds.remove(chunkEnds.iterator().next());
+        }
+        byte[] bytes = records.take();
+        return new LogChunk(
+                start, new LogOffset(runId, end), seedSequence, bytes, LogChunk.checksumOf(bytes), end < limit);
+    }
+
+    /** Compaction must be free to drop the damage, after which a new seed succeeds. */
+    private SiteProblemException unreadable(JournalFailedException cause) {
+        cursor = null;
+        records.clear();
+        progress.forget();
+        return new SiteProblemException(SiteProblem.Kind.UNREADABLE_LOG, "cause=" + cause.getMessage());
+    }
+}

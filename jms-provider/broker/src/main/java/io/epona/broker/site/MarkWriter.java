@@ -1,0 +1,94 @@
+package io.epona.broker.site;
+
+import io.epona.broker.storage.effect.JournalEffectWriter;
+import io.epona.broker.storage.site.MarkId;
+import io.epona.broker.storage.site.MarkIndex;
+import io.epona.broker.storage.site.SiteMark;
+import io.epona.broker.storage.site.SiteStore;
+import io.epona.journal.Journal;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.agrona.concurrent.EpochClock;
+
+/**
+ * Writes the primary's marks. A mark joins the flush of the duty cycle that writes it, and needs no timer, since each request of the standby causes
+ * a duty cycle. Confined to the journal's owner.
+ */
+final class MarkWriter {
+    private static final long INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final int MAX_INTERVAL_LENGTH = 256 * 1024;
+    private static final int INDEXED_PER_SEGMENT = 16;
+    private static final int MARK_LENGTH = 128;
+    private static final long DUE = -1;
+
+    private final Journal journal;
+    private final SiteStore store;
+    private final JournalEffectWriter effects;
+    private final StandbyProgress progress;
+    private final EpochClock clock;
+    private final LongSupplier nanoTime;
+    private final long runId;
+
+    /** The writer's length at the last mark. An earlier run may have left records after its last mark. */
+    private long markedLength = DUE;
+
+    private long markedNs;
+
+    MarkWriter(
+            Journal journal,
+            SiteStore store,
+            JournalEffectWriter effects,
+            StandbyProgress progress,
+            EpochClock clock,
+            LongSupplier nanoTime,
+            long runId) {
+        this.journal = journal;
+        this.store = store;
+        this.effects = effects;
+        this.progress = progress;
+        this.clock = clock;
+        this.nanoTime = nanoTime;
+        this.runId = runId;
+    }
+
+    /** Requests a mark even if no effect is written, and returns its sequence. */
+    long request() {
+        markedLength = DUE;
+        return store.lastMark().sequence() + 1;
+    }
+
+    /** Called between groups, before each duty cycle flushes. */
+    void writeIfDue() {
+        long unmarked = effects.writtenLength() - markedLength;
+        boolean isDue = unmarked > 0
+                && (markedLength == DUE
+                        || unmarked >= Math.min(MAX_INTERVAL_LENGTH, indexSpacing())
+                        || nanoTime.getAsLong() - markedNs >= INTERVAL_NS);
+        if (isDue && effects.reserve().hasRoomToCopy(MARK_LENGTH)) {
+            write();
+        }
+    }
+
+    private int indexSpacing() {
+        return journal.segmentLength() / INDEXED_PER_SEGMENT;
+    }
+
+    void write() {
+        MarkIndex index = store.marks();
+        SiteMark last = store.lastMark();
+        long dropped = Math.max(last.droppedSequence(), index.forgetBefore(journal.oldestPosition()));
+        boolean isIndexed = dropped > last.droppedSequence()
+                || journal.appendPosition() - index.floor(last.sequence()).position() >= indexSpacing();
+        store.append(
+                new SiteMark(
+                        new MarkId(last.sequence() + 1, runId),
+                        clock.time(),
+                        dropped,
+                        progress.acknowledgedSequence(),
+                        isIndexed),
+                journal);
+        markedLength = effects.writtenLength();
+        markedNs = nanoTime.getAsLong();
+        progress.onMarked(index.last());
+    }
+}

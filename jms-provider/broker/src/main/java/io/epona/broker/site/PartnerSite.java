@@ -1,0 +1,95 @@
+package io.epona.broker.site;
+
+import io.epona.broker.storage.site.SiteRole;
+import io.epona.broker.storage.site.SiteState;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/** What a site knows of the other one. Confined to the journal's owner. */
+final class PartnerSite {
+    /** A site counts as reachable for this long after it was heard. */
+    private static final long TIMEOUT_MS = 3_000;
+
+    private final LongSupplier nanoTime;
+    private SiteStatus status = SiteStatus.UNKNOWN;
+    private long heardNs;
+    private boolean hasBeenAsked;
+
+    /** Why the last attempt to reach it has failed, or what it has reached instead. */
+    private SiteProblem failure = SiteProblem.Kind.UNREACHABLE.with("");
+
+    PartnerSite(LongSupplier nanoTime) {
+        this.nanoTime = nanoTime;
+        heardNs = nanoTime.getAsLong();
+    }
+
+    /** Notes the status in a request or response. Returns a problem if that is not from this site's partner, and so is ignored. */
+    SiteProblem onStatus(SiteStatus heard, SiteState own) {
+        SiteProblem mismatch = mismatch(heard.state(), own);
+        if (mismatch.exists()) {
+            failure = mismatch;
+        } else {
+            status = heard;
+            heardNs = nanoTime.getAsLong();
+        }
+        return mismatch;
+    }
+
+    private SiteProblem mismatch(SiteState other, SiteState own) {
+        if (other.role() == SiteRole.NONE) {
+            return (own.role().isWritable() ? SiteProblem.Kind.NO_STANDBY : SiteProblem.Kind.NO_PRIMARY).with("");
+        } else if (other.deploymentId() != own.deploymentId() && other.deploymentId() != 0 && own.deploymentId() != 0) {
+            return SiteProblem.Kind.OTHER_DEPLOYMENT.with("deployment=" + Long.toHexString(own.deploymentId())
+                    + " other=" + Long.toHexString(other.deploymentId()));
+        } else if (other.siteId() == own.siteId()) {
+            return SiteProblem.Kind.SAME_SITE.with("site=" + Long.toHexString(own.siteId()));
+        }
+        boolean isThird = isReachable()
+                && other.siteId() != status.state().siteId()
+                && !other.epoch().supersedes(own.epoch());
+        return isThird && own.role() == SiteRole.PRIMARY
+                ? SiteProblem.Kind.SECOND_STANDBY.with(
+                        "standby=" + Long.toHexString(status.state().siteId()))
+                : SiteProblem.NONE;
+    }
+
+    /** An attempt to reach it has got a response, or has failed for a reason. */
+    void onAsked(String reason) {
+        hasBeenAsked = true;
+        failure = SiteProblem.Kind.UNREACHABLE.with(reason.isEmpty() ? "" : "cause=" + reason);
+    }
+
+    boolean hasBeenAsked() {
+        return hasBeenAsked;
+    }
+
+    /** The last that was heard, or {@link SiteStatus#UNKNOWN}. */
+    SiteStatus status() {
+        return status;
+    }
+
+    long silentMs() {
+        return TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong() - heardNs);
+    }
+
+    boolean isReachable() {
+        return status.role() != SiteRole.NONE && silentMs() < TIMEOUT_MS;
+    }
+
+    /** Whether it is reachable, and has this role. */
+    boolean is(SiteRole role) {
+        return isReachable() && status.role() == role;
+    }
+
+    /** The problem that a standby reports, if only it can know that. */
+    SiteProblem ownProblem() {
+        SiteProblem.Kind kind = status.problem().kind();
+        return kind == SiteProblem.Kind.UNREACHABLE || kind == SiteProblem.Kind.NO_PRIMARY
+                ? SiteProblem.NONE
+                : status.problem();
+    }
+
+    SiteProblem problem() {
+        return isReachable() ? SiteProblem.NONE : failure;
+    }
+}

@@ -1,0 +1,138 @@
+package io.epona.broker.site;
+
+import io.epona.broker.storage.site.SiteMark;
+import io.epona.buffer.NioBuffer;
+import io.epona.journal.Journal;
+import io.epona.journal.JournalRecordView;
+import java.nio.ByteOrder;
+import java.util.Arrays;
+
+/**
+ * A buffer of records in transit, with a cursor. Each record is its body length (4 bytes), type (2), version (2) and body. The highest bit
+ * of the type marks the end of a group. Not thread-safe.
+ */
+final class ShippedRecords {
+    private static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
+    private static final int TYPE_OFFSET = 4;
+    private static final int VERSION_OFFSET = 6;
+    private static final int PREFIX_LENGTH = 8;
+    private static final int ENDS_GROUP = 0x8000;
+
+    /** The space that a large message has taken beyond this is freed. */
+    private static final int KEPT_CAPACITY = 2 * 1024 * 1024;
+
+    private final NioBuffer buffer = new NioBuffer();
+    private byte[] bytes = new byte[0];
+    private int length;
+    private int current;
+    private int next;
+
+    void add(JournalRecordView record) {
+        int offset = extend(PREFIX_LENGTH + record.length());
+        buffer.putInt(offset, record.length(), ORDER);
+        buffer.putShort(offset + TYPE_OFFSET, (short) (record.type() | (record.endsGroup() ? ENDS_GROUP : 0)), ORDER);
+        buffer.putShort(offset + VERSION_OFFSET, (short) record.version(), ORDER);
+        record.buffer().getBytes(record.offset(), bytes, offset + PREFIX_LENGTH, record.length());
+    }
+
+    void addAll(byte[] records) {
+        int offset = extend(records.length);
+        System.arraycopy(records, 0, bytes, offset, records.length);
+    }
+
+    private int extend(int added) {
+        length += added;
+        if (length > bytes.length) {
+            resize(length + length / 4);
+        }
+        return length - added;
+    }
+
+    private void resize(int capacity) {
+        bytes = Arrays.copyOf(bytes, capacity);
+        buffer.wrap(bytes);
+    }
+
+    /** The size of all records. */
+    int length() {
+        return length;
+    }
+
+    /** Removes all records, and returns them. */
+    byte[] take() {
+        byte[] all = Arrays.copyOf(bytes, length);
+        clear();
+        return all;
+    }
+
+    void clear() {
+        removeBefore(length);
+    }
+
+    /** Removes the records before an offset, and moves the cursor to the end. */
+    void removeBefore(int offset) {
+        length -= offset;
+        if (offset > 0) {
+            System.arraycopy(bytes, offset, bytes, 0, length);
+            if (bytes.length > KEPT_CAPACITY) {
+                resize(length);
+            }
+        }
+        next = length;
+    }
+
+    /** Moves the cursor before the record at an offset. */
+    void seek(int offset) {
+        next = offset;
+    }
+
+    /** Advances to the next record. Returns false at the end, and before a record that is cut short. */
+    boolean next() {
+        if (length - next < PREFIX_LENGTH) {
+            return false;
+        }
+        current = next;
+        if (bodyLength() < 0 || bodyLength() > length - bodyOffset()) {
+            return false;
+        }
+        next = bodyOffset() + bodyLength();
+        return true;
+    }
+
+    /** The offset after the current record. */
+    int end() {
+        return next;
+    }
+
+    int type() {
+        return Short.toUnsignedInt(buffer.getShort(current + TYPE_OFFSET, ORDER)) & ~ENDS_GROUP;
+    }
+
+    int version() {
+        return Short.toUnsignedInt(buffer.getShort(current + VERSION_OFFSET, ORDER));
+    }
+
+    boolean endsGroup() {
+        return (buffer.getShort(current + TYPE_OFFSET, ORDER) & ENDS_GROUP) != 0;
+    }
+
+    int bodyLength() {
+        return buffer.getInt(current, ORDER);
+    }
+
+    private int bodyOffset() {
+        return current + PREFIX_LENGTH;
+    }
+
+    /** The current record, or {@link SiteMark#NONE} if it is not a mark. */
+    SiteMark mark() {
+        return type() == SiteMark.TYPE ? SiteMark.decode(buffer, bodyOffset()) : SiteMark.NONE;
+    }
+
+    /** Appends the current record, and returns its position. */
+    long appendTo(Journal journal) {
+        journal.claim(type(), version(), bodyLength())
+                .putBytes(journal.claimOffset(), bytes, bodyOffset(), bodyLength());
+        return journal.commit(endsGroup());
+    }
+}

@@ -1,0 +1,477 @@
+package io.epona.broker.site;
+
+import io.epona.broker.recovery.BrokerRecovery;
+import io.epona.broker.recovery.BrokerState;
+import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.settings.SiteSettings;
+import io.epona.broker.storage.archive.MessageHistoryMetadata;
+import io.epona.broker.storage.effect.EffectsSchemaVersions;
+import io.epona.broker.storage.effect.JournalEffectWriter;
+import io.epona.broker.storage.site.MarkId;
+import io.epona.broker.storage.site.SiteEpoch;
+import io.epona.broker.storage.site.SiteMark;
+import io.epona.broker.storage.site.SiteRole;
+import io.epona.broker.storage.site.SiteState;
+import io.epona.broker.storage.site.SiteStore;
+import io.epona.journal.Journal;
+import io.epona.journal.JournalOpenException;
+import io.epona.logging.AsyncLogger;
+import io.epona.protocol.ErrorCode;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
+import org.agrona.concurrent.EpochClock;
+
+/**
+ * Decides the role of a site, for one opening of its journal; in a cluster, on the leader. It has no thread and no socket: it is given the other site's
+ * messages and the operator's commands, and its {@linkplain #phase phase} tells the broker what to do. Confined to the journal's owner.
+ *
+ * <p>A switchover cannot leave two primaries, because the old one writes the next epoch itself, after its core has stopped, and names the standby
+ * in it. Only {@link #promote} can, until the sites meet and the lower epoch is fenced.
+ */
+public final class SiteAgent {
+    private static final AsyncLogger LOGGER = AsyncLogger.of(SiteAgent.class);
+
+    /** Clients wait while the standby catches up, so a switchover starts only below this lag, and is cancelled after twice as long. */
+    private static final long MAX_SWITCHOVER_LAG_MS = 5_000;
+
+    private static final long SEAL_TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(2 * MAX_SWITCHOVER_LAG_MS);
+    private static final long TAKEOVER_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
+    private static final long CHECK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private final SiteSettings settings;
+    private final Journal journal;
+    private final SiteStore store;
+    private final JournalEffectWriter effects;
+    private final EffectsSchemaVersions versions;
+    private final MessageHistoryMetadata history;
+    private final IntSupplier commonVersion;
+    private final EpochClock clock;
+    private final LongSupplier nanoTime;
+    private final LongSupplier randomIds;
+    private final boolean isEmpty;
+    private final SiteJournal siteJournal;
+    private final PartnerSite partner;
+    private final StandbyProgress progress;
+    private final MarkWriter marks;
+    private final LogShipper shipper;
+    private final LogReceiver receiver;
+    private SitePhase phase = SitePhase.STARTING;
+    private long phaseNs;
+    private long checkedNs;
+
+    /** Whether a copy of this journal serves at the other site, so that this one must not. */
+    private boolean isServedByCopy;
+
+    /** The outcome of the last fetch, on either side. */
+    private SiteProblem streamProblem = SiteProblem.NONE;
+
+    private SiteProblem.Kind loggedKind = SiteProblem.Kind.NONE;
+
+    /**
+     * Takes over a journal that has been read, but whose recovery has not been finished.
+     *
+     * @param commonVersion the highest effects version that all nodes of this site support
+     * @param randomIds never 0
+     * @throws JournalOpenException if a site that starts as a standby has a primary's data
+     */
+    public SiteAgent(
+            SiteSettings settings,
+            Journal journal,
+            BrokerState state,
+            BrokerRecovery recovery,
+            IntSupplier commonVersion,
+            EpochClock clock,
+            LongSupplier nanoTime,
+            LongSupplier randomIds)
+            throws JournalOpenException {
+        this.settings = settings;
+        this.journal = journal;
+        this.store = state.site();
+        this.effects = state.effects();
+        this.versions = state.versions();
+        this.history = state.history();
+        this.commonVersion = commonVersion;
+        this.clock = clock;
+        this.nanoTime = nanoTime;
+        this.randomIds = randomIds;
+        isEmpty = !recovery.hasEffects();
+        if (settings.startsAsStandby() && !isEmpty && role().isWritable() && epoch().number() <= 1) {
+            throw new JournalOpenException(
+                    "a standby must start with an empty data directory, and this one has a primary's journal;"
+                            + " move it away, or remove site.standby to serve it",
+                    null);
+        }
+        long runId = randomIds.getAsLong();
+        siteJournal = new SiteJournal(journal, store);
+        partner = new PartnerSite(nanoTime);
+        progress = new StandbyProgress(journal, siteJournal, store, settings.maxLagBytes(), clock);
+        marks = new MarkWriter(journal, store, state.effects(), progress, clock, nanoTime, runId);
+        shipper = new LogShipper(journal, siteJournal, store, marks, progress, nanoTime, runId);
+        receiver = new LogReceiver(
+                journal,
+                siteJournal,
+                store,
+                recovery,
+                new StandbyRetention(journal, siteJournal, store, settings.historyMs()));
+        checkedNs = nanoTime.getAsLong();
+        if (!role().isWritable()) {
+            transitionTo(role() == SiteRole.SEEDING ? SitePhase.DISCARD : SitePhase.PASSIVE);
+        }
+    }
+
+    public SitePhase phase() {
+        return phase;
+    }
+
+    private void transitionTo(SitePhase next) {
+        if (!phase.permits(next)) {
+            throw new IllegalStateException("site phase: from=" + phase + " to=" + next);
+        }
+        phase = next;
+        phaseNs = nanoTime.getAsLong();
+        if (next == SitePhase.SERVING) {
+            streamProblem = SiteProblem.NONE;
+            progress.recover();
+        }
+    }
+
+    private SiteRole role() {
+        return store.state().role();
+    }
+
+    private SiteEpoch epoch() {
+        return store.state().epoch();
+    }
+
+    /**
+     * Called while no core runs: after each other call, and at least every 100 ms.
+     *
+     * @throws JournalOpenException if this site would have to be seeded, and cannot be
+     */
+    public void tick() throws JournalOpenException {
+        siteJournal.poll();
+        if (phase == SitePhase.SERVING || phase.isFinal() || phase == SitePhase.STOPPING) {
+            return;
+        }
+        // A cluster's journal does its upkeep here.
+        journal.mayDeliver();
+        long elapsedNs = nanoTime.getAsLong() - phaseNs;
+        if (phase == SitePhase.STARTING) {
+            start();
+        } else if (phase == SitePhase.PASSIVE && role() == SiteRole.PRIMARY && siteJournal.isSettled()) {
+            transitionTo(SitePhase.SERVING);
+        } else if (phase == SitePhase.SEALED) {
+            handOver(elapsedNs);
+        } else if (phase == SitePhase.DEMOTED
+                && (siteJournal.isSettled() && partner.is(SiteRole.PRIMARY) || elapsedNs >= TAKEOVER_TIMEOUT_NS)) {
+            transitionTo(SitePhase.RESTART);
+        }
+        logProblem();
+    }
+
+    private void start() throws JournalOpenException {
+        if (isEmpty && (settings.startsAsStandby() || partner.status().state().deploymentId() != 0)) {
+            if (journal.isReplicated()) {
+                throw new JournalOpenException(
+                        "an empty cluster cannot be seeded as a standby; seed a single broker, and turn that into a cluster",
+                        null);
+            }
+            siteJournal.write(new SiteState(0, randomIds.getAsLong(), SiteRole.SEEDING, SiteEpoch.NONE, 0));
+            transitionTo(SitePhase.PASSIVE);
+        } else if (partner.hasBeenAsked() && !isServedByCopy) {
+            transitionTo(SitePhase.SERVING);
+        }
+    }
+
+    /** Called by the core before each duty cycle. */
+    public void beforeCycle() {
+        effects.requireNoGroup();
+        siteJournal.poll();
+        if (role() == SiteRole.NONE && versions.allows(SiteStore.SINCE_VERSION)) {
+            long siteId = randomIds.getAsLong();
+            history.gaps().onLeaderDrops(history.segments().dropped());
+            siteJournal.write(new SiteState(
+                    randomIds.getAsLong(),
+                    siteId,
+                    SiteRole.PRIMARY,
+                    new SiteEpoch(1, siteId, clock.time(), SiteEpoch.ForcedPromotion.NONE),
+                    0));
+        }
+        if (role() == SiteRole.PRIMARY) {
+            marks.writeIfDue();
+        }
+        if (nanoTime.getAsLong() - checkedNs >= CHECK_INTERVAL_NS) {
+            checkedNs = nanoTime.getAsLong();
+            progress.updatePin();
+            logProblem();
+        }
+    }
+
+    /** Called in the phase {@link SitePhase#STOPPING}, once the core can write nothing more. */
+    public void onCoreStopped() {
+        if (role() == SiteRole.PRIMARY) {
+            marks.write();
+            siteJournal.sync();
+        }
+        transitionTo(role() == SiteRole.PRIMARY ? SitePhase.SEALED : SitePhase.DEMOTED);
+    }
+
+    private void handOver(long elapsedNs) {
+        if (partner.is(SiteRole.STANDBY)
+                && partner.status().mark().equals(store.lastMark().id())) {
+            SiteEpoch next = new SiteEpoch(
+                    epoch().number() + 1, partner.status().state().siteId(), clock.time(), epoch().forced());
+            siteJournal.write(store.state()
+                    .as(SiteRole.STANDBY, next)
+                    .restorableFrom(store.lastMark().sequence()));
+            transitionTo(SitePhase.DEMOTED);
+        } else if (elapsedNs >= SEAL_TIMEOUT_NS) {
+            LOGGER.warn(
+                    "switchover is cancelled, the standby has not caught up: waitedMs={} lagBytes={}",
+                    TimeUnit.NANOSECONDS.toMillis(elapsedNs),
+                    progress.lag().bytes());
+            transitionTo(SitePhase.RESTART);
+        }
+    }
+
+    /** Whether a write is under way, after which a {@link #tick} has work. */
+    public boolean isWriting() {
+        return !siteJournal.isSettled();
+    }
+
+    /** Whether the next chunk must wait for the disk. */
+    public boolean isSaturated() {
+        return journal.isSaturated();
+    }
+
+    /** The next request to the other site. */
+    public SiteRequest nextRequest() {
+        return new SiteRequest(status(), isFollowing() ? receiver.nextFetch() : Optional.empty());
+    }
+
+    private boolean isFollowing() {
+        return phase == SitePhase.PASSIVE && (role() == SiteRole.STANDBY || role() == SiteRole.SEEDING);
+    }
+
+    private boolean isShipping() {
+        return (phase == SitePhase.SERVING || phase == SitePhase.STOPPING || phase == SitePhase.SEALED)
+                && role() == SiteRole.PRIMARY
+                && siteJournal.durableState().role() == SiteRole.PRIMARY;
+    }
+
+    /** Responds to the other site. While a response's chunk has more after it, {@link #nextResponse} saves a round trip. */
+    public SiteResponse onRequest(SiteRequest request) {
+        SiteStatus standby = request.status();
+        SiteProblem mismatch = standby.role() == SiteRole.NONE ? SiteProblem.NONE : onStatus(standby);
+        if (mismatch.exists() || standby.role().isWritable() || request.fetch().isEmpty() || !isShipping()) {
+            return new SiteResponse(status(), Optional.empty(), mismatch);
+        }
+        return ship(() -> {
+            if (standby.effectsVersion() < versions.active()) {
+                throw new SiteProblemException(
+                        SiteProblem.Kind.OLDER_VERSION,
+                        "primary=" + versions.active() + " standby=" + standby.effectsVersion());
+            }
+            return Optional.of(shipper.fetch(request.fetch().get(), standby));
+        });
+    }
+
+    /** A further response to the request that has got this chunk. */
+    public SiteResponse nextResponse(LogChunk previous) {
+        return ship(() -> isShipping() ? shipper.next(previous) : Optional.empty());
+    }
+
+    private interface ChunkSource {
+        Optional<LogChunk> read() throws SiteProblemException;
+    }
+
+    private SiteResponse ship(ChunkSource source) {
+        Optional<LogChunk> chunk = Optional.empty();
+        try {
+            chunk = source.read();
+            streamProblem = SiteProblem.NONE;
+        } catch (SiteProblemException e) {
+            streamProblem = e.problem();
+        }
+        return new SiteResponse(status(), chunk, streamProblem);
+    }
+
+    /** Handles a response of the other site. */
+    public void onResponse(SiteResponse response) {
+        partner.onAsked("");
+        SiteProblem mismatch = onStatus(response.status());
+        isServedByCopy = mismatch.kind() == SiteProblem.Kind.SAME_SITE
+                && response.status().phase() == SitePhase.SERVING;
+        SiteState primary = response.status().state();
+        if (mismatch.exists() || !isFollowing() || epoch().supersedes(primary.epoch())) {
+            return;
+        }
+        if (response.chunk().isEmpty()) {
+            streamProblem = response.refusal().or(streamProblem);
+        } else if (receiver.restartsSeed(response.chunk().get())) {
+            transitionTo(SitePhase.DISCARD);
+        } else {
+            receive(response.chunk().get(), primary);
+        }
+    }
+
+    private void receive(LogChunk chunk, SiteState primary) {
+        if (role() == SiteRole.STANDBY && !primary.epoch().equals(epoch())) {
+            siteJournal.write(store.state().as(SiteRole.STANDBY, primary.epoch()));
+        }
+        try {
+            if (receiver.accept(chunk, primary, storableVersion())) {
+                streamProblem = SiteProblem.NONE;
+            }
+        } catch (SiteProblemException e) {
+            streamProblem = e.problem();
+        }
+    }
+
+    private int storableVersion() {
+        return Math.max(versions.active(), commonVersion.getAsInt());
+    }
+
+    /** An attempt to reach the other site has failed at all of its addresses. */
+    public void onUnreachable(String reason) {
+        partner.onAsked(reason);
+        isServedByCopy = false;
+    }
+
+    private SiteProblem onStatus(SiteStatus heard) {
+        SiteProblem mismatch = partner.onStatus(heard, store.state());
+        SiteEpoch theirs = heard.state().epoch();
+        if (mismatch.exists() || phase.isFinal()) {
+            return mismatch;
+        }
+        if (role() == SiteRole.PRIMARY && theirs.supersedes(epoch())) {
+            fence(theirs);
+        } else if (role() == SiteRole.PRIMARY && heard.role() == SiteRole.FENCED) {
+            progress.forget();
+        } else if (phase == SitePhase.PASSIVE && role() == SiteRole.STANDBY && grantsEpoch(heard)) {
+            siteJournal.write(store.state().as(SiteRole.PRIMARY, theirs));
+        }
+        return SiteProblem.NONE;
+    }
+
+    /** A site that was emptied has another id, and one that runs on an older copy of its disk has another mark. */
+    private boolean grantsEpoch(SiteStatus heard) {
+        SiteEpoch theirs = heard.state().epoch();
+        return heard.role() == SiteRole.STANDBY
+                && theirs.supersedes(epoch())
+                && theirs.primarySiteId() == store.state().siteId()
+                && heard.mark().equals(store.lastMark().id());
+    }
+
+    private void fence(SiteEpoch later) {
+        LOGGER.error(
+                "site is fenced, the other site has a later epoch: epoch={} laterEpoch={}",
+                epoch().number(),
+                later.number());
+        siteJournal.write(store.state().as(SiteRole.FENCED, later));
+        if (phase == SitePhase.STARTING) {
+            transitionTo(SitePhase.PASSIVE);
+        } else if (phase == SitePhase.SERVING) {
+            transitionTo(SitePhase.STOPPING);
+        } else if (phase == SitePhase.SEALED) {
+            transitionTo(SitePhase.DEMOTED);
+        }
+    }
+
+    /** Starts a switchover, on the primary. It has succeeded once the epoch rises, and was cancelled if this site serves again. */
+    public void switchOver() throws RequestRejectedException {
+        SiteStatus status = status();
+        if (phase != SitePhase.SERVING || role() != SiteRole.PRIMARY) {
+            throw rejection("a switchover starts at the serving primary");
+        } else if (status.problem().exists() || !partner.is(SiteRole.STANDBY)) {
+            throw rejection("cannot switch over, "
+                    + status.problem().or(SiteProblem.Kind.NO_STANDBY.with("")).message());
+        } else if (status.lag().ms() > MAX_SWITCHOVER_LAG_MS) {
+            throw rejection("cannot switch over, the standby is too far behind: lagMs="
+                    + status.lag().ms() + " limitMs=" + MAX_SWITCHOVER_LAG_MS);
+        }
+        transitionTo(SitePhase.STOPPING);
+    }
+
+    /** Makes this site the primary without the other one, whose records after this site's last mark are lost. */
+    public void promote() throws RequestRejectedException {
+        if (role().isWritable()) {
+            throw rejection("site is already the primary");
+        } else if (role() == SiteRole.SEEDING) {
+            throw rejection("cannot promote a standby whose seed is incomplete");
+        } else if (partner.is(SiteRole.PRIMARY)) {
+            throw rejection("cannot force a promotion while the primary responds; switch over, or stop it first");
+        } else if (phase != SitePhase.PASSIVE) {
+            throw rejection("site is changing its role, try again");
+        }
+        long number =
+                Math.max(epoch().number(), partner.status().state().epoch().number()) + 1;
+        long nowMs = Math.max(clock.time(), epoch().forced().timeMs() + 1);
+        // A fenced site has gone its own way since the promotion that fenced it.
+        MarkId common = role() == SiteRole.FENCED
+                ? epoch().forced().mark()
+                : store.lastMark().id();
+        siteJournal.write(store.state()
+                .as(
+                        SiteRole.PRIMARY,
+                        new SiteEpoch(
+                                number, store.state().siteId(), nowMs, new SiteEpoch.ForcedPromotion(nowMs, common))));
+    }
+
+    /** Has the journal of a fenced site, or of a standby that cannot follow, set aside for a new seed. */
+    public void reseed() throws RequestRejectedException {
+        if (phase != SitePhase.PASSIVE || role().isWritable() || !problem().exists()) {
+            throw rejection("only a fenced site, or a standby that cannot follow, is reseeded");
+        } else if (!partner.is(SiteRole.PRIMARY) && problem().kind() != SiteProblem.Kind.OTHER_DEPLOYMENT) {
+            throw rejection("cannot reseed without a primary");
+        } else if (journal.isReplicated()) {
+            throw rejection(
+                    "a cluster cannot be seeded; stop its nodes, and start one as a single broker with an empty data directory");
+        }
+        transitionTo(SitePhase.RESEED);
+    }
+
+    private RequestRejectedException rejection(String reason) {
+        return new RequestRejectedException(
+                ErrorCode.ILLEGAL_STATE, reason + " (role=" + role().label() + " epoch=" + epoch().number() + ")");
+    }
+
+    public SiteStatus status() {
+        siteJournal.poll();
+        boolean isPrimary = siteJournal.durableState().role() == SiteRole.PRIMARY;
+        SiteMark mark = isPrimary ? store.lastMark() : siteJournal.durableMark();
+        return new SiteStatus(
+                siteJournal.durableState(),
+                phase,
+                mark.id(),
+                mark.timeMs(),
+                isPrimary ? versions.active() : storableVersion(),
+                isShipping() ? progress.lag() : partner.status().lag(),
+                partner.silentMs(),
+                problem());
+    }
+
+    private SiteProblem problem() {
+        if (role() == SiteRole.FENCED || partner.is(SiteRole.FENCED)) {
+            return SiteProblem.Kind.FENCED.with("epoch=" + epoch().number());
+        } else if (role().isWritable()) {
+            return progress.problem().or(partner.problem()).or(streamProblem).or(partner.ownProblem());
+        }
+        boolean hasPrimary = partner.is(SiteRole.PRIMARY) || phase == SitePhase.DEMOTED;
+        return partner.problem().or(hasPrimary ? streamProblem : SiteProblem.Kind.NO_PRIMARY.with(""));
+    }
+
+    private void logProblem() {
+        SiteProblem problem = problem();
+        if (problem.kind() != loggedKind && partner.hasBeenAsked()) {
+            loggedKind = problem.kind();
+            if (problem.exists()) {
+                LOGGER.warn("site replication has a problem, {}", problem.message());
+            } else {
+                LOGGER.info("site replication works: role={} epoch={}", role().label(), epoch().number());
+            }
+        }
+    }
+}

@@ -1,0 +1,186 @@
+package io.epona.broker.site;
+
+import io.epona.broker.runtime.BrokerEventLoop;
+import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.journal.JournalOpenException;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReentrantLock;
+
+/**
+ * Runs the calls to one {@link SiteAgent} on whichever thread owns the journal: the one that starts the broker, then the event loop, and last the
+ * one that stops the broker. Thread-safe.
+ */
+public final class SiteAgentRunner implements AutoCloseable {
+    private static final long IDLE_MS = 100;
+    private static final long WRITING_MS = 1;
+    private static final long CALL_TIMEOUT_MS = 10_000;
+
+    private final SiteAgent agent;
+
+    /** Bounded by the number of callers, each of which waits for its call. */
+    private final BlockingQueue<PendingCall<?>> calls = new LinkedBlockingQueue<>();
+
+    /** Held by a thread other than the event loop while it owns the journal. */
+    private final ReentrantLock ownership = new ReentrantLock();
+
+    private volatile Runnable wakeUp = () -> {};
+    private volatile SitePhase phase;
+    private volatile boolean isClosed;
+
+    /** A call to an agent. Any other exception than a rejection stops the broker. */
+    @FunctionalInterface
+    public interface Call<T> {
+        /** Must not block, or return null. */
+        T on(SiteAgent agent) throws RequestRejectedException;
+    }
+
+    private record PendingCall<T>(Call<T> call, CompletableFuture<Optional<T>> result) {
+        void run(SiteAgent agent) {
+            try {
+                result.complete(Optional.of(call.on(agent)));
+            } catch (RequestRejectedException e) {
+                result.completeExceptionally(e);
+            } finally {
+                cancel();
+            }
+        }
+
+        void cancel() {
+            result.complete(Optional.empty());
+        }
+    }
+
+    SiteAgentRunner(SiteAgent agent) {
+        this.agent = agent;
+        phase = agent.phase();
+    }
+
+    /** See {@link LocalSite#call}. */
+    <T> Optional<T> call(Call<T> call) throws RequestRejectedException {
+        PendingCall<T> pending = new PendingCall<>(call, new CompletableFuture<>());
+        calls.add(pending);
+        try {
+            if (isClosed) {
+                return Optional.empty();
+            }
+            wakeUp.run();
+            return pending.result().get(CALL_TIMEOUT_MS, TimeUnit.MILLISECONDS);
+        } catch (ExecutionException e) {
+            throw (RequestRejectedException) e.getCause();
+        } catch (TimeoutException e) {
+            return Optional.empty();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return Optional.empty();
+        } finally {
+            calls.remove(pending);
+        }
+    }
+
+    /** The agent's phase after its last call. */
+    SitePhase phase() {
+        return phase;
+    }
+
+    /**
+     * Runs the agent on this thread until the site is the primary.
+     *
+     * @throws JournalOpenException if the journal must be closed instead
+     */
+    public void awaitServing() throws JournalOpenException {
+        runWithoutCore(() -> {});
+        if (isClosed || phase != SitePhase.SERVING) {
+            throw new JournalOpenException("site has closed its journal before it could serve: phase=" + phase, null);
+        }
+    }
+
+    /**
+     * Moves the agent to the event loop of a core that has started.
+     *
+     * @param stopCore called there when the core must stop
+     */
+    public void serveOn(BrokerEventLoop loop, Runnable stopCore) {
+        Runnable runCalls = () -> {
+            while (phase == SitePhase.SERVING && run(calls.poll())) {
+                if (phase == SitePhase.STOPPING) {
+                    stopCore.run();
+                }
+            }
+        };
+        wakeUp = () -> {
+            try {
+                loop.schedule(0, runCalls);
+            } catch (RejectedExecutionException e) {
+                // The thread that has stopped the event loop runs the call, or cancels it.
+            }
+        };
+        wakeUp.run();
+    }
+
+    /** Completes a switchover or a fence on this thread, once the event loop has exited. */
+    public void finish() throws JournalOpenException {
+        if (phase == SitePhase.STOPPING) {
+            wakeUp = () -> {};
+            runWithoutCore(agent::onCoreStopped);
+        }
+    }
+
+    private void runWithoutCore(Runnable first) throws JournalOpenException {
+        ownership.lock();
+        try {
+            if (!isClosed) {
+                first.run();
+            }
+            while (!isClosed && tick()) {
+                if (agent.isSaturated()) {
+                    LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(WRITING_MS));
+                } else {
+                    run(calls.poll(agent.isWriting() ? WRITING_MS : IDLE_MS, TimeUnit.MILLISECONDS));
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new JournalOpenException("interrupted while the site did not serve", e);
+        } finally {
+            ownership.unlock();
+        }
+    }
+
+    /** Returns whether the agent goes on without a core. */
+    private boolean tick() throws JournalOpenException {
+        agent.tick();
+        phase = agent.phase();
+        return phase != SitePhase.SERVING && !phase.isFinal();
+    }
+
+    /** @param pending null for none, which returns false */
+    private boolean run(PendingCall<?> pending) {
+        if (pending != null) {
+            pending.run(agent);
+            phase = agent.phase();
+        }
+        return pending != null;
+    }
+
+    /** Ends {@link #awaitServing} and {@link #finish} soon. Never blocks. */
+    public void abort() {
+        isClosed = true;
+    }
+
+    /** Blocks until only the event loop may still use the journal. */
+    @Override
+    public void close() {
+        abort();
+        ownership.lock();
+        ownership.unlock();
+        calls.forEach(PendingCall::cancel);
+    }
+}

@@ -1,0 +1,82 @@
+package io.epona.broker.site;
+
+import io.epona.broker.storage.site.SiteMark;
+import io.epona.broker.storage.site.SiteState;
+import io.epona.broker.storage.site.SiteStore;
+import io.epona.journal.DurabilityLevel;
+import io.epona.journal.Journal;
+import io.epona.logging.AsyncLogger;
+import java.util.ArrayDeque;
+import java.util.Queue;
+
+/** Writes a site's state, and knows which state and which mark a crash or failover cannot undo. Confined to the journal's owner. */
+final class SiteJournal {
+    private static final AsyncLogger LOGGER = AsyncLogger.of(SiteJournal.class);
+
+    /** Compaction gives up other history at the same point. */
+    private static final int FREE_SEGMENTS = 3;
+
+    private final Journal journal;
+    private final SiteStore store;
+    private final Queue<Flushed> pending = new ArrayDeque<>();
+    private Flushed durable;
+
+    private record Flushed(SiteState state, SiteMark mark, long end) {}
+
+    /** Called after recovery, which syncs all that it has read. */
+    SiteJournal(Journal journal, SiteStore store) {
+        this.journal = journal;
+        this.store = store;
+        durable = new Flushed(store.state(), store.lastMark(), 0);
+    }
+
+    /** The records before this position survive a power loss, and a failover. */
+    long durablePosition() {
+        return journal.isReplicated() ? journal.durablePosition() : journal.syncedPosition();
+    }
+
+    /** Appends the next state, and requests an fsync. */
+    void write(SiteState next) {
+        if (next.role() != store.state().role()) {
+            LOGGER.info(
+                    "site role changes: from={} to={} epoch={} mark={}",
+                    store.state().role().label(),
+                    next.role().label(),
+                    next.epoch().number(),
+                    store.lastMark().sequence());
+        }
+        store.append(next, journal);
+        sync();
+    }
+
+    /** Requests an fsync of all that was appended. */
+    void sync() {
+        pending.add(new Flushed(store.state(), store.lastMark(), journal.appendPosition()));
+        journal.flush(DurabilityLevel.FSYNC);
+    }
+
+    /** Notes the fsyncs that have completed. */
+    void poll() {
+        while (!pending.isEmpty() && pending.peek().end() <= durablePosition()) {
+            durable = pending.remove();
+        }
+    }
+
+    boolean isSettled() {
+        return pending.isEmpty();
+    }
+
+    SiteState durableState() {
+        return durable.state();
+    }
+
+    /** The last mark that a completed {@link #sync} covers. */
+    SiteMark durableMark() {
+        return durable.mark();
+    }
+
+    /** Whether log that is not live should give way to new records. Queries the file system. */
+    boolean isFillingUp() {
+        return !journal.hasRoomFor((long) FREE_SEGMENTS * journal.segmentLength());
+    }
+}

@@ -1,0 +1,40 @@
+package io.epona.broker.site;
+
+/** What a {@link SiteAgent} needs its broker to do. The ordinals are sent to the other site. */
+public enum SitePhase {
+    /** The core must not start before one attempt to reach the other site, which may have been promoted. */
+    STARTING,
+    /** The core must not start: the site is a standby, or fenced. */
+    PASSIVE,
+    /** The core must run. */
+    SERVING,
+    /** The core must stop, for a switchover or a fence, and the journal must stay open. */
+    STOPPING,
+    /** The core has stopped, and the standby has yet to acknowledge the last mark. The switchover can still be cancelled. */
+    SEALED,
+    /** The site has given up its role, and waits briefly until that is durable and the other site has taken over. */
+    DEMOTED,
+    /** The journal must be closed, and recovered by a new agent. */
+    RESTART,
+    /** Likewise, after deleting the journal, which is an incomplete seed. */
+    DISCARD,
+    /** Likewise, after setting the journal aside. */
+    RESEED;
+
+    /** Whether the agent has nothing left to do. */
+    public boolean isFinal() {
+        return this == RESTART || this == DISCARD || this == RESEED;
+    }
+
+    boolean permits(SitePhase next) {
+        return switch (this) {
+            case STARTING -> next == PASSIVE || next == SERVING || next == DISCARD;
+            case PASSIVE -> next == SERVING || next == DISCARD || next == RESEED;
+            case SERVING -> next == STOPPING;
+            case STOPPING -> next == SEALED || next == DEMOTED;
+            case SEALED -> next == DEMOTED || next == RESTART;
+            case DEMOTED -> next == RESTART;
+            case RESTART, DISCARD, RESEED -> false;
+        };
+    }
+}

@@ -1,0 +1,63 @@
+package io.epona.broker.site;
+
+import java.util.Locale;
+
+/**
+ * Why a standby does not follow its primary, or soon may not.
+ *
+ * @param detail the values involved
+ */
+public record SiteProblem(Kind kind, String detail) {
+    public static final SiteProblem NONE = new SiteProblem(Kind.NONE, "");
+
+    /** The kinds of problems. The ordinals are sent to the other site. */
+    public enum Kind {
+        NONE(""),
+        UNREACHABLE("the other site does not respond"),
+        OTHER_DEPLOYMENT("the other site belongs to another deployment"),
+        SAME_SITE("the other site is this one, or runs on a copy of its data; a standby must start empty"),
+        SECOND_STANDBY("the primary already has a standby"),
+        NO_PRIMARY("neither site is the primary"),
+        NO_STANDBY("the other site is not a standby yet"),
+        FENCED("the former primary is fenced; take its loss report, and reseed it"),
+        OLDER_VERSION("the standby cannot read the primary's effects version; upgrade it"),
+        LOG_NOT_KEPT(
+                "the standby is too far behind, or the primary's disk is filling up, so the log is no longer kept for it"),
+        CUT_OFF("the primary has dropped the log that the standby needs; reseed the standby"),
+        DIVERGED("the standby has records that the primary lacks; promote the standby, or reseed it"),
+        UNREADABLE_LOG("the primary cannot read its log"),
+        DAMAGED_STREAM("the standby has received damaged records, and requests them again"),
+        DISK_FULL("the standby's disk is full; free space"),
+        INTERVAL_TOO_LONG(
+                "the records between two marks do not fit into the standby's heap; enlarge it, or reseed the standby");
+
+        private final String text;
+
+        Kind(String text) {
+            this.text = text;
+        }
+
+        /** As logs, JSON and metrics spell it. */
+        public String label() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+
+        SiteProblem with(String detail) {
+            return new SiteProblem(this, detail);
+        }
+    }
+
+    public boolean exists() {
+        return kind != Kind.NONE;
+    }
+
+    /** This problem, or else the other. */
+    SiteProblem or(SiteProblem other) {
+        return exists() ? this : other;
+    }
+
+    /** Empty if there is no problem. */
+    public String message() {
+        return detail.isEmpty() ? kind.text : kind.text + ": " + detail;
+    }
+}

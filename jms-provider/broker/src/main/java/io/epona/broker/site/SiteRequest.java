@@ -1,0 +1,18 @@
+package io.epona.broker.site;
+
+import io.epona.broker.storage.site.MarkId;
+import java.util.Optional;
+
+/** What one site sends to the other, again and again. It may be lost or repeated. */
+public record SiteRequest(SiteStatus status, Optional<Fetch> fetch) {
+    /** Asks only for the other site's status. */
+    public static final SiteRequest STATUS = new SiteRequest(SiteStatus.UNKNOWN, Optional.empty());
+
+    /**
+     * A standby's request for records.
+     *
+     * @param after the last mark that it has applied; {@link MarkId#NONE} for a seed
+     * @param received the end of the last chunk that it has accepted, if it can continue there
+     */
+    public record Fetch(MarkId after, LogOffset received) {}
+}

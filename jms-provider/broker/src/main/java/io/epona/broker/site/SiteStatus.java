@@ -1,0 +1,43 @@
+package io.epona.broker.site;
+
+import io.epona.broker.storage.site.MarkId;
+import io.epona.broker.storage.site.SiteRole;
+import io.epona.broker.storage.site.SiteState;
+
+/**
+ * What a site reports to the other site and to operators.
+ *
+ * @param state always durable, since the other site acts on it
+ * @param mark the last one; on a standby the last durable one, which this acknowledges
+ * @param markTimeMs when the primary wrote that
+ * @param effectsVersion of a primary the active version, otherwise the highest that the site can store
+ * @param lag as the primary has last measured it
+ * @param silentMs the time since the other site was last heard, or since this one started
+ */
+public record SiteStatus(
+        SiteState state,
+        SitePhase phase,
+        MarkId mark,
+        long markTimeMs,
+        int effectsVersion,
+        Lag lag,
+        long silentMs,
+        SiteProblem problem) {
+    /** The status of a cluster's follower, and of a broker in recovery. They cannot speak for their site. */
+    public static final SiteStatus UNKNOWN =
+            new SiteStatus(SiteState.NONE, SitePhase.STARTING, MarkId.NONE, 0, 0, Lag.NONE, 0, SiteProblem.NONE);
+
+    /**
+     * How far the standby is behind.
+     *
+     * @param bytes the length of the log that it has not acknowledged
+     * @param ms the age of the oldest mark in that part
+     */
+    public record Lag(long bytes, long ms) {
+        public static final Lag NONE = new Lag(0, 0);
+    }
+
+    public SiteRole role() {
+        return state.role();
+    }
+}

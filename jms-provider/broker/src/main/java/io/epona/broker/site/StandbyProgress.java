@@ -1,0 +1,138 @@
+package io.epona.broker.site;
+
+import io.epona.broker.storage.site.MarkId;
+import io.epona.broker.storage.site.MarkIndex;
+import io.epona.broker.storage.site.SiteMark;
+import io.epona.broker.storage.site.SiteStore;
+import io.epona.journal.Journal;
+import io.epona.journal.JournalFailedException;
+import java.util.Optional;
+import org.agrona.concurrent.EpochClock;
+
+/**
+ * On the primary: measures the standby's lag, and pins the log that it still needs. The pin gives way at the lag limit and on a disk that
+ * is filling up, so a standby never makes a client wait. Confined to the journal's owner.
+ */
+final class StandbyProgress {
+    private static final long NONE = Long.MAX_VALUE;
+    private static final int RECENT_MARKS = 1024;
+
+    private final Journal journal;
+    private final SiteJournal siteJournal;
+    private final SiteStore store;
+    private final long maxLagBytes;
+    private final EpochClock clock;
+
+    /** A ring of this run's last marks, most of which the index lacks. */
+    private final MarkIndex.Entry[] recent = new MarkIndex.Entry[RECENT_MARKS];
+
+    private long acknowledgedSequence;
+    private long neededPosition = NONE;
+    private long behindSinceMs;
+
+    /** The part of the lag that is left of a seed, and does not count against the limit. */
+    private long seedLength;
+
+    StandbyProgress(Journal journal, SiteJournal siteJournal, SiteStore store, long maxLagBytes, EpochClock clock) {
+        this.journal = journal;
+        this.siteJournal = siteJournal;
+        this.store = store;
+        this.maxLagBytes = maxLagBytes;
+        this.clock = clock;
+    }
+
+    /** Takes over the pin of the last run, or of the last leader, before compaction starts. */
+    void recover() {
+        behindSinceMs = clock.time();
+        try {
+            store.marks().find(store.lastMark().acknowledgedSequence(), journal).ifPresent(this::advanceTo);
+        } catch (JournalFailedException e) {
+            // Damage must not keep the broker from starting. The standby's next request reports it.
+            forget();
+        }
+    }
+
+    long acknowledgedSequence() {
+        return acknowledgedSequence;
+    }
+
+    void onMarked(MarkIndex.Entry entry) {
+        long sequence = entry.mark().sequence();
+        recent[(int) (sequence % RECENT_MARKS)] = entry;
+        if (sequence == acknowledgedSequence + 1) {
+            behindSinceMs = entry.mark().timeMs();
+        }
+    }
+
+    private Optional<MarkIndex.Entry> recent(long sequence) {
+        return Optional.ofNullable(recent[Math.floorMod(sequence, RECENT_MARKS)])
+                .filter(entry -> entry.mark().sequence() == sequence);
+    }
+
+    /** The standby, whose log is known to be a prefix of this one, has this mark on its disk. */
+    void onAcknowledged(MarkId mark, long timeMs) {
+        if (mark.sequence() != acknowledgedSequence) {
+            long position = recent(mark.sequence())
+                    .orElseGet(() -> store.marks().floor(mark.sequence()))
+                    .position();
+            advanceTo(new MarkIndex.Entry(
+                    new SiteMark(mark, timeMs, 0, 0, false), Math.max(position, journal.oldestPosition())));
+        }
+    }
+
+    private void advanceTo(MarkIndex.Entry entry) {
+        acknowledgedSequence = entry.mark().sequence();
+        neededPosition = entry.position();
+        behindSinceMs = recent(acknowledgedSequence + 1).orElse(entry).mark().timeMs();
+        updatePin();
+    }
+
+    void onSeedStarted() {
+        seedLength = journal.logLength();
+        onSeeded(journal.oldestPosition());
+    }
+
+    /** A seed has reached this position. */
+    void onSeeded(long position) {
+        acknowledgedSequence = 0;
+        neededPosition = position;
+        updatePin();
+    }
+
+    /** The other site needs nothing of this log. */
+    void forget() {
+        acknowledgedSequence = 0;
+        neededPosition = NONE;
+        store.pin(NONE);
+    }
+
+    /** May query the file system. */
+    void updatePin() {
+        long length = lag().bytes();
+        seedLength = Math.min(seedLength, length);
+        boolean isKept = neededPosition != NONE
+                && neededPosition >= journal.oldestPosition()
+                && length - seedLength <= maxLagBytes
+                && (neededPosition >= journal.oldestEndPosition() || !siteJournal.isFillingUp());
+        store.pin(isKept ? neededPosition : NONE);
+    }
+
+    /** Without a standby, all of the log is unacknowledged. */
+    SiteStatus.Lag lag() {
+        MarkIndex.Entry last = store.marks().last();
+        if (acknowledgedSequence == last.mark().sequence()) {
+            return SiteStatus.Lag.NONE;
+        }
+        long from = neededPosition == NONE ? journal.oldestPosition() : neededPosition;
+        return new SiteStatus.Lag(Math.max(0, last.position() - from), Math.max(0, clock.time() - behindSinceMs));
+    }
+
+    SiteProblem problem() {
+        if (neededPosition == NONE || store.pinnedPosition() != NONE) {
+            return SiteProblem.NONE;
+        }
+        SiteProblem.Kind kind =
+                neededPosition < journal.oldestPosition() ? SiteProblem.Kind.CUT_OFF : SiteProblem.Kind.LOG_NOT_KEPT;
+        return kind.with("lagBytes=" + lag().bytes() + " maxLagBytes=" + maxLagBytes);
+    }
+}

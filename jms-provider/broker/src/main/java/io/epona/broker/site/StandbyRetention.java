@@ -1,0 +1,59 @@
+package io.epona.broker.site;
+
+import io.epona.broker.storage.effect.ExpectedJournalStart;
+import io.epona.broker.storage.effect.JournalEffectSink;
+import io.epona.broker.storage.site.MarkIndex;
+import io.epona.broker.storage.site.SiteMark;
+import io.epona.broker.storage.site.SiteStore;
+import io.epona.journal.Journal;
+import java.util.Optional;
+
+/**
+ * On the standby: drops the segments that the primary has dropped, and whose live records it has therefore copied and shipped. A drop waits for
+ * the history to pass, unless the disk is filling up. Confined to the journal's owner.
+ */
+final class StandbyRetention {
+    private final Journal journal;
+    private final SiteJournal siteJournal;
+    private final SiteStore store;
+    private final long historyMs;
+
+    /** The last indexed mark whose drop has been followed. A mark that reports a drop is always indexed. */
+    private long followedSequence;
+
+    StandbyRetention(Journal journal, SiteJournal siteJournal, SiteStore store, long historyMs) {
+        this.journal = journal;
+        this.siteJournal = siteJournal;
+        this.store = store;
+        this.historyMs = historyMs;
+    }
+
+    /** Called at a mark. */
+    void dropUnneeded() {
+        MarkIndex index = store.marks();
+        for (Optional<MarkIndex.Entry> next = index.after(followedSequence);
+                next.isPresent();
+                next = index.after(followedSequence)) {
+            SiteMark mark = next.get().mark();
+            long position = index.floor(mark.droppedSequence()).position();
+            if (journal.oldestEndPosition() > journal.oldestPosition() && position >= journal.oldestEndPosition()) {
+                if (historyMs > 0
+                        && store.lastMark().timeMs() - mark.timeMs() < historyMs
+                        && !siteJournal.isFillingUp()) {
+                    return;
+                }
+                drop(position, mark);
+            }
+            followedSequence = mark.sequence();
+        }
+    }
+
+    private void drop(long position, SiteMark since) {
+        ExpectedJournalStart.write(new JournalEffectSink(journal), SiteStore.SINCE_VERSION, position);
+        // The state's only record may lie in a dropped segment.
+        store.append(store.state().restorableFrom(since.sequence()), journal);
+        journal.dropBefore(position);
+        store.forgetBefore(journal.oldestPosition());
+        siteJournal.sync();
+    }
+}

@@ -1,0 +1,93 @@
+package io.epona.broker.storage.site;
+
+import io.epona.journal.Journal;
+import io.epona.journal.JournalCursor;
+import io.epona.journal.JournalRecordView;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** The positions of the last mark and of the indexed ones, about 16 in a segment. Confined to the journal's owner. */
+public final class MarkIndex {
+    /** By sequence. The first entry may lie before the start of the log. */
+    private final TreeMap<Long, Entry> entries = new TreeMap<>();
+
+    private Entry last = Entry.NONE;
+
+    /** A mark and its position in this node's log. */
+    public record Entry(SiteMark mark, long position) {
+        public static final Entry NONE = new Entry(SiteMark.NONE, 0);
+    }
+
+    /** Ignores a repetition: a cluster node that crashes within a batch appends all of it again. */
+    void add(SiteMark mark, long position) {
+        if (mark.sequence() > last.mark().sequence()) {
+            last = new Entry(mark, position);
+            if (mark.isIndexed() || entries.isEmpty()) {
+                entries.put(mark.sequence(), last);
+            }
+        }
+    }
+
+    public Entry last() {
+        return last;
+    }
+
+    /** The last indexed mark up to a sequence, or {@link Entry#NONE}. */
+    public Entry floor(long sequence) {
+        Map.Entry<Long, Entry> floor = entries.floorEntry(sequence);
+        return floor == null ? Entry.NONE : floor.getValue();
+    }
+
+    /** The first indexed mark after a sequence. */
+    public Optional<Entry> after(long sequence) {
+        return Optional.ofNullable(entries.higherEntry(sequence)).map(Map.Entry::getValue);
+    }
+
+    /** Forgets the marks before a position, except for the last of them. Returns its sequence, or 0. */
+    public long forgetBefore(long position) {
+        long dropped = 0;
+        for (Entry entry : entries.values()) {
+            if (entry.position() >= position) {
+                break;
+            }
+            dropped = entry.mark().sequence();
+        }
+        entries.headMap(dropped).clear();
+        return dropped;
+    }
+
+    /** Finds a mark in the log, by reading from the indexed one before it. Empty if it was dropped, or never written. */
+    public Optional<Entry> find(long sequence, Journal journal) {
+        Entry from = sequence == last.mark().sequence() ? last : floor(sequence);
+        if (from.equals(Entry.NONE) || sequence > last.mark().sequence()) {
+            return Optional.empty();
+        }
+        if (from.mark().sequence() == sequence) {
+            return Optional.of(from).filter(found -> found.position() >= journal.oldestPosition());
+        }
+        JournalRecordView view = new JournalRecordView();
+        JournalCursor cursor = journal.cursor(
+                Math.max(from.position(), journal.oldestPosition()),
+                after(sequence).orElse(last).position());
+        while (cursor.next(view)) {
+            SiteMark mark =
+                    view.type() == SiteMark.TYPE ? SiteMark.decode(view.buffer(), view.offset()) : SiteMark.NONE;
+            if (mark.sequence() == sequence) {
+                return Optional.of(new Entry(mark, view.position()));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** What a checkpoint must repeat. */
+    List<Entry> snapshot() {
+        List<Entry> all = new ArrayList<>(entries.values());
+        if (!all.isEmpty() && !entries.containsKey(last.mark().sequence())) {
+            all.add(last);
+        }
+        return all;
+    }
+}

@@ -1,0 +1,58 @@
+package io.epona.broker.storage.site;
+
+import io.epona.broker.effects.MessageHeaderDecoder;
+import io.epona.broker.effects.MessageHeaderEncoder;
+import io.epona.broker.effects.SiteMarkedDecoder;
+import io.epona.broker.effects.SiteMarkedEncoder;
+import io.epona.buffer.NioBuffer;
+import org.agrona.DirectBuffer;
+
+/**
+ * A record that the primary writes between two groups. Positions differ between sites and between nodes, and marks do not.
+ *
+ * @param timeMs by the primary's clock
+ * @param droppedSequence from this mark on, the log before the mark with that sequence is not needed; 0 for none
+ * @param acknowledgedSequence the mark from which the primary keeps the log for its standby; 0 for none
+ * @param isIndexed whether it has an entry in the {@link MarkIndex}
+ */
+public record SiteMark(MarkId id, long timeMs, long droppedSequence, long acknowledgedSequence, boolean isIndexed) {
+    /** Before all marks. */
+    public static final SiteMark NONE = new SiteMark(MarkId.NONE, 0, 0, 0, false);
+
+    /** The record type. */
+    public static final int TYPE = SiteMarkedEncoder.TEMPLATE_ID;
+
+    public long sequence() {
+        return id.sequence();
+    }
+
+    /** Decodes the body of a record of this {@link #TYPE}. */
+    public static SiteMark decode(DirectBuffer buffer, int offset) {
+        return of(new SiteMarkedDecoder().wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder()));
+    }
+
+    static SiteMark of(SiteMarkedDecoder effect) {
+        return new SiteMark(
+                new MarkId(effect.sequence(), effect.runId()),
+                effect.timeMs(),
+                effect.droppedSequence(),
+                effect.acknowledgedSequence(),
+                effect.indexed() == 1);
+    }
+
+    /** @param position in a checkpoint, that of the mark's record; otherwise 0 */
+    DirectBuffer encode(long position) {
+        NioBuffer buffer = new NioBuffer();
+        buffer.wrap(new byte[MessageHeaderEncoder.ENCODED_LENGTH + SiteMarkedEncoder.BLOCK_LENGTH]);
+        new SiteMarkedEncoder()
+                .wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
+                .sequence(id.sequence())
+                .runId(id.runId())
+                .timeMs(timeMs)
+                .droppedSequence(droppedSequence)
+                .acknowledgedSequence(acknowledgedSequence)
+                .position(position)
+                .indexed((short) (isIndexed ? 1 : 0));
+        return buffer;
+    }
+}

@@ -1,0 +1,64 @@
+package io.epona.broker.storage.site;
+
+import io.epona.broker.effects.MessageHeaderDecoder;
+import io.epona.broker.effects.MessageHeaderEncoder;
+import io.epona.broker.effects.SiteStateSetDecoder;
+import io.epona.broker.effects.SiteStateSetEncoder;
+import io.epona.buffer.NioBuffer;
+import org.agrona.DirectBuffer;
+
+/**
+ * The durable identity and role of a site.
+ *
+ * @param deploymentId shared by a primary and its standby; 0 until the standby is seeded
+ * @param siteId random, and new with each seeding
+ * @param restorableSequence on a standby, the first mark up to which its log is a consistent state
+ */
+public record SiteState(long deploymentId, long siteId, SiteRole role, SiteEpoch epoch, long restorableSequence) {
+    public static final SiteState NONE = new SiteState(0, 0, SiteRole.NONE, SiteEpoch.NONE, 0);
+
+    /** The record type. */
+    public static final int TYPE = SiteStateSetEncoder.TEMPLATE_ID;
+
+    public SiteState as(SiteRole newRole, SiteEpoch newEpoch) {
+        return new SiteState(deploymentId, siteId, newRole, newEpoch, restorableSequence);
+    }
+
+    public SiteState restorableFrom(long sequence) {
+        return new SiteState(deploymentId, siteId, role, epoch, Math.max(restorableSequence, sequence));
+    }
+
+    /** Decodes the body of a record of this {@link #TYPE}. */
+    public static SiteState decode(DirectBuffer buffer, int offset) {
+        return of(new SiteStateSetDecoder().wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder()));
+    }
+
+    static SiteState of(SiteStateSetDecoder effect) {
+        SiteEpoch.ForcedPromotion forced = new SiteEpoch.ForcedPromotion(
+                effect.forcedMs(), new MarkId(effect.forcedSequence(), effect.forcedRunId()));
+        return new SiteState(
+                effect.deploymentId(),
+                effect.siteId(),
+                SiteRole.of(effect.role()),
+                new SiteEpoch(effect.epoch(), effect.primarySiteId(), effect.startedMs(), forced),
+                effect.restorableSequence());
+    }
+
+    DirectBuffer encode() {
+        NioBuffer buffer = new NioBuffer();
+        buffer.wrap(new byte[MessageHeaderEncoder.ENCODED_LENGTH + SiteStateSetEncoder.BLOCK_LENGTH]);
+        new SiteStateSetEncoder()
+                .wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
+                .deploymentId(deploymentId)
+                .siteId(siteId)
+                .epoch(epoch.number())
+                .primarySiteId(epoch.primarySiteId())
+                .startedMs(epoch.startedMs())
+                .forcedMs(epoch.forced().timeMs())
+                .forcedSequence(epoch.forced().mark().sequence())
+                .forcedRunId(epoch.forced().mark().runId())
+                .restorableSequence(restorableSequence)
+                .role((short) role.ordinal());
+        return buffer;
+    }
+}
