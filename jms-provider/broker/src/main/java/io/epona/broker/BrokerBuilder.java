@@ -4,6 +4,7 @@ import io.epona.broker.runtime.CoreSettings;
 import io.epona.broker.settings.Budgets;
 import io.epona.broker.settings.DestinationSettings;
 import io.epona.broker.settings.Limits;
+import io.epona.broker.settings.SiteEndpoint;
 import io.epona.broker.settings.SiteSettings;
 import io.epona.broker.users.DirectoryAuthenticator;
 import io.epona.broker.users.DirectorySettings;
@@ -47,6 +48,7 @@ public final class BrokerBuilder {
     private Budgets budgets;
     private long queueCache;
     private SiteSettings site;
+    private ListenerConfig.SitePort sitePort;
     private boolean isShardRequired;
     private int resumeGraceMs = CoreSettings.DEFAULT_GRACE_MS;
     private int busyPollUs;
@@ -197,7 +199,7 @@ public final class BrokerBuilder {
         return new BrokerConfig(
                 new BrokerConfig.Storage(
                         directory, isInMemory, isShardRequired, durability, scrubRate, journalSettings, site),
-                new ListenerConfig(host, port, usesTcp, tls, tlsPort, vmName, gateways),
+                new ListenerConfig(host, port, usesTcp, tls, tlsPort, vmName, gateways, sitePort),
                 new BrokerConfig.Access(users, rights, quotas, isAnonymousAllowed, directoryLogins, verifiesSenders),
                 destinations,
                 limits,
@@ -265,6 +267,17 @@ public final class BrokerBuilder {
     /** Gives the broker a second site. It must then be started as a {@link BrokerNode}, since it serves only while its site is the primary. */
     public BrokerBuilder site(SiteSettings settings) {
         site = settings;
+        return this;
+    }
+
+    /**
+     * Connects a broker that has a {@linkplain #site second site} to it.
+     *
+     * @param localPort this node's site port, on the broker's host and with its certificate and users
+     */
+    public BrokerBuilder siteLink(int localPort, SiteEndpoint partner) {
+        sitePort = new ListenerConfig.SitePort(localPort, partner);
+        site = site == null ? SiteSettings.DEFAULT : site;
         return this;
     }
 

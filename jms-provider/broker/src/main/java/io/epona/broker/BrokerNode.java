@@ -8,10 +8,13 @@ import io.epona.broker.replica.Place;
 import io.epona.broker.security.reload.FollowerAccessControl;
 import io.epona.broker.security.reload.ReloadErrorMonitor;
 import io.epona.broker.site.LocalSite;
+import io.epona.broker.site.SiteStatus;
+import io.epona.broker.site.link.SiteLink;
 import io.epona.broker.users.Users;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.tls.ReloadingSslContext;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
@@ -39,6 +42,8 @@ public final class BrokerNode implements AutoCloseable {
     private final Thread thread = new Thread(this::run, "epona-node");
     /** Set before the thread starts. */
     private NodeState state;
+    /** Likewise. */
+    private Optional<SiteLink> link = Optional.empty();
 
     private EponaBroker serving;
     private boolean isClosed;
@@ -89,6 +94,7 @@ public final class BrokerNode implements AutoCloseable {
             state = new NodeState(cluster, site, users, tls);
             List<Supplier<String>> checks = config.reloadChecks(tls);
             users.start(config.accessFiles());
+            openSiteLink(tls);
             consensus()
                     .ifPresent(agreement -> agreement.reportReloadErrors(() -> ReloadErrorMonitor.join(
                             users.error(), checks.stream().map(Supplier::get).toList())));
@@ -96,6 +102,34 @@ public final class BrokerNode implements AutoCloseable {
             fail(e);
         } catch (IllegalArgumentException e) {
             fail(BrokerStartException.invalidSetting(e));
+        }
+    }
+
+    private void openSiteLink(ReloadingSslContext tls) throws BrokerStartException {
+        ListenerConfig.SitePort port = config.listeners().site();
+        if (site.isEmpty() || port == null) {
+            return;
+        }
+        String host = config.listeners().host();
+        try {
+            link = Optional.of(new SiteLink(
+                    site.get(),
+                    new InetSocketAddress(host, port.port()),
+                    tls,
+                    () -> users().orElseThrow(),
+                    port.partner()));
+        } catch (IOException e) {
+            throw new BrokerStartException(
+                    BrokerStartException.Reason.ADDRESS_NOT_AVAILABLE,
+                    "cannot listen on the site port: host=" + host + " port=" + port.port() + " cause="
+                            + e.getMessage(),
+                    e);
+        }
+        if (config.isUnintentionallyOpen()) {
+            LOGGER.warn(
+                    "authentication is disabled, anyone who reaches the site port can read all messages and change the site's role: host={} port={}",
+                    host,
+                    port.port());
         }
     }
 
@@ -108,6 +142,7 @@ public final class BrokerNode implements AutoCloseable {
         } catch (BrokerStartException | IOException | RuntimeException | InterruptedException e) {
             fail(e);
         } finally {
+            link.ifPresent(SiteLink::close);
             users.close();
             cluster.ifPresent(LeaderFollowerStateMachine::close);
             end.countDown();
@@ -172,6 +207,15 @@ public final class BrokerNode implements AutoCloseable {
     /** Empty without a second site. */
     Optional<LocalSite> site() {
         return site;
+    }
+
+    /**
+     * Returns the site's status of about the last half second; empty without a second site. It is {@link SiteStatus#UNKNOWN} on a follower and during
+     * recovery. Never blocks.
+     */
+    @SuppressWarnings("exports")
+    public Optional<SiteStatus> siteStatus() {
+        return site.map(LocalSite::lastStatus);
     }
 
     private synchronized boolean enter(EponaBroker broker) {

@@ -1,5 +1,6 @@
 package io.epona.broker;
 
+import io.epona.broker.settings.SiteEndpoint;
 import io.epona.protocol.gateway.IdleTimeouts;
 import io.epona.protocol.tls.ReloadingSslContext;
 import io.epona.protocol.tls.ServerTls;
@@ -13,9 +14,17 @@ import java.util.Map;
  * @param tls null without TLS
  * @param tlsPort null if TLS has no port of its own
  * @param vmName null for none
+ * @param site null for none
  */
 record ListenerConfig(
-        String host, int port, boolean usesTcp, ServerTls tls, Integer tlsPort, String vmName, Gateways gateways) {
+        String host,
+        int port,
+        boolean usesTcp,
+        ServerTls tls,
+        Integer tlsPort,
+        String vmName,
+        Gateways gateways,
+        SitePort site) {
     private static final int MAX_PORT = 65_535;
 
     /** The settings of the AMQP and STOMP gateways. The keys of the maps are protocols. */
@@ -33,6 +42,9 @@ record ListenerConfig(
             }
         }
     }
+
+    /** The port for the other site and for operators, and how to reach the other site's. */
+    record SitePort(int port, SiteEndpoint partner) {}
 
     /** Whether other processes can connect, to the main port or to a gateway. */
     boolean hasPorts() {

@@ -16,7 +16,8 @@ public enum LoginMechanism {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    static LoginMechanism of(String label) {
+    /** @throws IllegalArgumentException if no mechanism has this {@link #label} */
+    public static LoginMechanism of(String label) {
         return valueOf(label.toUpperCase(Locale.ROOT));
     }
 }

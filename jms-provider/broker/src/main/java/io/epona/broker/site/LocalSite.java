@@ -81,6 +81,12 @@ public final class LocalSite implements AutoCloseable {
         }
     }
 
+    /** The agent's status after its last call, or {@link SiteStatus#UNKNOWN} if there is no agent. Never blocks. */
+    public SiteStatus lastStatus() {
+        SiteAgentRunner current = runner;
+        return current == null ? SiteStatus.UNKNOWN : current.lastStatus();
+    }
+
     /** See {@link SiteAgent#nextRequest}. */
     public SiteRequest nextRequest() {
         return query(SiteAgent::nextRequest).orElse(SiteRequest.STATUS);

@@ -13,10 +13,12 @@ import io.epona.broker.storage.site.SiteMark;
 import io.epona.broker.storage.site.SiteRole;
 import io.epona.broker.storage.site.SiteState;
 import io.epona.broker.storage.site.SiteStore;
+import io.epona.broker.transaction.xa.XaBranchStore;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalOpenException;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.ErrorCode;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
@@ -46,6 +48,7 @@ public final class SiteAgent {
     private final JournalEffectWriter effects;
     private final EffectsSchemaVersions versions;
     private final MessageHistoryMetadata history;
+    private final XaBranchStore branches;
     private final IntSupplier commonVersion;
     private final EpochClock clock;
     private final LongSupplier nanoTime;
@@ -92,6 +95,7 @@ public final class SiteAgent {
         this.effects = state.effects();
         this.versions = state.versions();
         this.history = state.history();
+        this.branches = state.branches();
         this.commonVersion = commonVersion;
         this.clock = clock;
         this.nanoTime = nanoTime;
@@ -418,6 +422,11 @@ public final class SiteAgent {
                         SiteRole.PRIMARY,
                         new SiteEpoch(
                                 number, store.state().siteId(), nowMs, new SiteEpoch.ForcedPromotion(nowMs, common))));
+    }
+
+    /** The XIDs of the prepared branches, which are all that a site has while it does not serve. */
+    public List<String> preparedBranches() {
+        return branches.all().stream().map(branch -> branch.xid().toString()).toList();
     }
 
     /** Has the journal of a fenced site, or of a standby that cannot follow, set aside for a new seed. */

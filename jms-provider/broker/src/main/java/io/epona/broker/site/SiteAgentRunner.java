@@ -33,6 +33,7 @@ public final class SiteAgentRunner implements AutoCloseable {
 
     private volatile Runnable wakeUp = () -> {};
     private volatile SitePhase phase;
+    private volatile SiteStatus status = SiteStatus.UNKNOWN;
     private volatile boolean isClosed;
 
     /** A call to an agent. Any other exception than a rejection stops the broker. */
@@ -65,7 +66,7 @@ public final class SiteAgentRunner implements AutoCloseable {
 
     /** See {@link LocalSite#call}. */
     <T> Optional<T> call(Call<T> call) throws RequestRejectedException {
-        PendingCall<T> pending = new PendingCall<>(call, new CompletableFuture<>());
+        PendingCall<T> pending = new PendingCall<>(ignored -> callAndPublish(call), new CompletableFuture<>());
         calls.add(pending);
         try {
             if (isClosed) {
@@ -83,6 +84,17 @@ public final class SiteAgentRunner implements AutoCloseable {
         } finally {
             calls.remove(pending);
         }
+    }
+
+    private <T> T callAndPublish(Call<T> call) throws RequestRejectedException {
+        T result = call.on(agent);
+        status = agent.status();
+        return result;
+    }
+
+    /** See {@link LocalSite#lastStatus}. */
+    SiteStatus lastStatus() {
+        return isClosed ? SiteStatus.UNKNOWN : status;
     }
 
     /** The agent's phase after its last call. */

@@ -1,11 +1,13 @@
 package io.epona.protocol.tls;
 
 import java.io.IOException;
+import java.net.Socket;
 import java.security.GeneralSecurityException;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 
 /**
@@ -32,14 +34,26 @@ public record ClientTls(TlsFiles files, String hostName, SSLContext context) {
         SSLContext source = context == null ? readFiles() : context;
         SSLEngine engine = source.createSSLEngine(hostName == null ? host : hostName, port);
         engine.setUseClientMode(true);
-        SSLParameters parameters = engine.getSSLParameters();
+        engine.setSSLParameters(restrict(engine.getSSLParameters()));
+        return engine;
+    }
+
+    /** Like {@link #engine}, for a blocking socket that is connected. */
+    public SSLSocket socket(Socket connected, String host) throws TlsException, IOException {
+        SSLContext source = context == null ? readFiles() : context;
+        SSLSocket socket = (SSLSocket) source.getSocketFactory()
+                .createSocket(connected, hostName == null ? host : hostName, connected.getPort(), true);
+        socket.setSSLParameters(restrict(socket.getSSLParameters()));
+        return socket;
+    }
+
+    private SSLParameters restrict(SSLParameters parameters) {
         if (context == null) {
             parameters.setProtocols(VERSIONS);
         }
         // Host name verification, as in HTTPS.
         parameters.setEndpointIdentificationAlgorithm("HTTPS");
-        engine.setSSLParameters(parameters);
-        return engine;
+        return parameters;
     }
 
     /**

@@ -20,6 +20,7 @@ import java.io.PrintWriter;
 import java.lang.management.ManagementFactory;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -84,7 +85,7 @@ record BrokerProcessRunner(ServerConfiguration configuration, boolean isUntilStd
             PrintWriter err)
             throws CommandFailedException, InterruptedException {
         http.ifPresent(httpServer -> builder.vmName(httpServer.vmName()));
-        return configuration.has(ConfigKey.CLUSTER_MEMBERS)
+        return configuration.has(ConfigKey.CLUSTER_MEMBERS) || configuration.has(ConfigKey.SITE_PARTNER)
                 ? runNode(builder, http, signals, out, err)
                 : runStandalone(builder, http, signals, out, err);
     }
@@ -99,7 +100,7 @@ record BrokerProcessRunner(ServerConfiguration configuration, boolean isUntilStd
         AtomicReference<SupervisorThread> supervisor = new AtomicReference<>();
         BrokerNode node;
         try {
-            node = ClusterNodeConfigurer.start(configuration, builder, broker -> {
+            node = startNode(builder, broker -> {
                 supervisor.set(SupervisorThread.start(broker, configuration));
                 announceReady(broker, http, out);
             });
@@ -113,13 +114,30 @@ record BrokerProcessRunner(ServerConfiguration configuration, boolean isUntilStd
             stop.armForEndOf(System.in);
         }
         if (node.failure().isEmpty()) {
-            out.println("Epona " + BuildVersion.text() + " node " + configuration.text(ConfigKey.CLUSTER_NODE) + " of "
-                    + configuration.text(ConfigKey.CLUSTER_MEMBERS) + " has started; only the leader serves clients");
-            out.flush();
+            announceStarted(out);
         }
         node.awaitEnd();
         signals.release();
         return stop.report();
+    }
+
+    private BrokerNode startNode(BrokerBuilder builder, Consumer<EponaBroker> onServing) {
+        return configuration.has(ConfigKey.CLUSTER_MEMBERS)
+                ? ClusterNodeConfigurer.start(configuration, builder, onServing)
+                : BrokerNode.start(builder, onServing);
+    }
+
+    private void announceStarted(PrintWriter out) {
+        if (configuration.has(ConfigKey.CLUSTER_MEMBERS)) {
+            out.println("Epona " + BuildVersion.text() + " node " + configuration.text(ConfigKey.CLUSTER_NODE) + " of "
+                    + configuration.text(ConfigKey.CLUSTER_MEMBERS) + " has started; only the leader serves clients");
+        }
+        if (configuration.has(ConfigKey.SITE_PARTNER)) {
+            out.println("Epona " + BuildVersion.text() + " site on port " + configuration.text(ConfigKey.SITE_PORT)
+                    + " with partner " + configuration.text(ConfigKey.SITE_PARTNER)
+                    + " has started; only the primary serves clients");
+        }
+        out.flush();
     }
 
     private int runStandalone(

@@ -28,6 +28,7 @@ import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandErrorReporter;
 import io.epona.server.shell.LoggingOptions;
 import io.epona.server.shell.StandardStreams;
+import io.epona.server.site.SiteCommand;
 import io.epona.server.subscription.SubscriptionsCommand;
 import io.epona.server.text.InertLineWriter;
 import io.epona.server.text.SettingText;
@@ -179,6 +180,7 @@ public final class EponaCli implements StandardStreams.Owner {
         commands.put("journal", JournalCommand.class);
         commands.put("tx", TxCommand.class);
         commands.put("cluster", ClusterCommand.class);
+        commands.put("site", SiteCommand.class);
         commands.put("shards", ShardsCommand.class);
         commands.put("bridge", BridgeCommand.class);
         commands.put("migrate", MigrateCommand.class);

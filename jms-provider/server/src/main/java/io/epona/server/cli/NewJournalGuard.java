@@ -46,6 +46,11 @@ final class NewJournalGuard {
                 || DataDirectoryLayout.whyUnusable(data).isPresent()) {
             return;
         }
+        if (configuration.flag(ConfigKey.SITE_STANDBY)) {
+            // It never serves an empty journal.
+            LOGGER.info("no journal found, this standby is seeded from the primary: directory={}", data);
+            return;
+        }
         // A node that has run here before is in the middle of a resync, or waits for one.
         boolean isIntended = Files.exists(data.resolve(JOURNAL)) || Files.exists(data.resolve("cluster.lock"));
         Optional<String> mistake = isIntended ? Optional.empty() : findMistake(data, configuration);
@@ -60,6 +65,10 @@ final class NewJournalGuard {
             LOGGER.warn(
                     "no journal found; this node copies another's, or starts a NEW, EMPTY cluster if no node has one:"
                             + " directory={}",
+                    data);
+        } else if (configuration.has(ConfigKey.SITE_PARTNER)) {
+            LOGGER.warn(
+                    "no journal found; this site is seeded if the other one responds and has data, and otherwise starts as a NEW, EMPTY primary: directory={}",
                     data);
         } else {
             LOGGER.warn(

@@ -65,6 +65,7 @@ public final class BrokerConfigurer {
         }
         builder.verifySender(configuration.flag(ConfigKey.VERIFY_SENDER));
         SupervisorConfigurer.check(configuration);
+        SiteConfigurer.apply(configuration, builder);
         GatewayConfigurer.apply(configuration, builder);
         directories(configuration).ifPresent(builder::directoryLogins);
         Optional<ServerTls> tls = tls(configuration);

@@ -43,6 +43,14 @@ final class ClusterSettingHashes implements Supplier<Map<String, Integer>> {
             ConfigKey.SHARDS_TLS_CERTIFICATE,
             ConfigKey.SHARDS_TLS_KEY,
             ConfigKey.SHARDS_TLS_PASSWORD_FILE,
+            ConfigKey.SITE_PORT,
+            ConfigKey.SITE_STANDBY,
+            ConfigKey.SITE_USER,
+            ConfigKey.SITE_PASSWORD_FILE,
+            ConfigKey.SITE_TLS_TRUST,
+            ConfigKey.SITE_TLS_CERTIFICATE,
+            ConfigKey.SITE_TLS_KEY,
+            ConfigKey.SITE_TLS_PASSWORD_FILE,
             ConfigKey.CLUSTER_SOURCE_PORTS,
             ConfigKey.CLUSTER_TLS_CERTIFICATE,
             ConfigKey.CLUSTER_TLS_KEY,
@@ -81,7 +89,7 @@ final class ClusterSettingHashes implements Supplier<Map<String, Integer>> {
     ClusterSettingHashes(ServerConfiguration configuration) {
         this.configuration = configuration;
         for (ConfigKey key : ConfigKey.values()) {
-            boolean isOmitted = (ADDED.contains(key) || key.isForDirectory())
+            boolean isOmitted = (ADDED.contains(key) || key.isForDirectory() || key.isForSite())
                     && configuration.text(key).equals(key.defaultText());
             if (!PER_NODE.contains(key) && !FILES.contains(key) && !isOmitted) {
                 fixed.put(key.key(), configuration.text(key).hashCode());

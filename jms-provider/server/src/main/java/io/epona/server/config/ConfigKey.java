@@ -1,5 +1,6 @@
 package io.epona.server.config;
 
+import io.epona.broker.settings.SiteEndpoint;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.gateway.IdleTimeouts;
 import java.util.Arrays;
@@ -461,6 +462,61 @@ public enum ConfigKey {
             ConfigValueRule.flag(),
             "whether a node with a certificate rejects unencrypted traffic; `false` while migrating a cluster"
                     + " to TLS"),
+    /** Other site. */
+    SITE_PARTNER(
+            "site.partner",
+            "",
+            ConfigValueRule.text(),
+            "the site ports of the other site's nodes, such as `host0:7666,host1:7666`, which enables a [standby site](../operations/standby.md)"),
+    /** Site port. */
+    SITE_PORT(
+            "site.port",
+            "" + SiteEndpoint.DEFAULT_PORT,
+            ConfigValueRule.number(1, 65_535, ""),
+            "port for the other site and for `epona site`, on `host`"),
+    /** First role. */
+    SITE_STANDBY(
+            "site.standby",
+            "false",
+            ConfigValueRule.flag(),
+            "seed an empty data directory from the other site; afterwards the journal records the role"),
+    /** User of the site link. */
+    SITE_USER("site.user", "", ConfigValueRule.text(), "the user as whom this site logs in to the other"),
+    /** Password of the site link. */
+    SITE_PASSWORD_FILE(
+            "site.passwordFile", "", ConfigValueRule.path(), "file whose first line is the password of `site.user`"),
+    /** Trusted CAs for the other site. */
+    SITE_TLS_TRUST(
+            "site.tls.trust",
+            "",
+            ConfigValueRule.path(),
+            "truststore: the CAs that may issue the other site's certificates, instead of the JDK's"),
+    /** Certificate of the site link. */
+    SITE_TLS_CERTIFICATE("site.tls.certificate", "", ConfigValueRule.path(), "this site's client certificate file"),
+    /** Key of the site link. */
+    SITE_TLS_KEY(
+            "site.tls.key",
+            "",
+            ConfigValueRule.path(),
+            "private key file, if the key is not in `site.tls.certificate`"),
+    /** Password of the site link's keys and stores. */
+    SITE_TLS_PASSWORD_FILE(
+            "site.tls.passwordFile",
+            "",
+            ConfigValueRule.path(),
+            "file whose first line is the password of the site link's encrypted keys and keystores"),
+    /** Lag limit. */
+    SITE_MAX_LAG(
+            "site.maxLag",
+            "8589934592",
+            ConfigValueRule.number(1, 1L << 50, "bytes"),
+            "how much log the primary keeps for a standby that is behind, before it cuts it off"),
+    /** History of a standby. */
+    SITE_HISTORY_MS(
+            "site.historyMs",
+            "0",
+            ConfigValueRule.number(0, 31_536_000_000L, "ms"),
+            "how long a standby keeps the log that the primary has dropped, to [restore a point in time](../operations/standby.md#restoring-a-point-in-time)"),
     /** Creation on first use. */
     AUTO_CREATE("destinations.autoCreate", "true", ConfigValueRule.flag(), "create queues and topics on first use");
 
@@ -489,6 +545,10 @@ public enum ConfigKey {
     /** Whether the key belongs to directory logins. */
     boolean isForDirectory() {
         return key.startsWith("ldap.") || key.startsWith("oidc.") || key.startsWith("directory.");
+    }
+
+    boolean isForSite() {
+        return key.startsWith("site.");
     }
 
     ConfigValueRule rule() {

@@ -33,7 +33,7 @@ public final class SupervisorConfigurer {
         requireWith(configuration, ConfigKey.SHARDS_TLS_KEY, ConfigKey.SHARDS_TLS_CERTIFICATE);
     }
 
-    private static void requireWith(ServerConfiguration configuration, ConfigKey given, ConfigKey needed) {
+    static void requireWith(ServerConfiguration configuration, ConfigKey given, ConfigKey needed) {
         if (configuration.has(given) && !configuration.has(needed)) {
             throw new IllegalArgumentException(
                     "setting needs another: key=" + given.key() + " missing=" + needed.key());
@@ -82,7 +82,10 @@ public final class SupervisorConfigurer {
     }
 
     private String password() throws IOException {
-        Path file = Path.of(configuration.text(ConfigKey.SHARDS_PASSWORD_FILE));
+        return readPassword(Path.of(configuration.text(ConfigKey.SHARDS_PASSWORD_FILE)));
+    }
+
+    static String readPassword(Path file) throws IOException {
         String password;
         try (TextLineReader lines = TextLineReader.of(file)) {
             password = lines.next();

@@ -11,6 +11,7 @@ import io.epona.server.config.BrokerConfigurer;
 import io.epona.server.config.ConfigKey;
 import io.epona.server.config.GatewayConfigurer;
 import io.epona.server.config.ServerConfiguration;
+import io.epona.server.config.SiteConfigurer;
 import io.epona.server.shell.CommandErrorReporter;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -42,6 +43,7 @@ final class SettingsCheck {
         checkQuotas();
         checkDirectories();
         checkGateways();
+        checkSite(isRunning);
         checkCertificate(now);
         checkPort(ConfigKey.HOST, ConfigKey.PORT, isRunning);
         checkPort(ConfigKey.HOST, ConfigKey.TLS_PORT, isRunning);
@@ -114,6 +116,17 @@ final class SettingsCheck {
             BrokerConfigurer.directories(configuration);
         } catch (IllegalArgumentException e) {
             report.addFinding("settings", "are invalid: " + e.getMessage(), "correct them");
+        }
+    }
+
+    private void checkSite(boolean isRunning) {
+        try {
+            SiteConfigurer.apply(configuration, EponaBroker.builder());
+        } catch (IllegalArgumentException e) {
+            report.addFinding("settings", "are invalid: " + e.getMessage(), "correct them");
+        }
+        if (configuration.has(ConfigKey.SITE_PARTNER)) {
+            checkPort(ConfigKey.HOST, ConfigKey.SITE_PORT, isRunning);
         }
     }
 

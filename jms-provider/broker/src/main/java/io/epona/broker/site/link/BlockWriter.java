@@ -1,0 +1,71 @@
+package io.epona.broker.site.link;
+
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** Encodes the fields of a frame, or of a block within it. Fields are only ever added at the end of a block. */
+final class BlockWriter {
+    /** Not joined, because one of them may be as long as the longest record. */
+    private final List<byte[]> parts = new ArrayList<>();
+
+    private int length;
+
+    BlockWriter number(long value) {
+        return add(ByteBuffer.allocate(Long.BYTES)
+                .order(ByteOrder.LITTLE_ENDIAN)
+                .putLong(value)
+                .array());
+    }
+
+    BlockWriter flag(boolean value) {
+        return number(value ? 1 : 0);
+    }
+
+    BlockWriter constant(Enum<?> value) {
+        return number(value.ordinal());
+    }
+
+    BlockWriter bytes(byte[] value) {
+        return number(value.length).add(value);
+    }
+
+    BlockWriter text(String value) {
+        return bytes(value.getBytes(StandardCharsets.UTF_8));
+    }
+
+    BlockWriter block(BlockWriter block) {
+        number(block.length);
+        block.parts.forEach(this::add);
+        return this;
+    }
+
+    /** An absent block is an empty one. */
+    BlockWriter optional(Optional<BlockWriter> block) {
+        return block(block.orElseGet(BlockWriter::new));
+    }
+
+    <T> BlockWriter list(List<T> values, Function<T, BlockWriter> encoder) {
+        BlockWriter list = new BlockWriter();
+        values.forEach(value -> list.block(encoder.apply(value)));
+        return block(list);
+    }
+
+    private BlockWriter add(byte[] part) {
+        parts.add(part);
+        length += part.length;
+        return this;
+    }
+
+    List<byte[]> parts() {
+        return parts;
+    }
+
+    int length() {
+        return length;
+    }
+}

@@ -1,0 +1,65 @@
+package io.epona.broker.site.link;
+
+import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.settings.SiteEndpoint;
+import io.epona.broker.site.SiteStatus;
+import io.epona.protocol.ErrorCode;
+import java.io.IOException;
+import java.time.Duration;
+
+/**
+ * An operator's client of a site. Each call connects to the node that speaks for the site, and blocks. After a {@link RequestRejectedException} the roles
+ * are unchanged, and after an {@link IOException} the outcome is unknown. Thread-safe.
+ */
+public final class SiteAdmin {
+    /** The agent may take this long to accept a call. */
+    private static final long CALL_MS = 10_000;
+
+    private final SiteEndpoint site;
+    private final long timeoutMs;
+
+    /** @param timeout for finding the node, and again for the outcome of a command */
+    public SiteAdmin(SiteEndpoint site, Duration timeout) {
+        this.site = site;
+        this.timeoutMs = timeout.toMillis();
+    }
+
+    public SiteEndpoint endpoint() {
+        return site;
+    }
+
+    public SiteStatus status() throws IOException, RequestRejectedException {
+        return SiteCodec.status(call(FrameType.STATUS, new BlockWriter()));
+    }
+
+    /** Makes this site the primary without loss. Does nothing if it is the primary. A cancelled switchover is a rejection. */
+    public RoleChange switchOver() throws IOException, RequestRejectedException {
+        return SiteCodec.roleChange(call(FrameType.SWITCH_OVER, new BlockWriter().number(timeoutMs)));
+    }
+
+    /** Makes this site the primary without the other one. */
+    public RoleChange promote() throws IOException, RequestRejectedException {
+        return SiteCodec.roleChange(call(FrameType.PROMOTE, new BlockWriter().number(timeoutMs)));
+    }
+
+    /** Has the site set its journal aside and start a seed. Returns its status before that. */
+    public SiteStatus reseed() throws IOException, RequestRejectedException {
+        return SiteCodec.status(call(FrameType.RESEED, new BlockWriter()));
+    }
+
+    private BlockReader call(FrameType type, BlockWriter request) throws IOException, RequestRejectedException {
+        try (LinkThreads threads = new LinkThreads();
+                SiteConnection connection = connect(threads)) {
+            connection.extendTimeout(timeoutMs + CALL_MS);
+            return connection.call(type, request);
+        }
+    }
+
+    private SiteConnection connect(LinkThreads threads) throws RequestRejectedException {
+        try {
+            return AgentSearch.connect(site, threads, Deadline.in(timeoutMs));
+        } catch (IOException e) {
+            throw new RequestRejectedException(ErrorCode.ILLEGAL_STATE, e.getMessage());
+        }
+    }
+}

@@ -1,0 +1,109 @@
+package io.epona.broker.site.link;
+
+import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.settings.SiteEndpoint;
+import io.epona.broker.site.LocalSite;
+import io.epona.broker.site.LogChunk;
+import io.epona.broker.site.SitePhase;
+import io.epona.broker.site.SiteRequest;
+import io.epona.broker.site.SiteResponse;
+import io.epona.broker.site.SiteStatus;
+import io.epona.broker.storage.site.SiteRole;
+import io.epona.logging.AsyncLogger;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.net.ProtocolException;
+import java.util.Optional;
+import javax.net.ssl.SSLException;
+
+/** Sends this site's requests to the other site, and passes the responses to the agent. Runs on its own thread until that is interrupted. */
+final class SiteDialer implements Runnable {
+    private static final AsyncLogger LOGGER = AsyncLogger.of(SiteDialer.class);
+    /** A primary's start waits for the first attempt. */
+    private static final long FIRST_ATTEMPT_MS = 3_000;
+
+    private static final long BUSY_MS = 20;
+    private static final long IDLE_MS = 100;
+    private static final long SLOW_MS = 1_000;
+
+    private final LocalSite site;
+    private final SiteEndpoint partner;
+    private final LinkThreads threads;
+    /** Records are acknowledged by a later request, once they are durable. */
+    private Deadline busyUntil = Deadline.in(0);
+
+    SiteDialer(LocalSite site, SiteEndpoint partner, LinkThreads threads) {
+        this.site = site;
+        this.partner = partner;
+        this.threads = threads;
+    }
+
+    @Override
+    public void run() {
+        long pauseMs = 0;
+        while (LinkThreads.pause(pauseMs)) {
+            try (SiteConnection connection = connect()) {
+                while (!Thread.currentThread().isInterrupted()) {
+                    SiteRequest request = site.nextRequest();
+                    SiteResponse last = connection.replicate(request, this::onResponse);
+                    pause(delayMs(request, last), request.status().phase());
+                }
+            } catch (NoAgentException | InterruptedIOException e) {
+                pauseMs = BUSY_MS;
+            } catch (ProtocolException | SSLException | RequestRejectedException e) {
+                LOGGER.warn("connection to the other site has failed: partner={} cause={}", partner, e.getMessage());
+                site.onUnreachable(String.valueOf(e.getMessage()));
+                pauseMs = SLOW_MS;
+            } catch (IOException e) {
+                site.onUnreachable(String.valueOf(e.getMessage()));
+                pauseMs = IDLE_MS;
+            }
+        }
+    }
+
+    private SiteConnection connect() throws InterruptedIOException {
+        try (AgentSearch search = new AgentSearch(partner, threads)) {
+            // A site that is in a failover may be the primary, which is worth the wait.
+            Optional<SiteConnection> found =
+                    search.await(Deadline.in(FIRST_ATTEMPT_MS), failure -> !(failure instanceof NoAgentException));
+            while (found.isEmpty()) {
+                site.onUnreachable(search.describeFailures());
+                found = search.await(Deadline.in(SLOW_MS), failure -> false);
+            }
+            return found.get();
+        }
+    }
+
+    private void onResponse(SiteResponse response) {
+        site.onResponse(response);
+        if (response.chunk().filter(chunk -> chunk.records().length > 0).isPresent()) {
+            busyUntil = Deadline.in(IDLE_MS);
+        }
+    }
+
+    private long delayMs(SiteRequest request, SiteResponse last) {
+        SiteStatus own = site.lastStatus();
+        if (last.refusal().exists() || last.chunk().isPresent() && own.problem().exists()) {
+            return SLOW_MS;
+        } else if (request.fetch().isEmpty()) {
+            return own.role() != SiteRole.NONE && isChanging(own) ? BUSY_MS : SLOW_MS;
+        } else if (last.chunk().filter(LogChunk::hasMore).isPresent()) {
+            return 0;
+        }
+        return isChanging(last.status()) || !busyUntil.hasPassed() ? BUSY_MS : IDLE_MS;
+    }
+
+    private static boolean isChanging(SiteStatus status) {
+        return status.phase() != SitePhase.SERVING && status.phase() != SitePhase.PASSIVE;
+    }
+
+    /** Ends early with a new phase, of which the other site must learn. */
+    private void pause(long durationMs, SitePhase reported) {
+        for (long leftMs = durationMs; leftMs > 0; leftMs -= IDLE_MS) {
+            if (!LinkThreads.pause(Math.min(leftMs, IDLE_MS))
+                    || site.lastStatus().phase() != reported) {
+                return;
+            }
+        }
+    }
+}

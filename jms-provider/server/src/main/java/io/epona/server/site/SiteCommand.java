@@ -1,0 +1,15 @@
+package io.epona.server.site;
+
+import picocli.CommandLine.Command;
+
+/** {@code epona site}: the tools for a standby site. */
+@Command(
+        name = "site",
+        description = "Inspect and operate a standby site.",
+        subcommands = {
+            SiteStatusCommand.class,
+            SiteSwitchoverCommand.class,
+            SitePromoteCommand.class,
+            SiteReseedCommand.class
+        })
+public final class SiteCommand {}

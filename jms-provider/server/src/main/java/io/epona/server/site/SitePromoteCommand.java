@@ -1,0 +1,65 @@
+package io.epona.server.site;
+
+import io.epona.broker.site.link.RoleChange;
+import io.epona.broker.site.link.SiteAdmin;
+import io.epona.server.shell.AdminCommandOptions;
+import io.epona.server.shell.CliExitCode;
+import io.epona.server.shell.CommandFailedException;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Forces the promotion of a standby. */
+@Command(
+        name = "promote",
+        description = {
+            "Make a standby the primary after the loss of the other site.",
+            "Whatever it has not received is lost. Rejected while the primary responds."
+        },
+        exitCodeList = {
+            "0:the site is the primary",
+            "1:rejected; see standard error",
+            "2:usage error",
+            "4:the outcome is not known yet"
+        })
+final class SitePromoteCommand implements Callable<Integer> {
+    @Option(names = "--force", description = "Accept the loss of confirmed messages. Required.")
+    private boolean isForced;
+
+    @Mixin
+    private SiteOptions sites;
+
+    @Mixin
+    private AdminCommandOptions options;
+
+    @Override
+    public Integer call() throws CommandFailedException, IOException {
+        if (!isForced) {
+            throw new CommandFailedException(
+                    CliExitCode.USAGE,
+                    "a promotion can lose confirmed messages, and requires --force; if the primary works, use epona site switchover",
+                    null);
+        }
+        SiteAdmin site = sites.one(options.broker());
+        RoleChange change = SiteOptions.send(site::promote);
+        print(site, change);
+        sites.requireComplete(change);
+        return CliExitCode.OK;
+    }
+
+    private void print(SiteAdmin site, RoleChange change) {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("site", site.endpoint().toString());
+        fields.put("role", change.after().role().label());
+        fields.put("epoch", change.after().state().epoch().number());
+        SiteStatusCommand.putForcedMark(fields, change.after());
+        SiteStatusCommand.putProgress(fields, change.before());
+        fields.put("preparedBranches", change.preparedBranches().size());
+        options.print(fields);
+        change.preparedBranches().forEach(xid -> options.print(Map.of("xid", xid)));
+    }
+}
