@@ -76,9 +76,17 @@ final class CheckpointRecovery {
     private JournalRecoveryScan readAll() throws IOException, JournalCorruptException {
         long end = segments.get(segments.size() - 1).nextBasePosition();
         RecoveryProgressLogger progress = new RecoveryProgressLogger(directory, oldest().basePosition(), end);
-        JournalRecoveryScan scan = new JournalRecoveryScan(directory, segments, view -> {
-            handler.onRecord(view);
-            progress.reach(view.position());
+        JournalRecoveryScan scan = new JournalRecoveryScan(directory, segments, new RecoveredRecordHandler() {
+            @Override
+            public void onRecord(JournalRecordView view) {
+                handler.onRecord(view);
+                progress.reach(view.position());
+            }
+
+            @Override
+            public boolean joinsNextGroup(int type) {
+                return handler.joinsNextGroup(type);
+            }
         });
         scan.run();
         return scan;
