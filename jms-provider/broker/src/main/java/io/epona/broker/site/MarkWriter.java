@@ -84,7 +84,7 @@ final class MarkWriter {
                         new MarkId(last.sequence() + 1, runId),
                         clock.time(),
                         dropped,
-                        progress.acknowledgedSequence(),
+                        progress.keptSequence(dropped),
                         isIndexed),
                 journal);
         markedLength = effects.writtenLength();

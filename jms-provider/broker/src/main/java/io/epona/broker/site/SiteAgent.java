@@ -306,7 +306,10 @@ public final class SiteAgent {
     public void onResponse(SiteResponse response) {
         partner.onAsked("");
         SiteProblem mismatch = onStatus(response.status());
-        isServedByCopy = mismatch.kind() == SiteProblem.Kind.SAME_SITE
+        // A copy stays one while the original restarts. A cluster that lists its own nodes has only heard its former
+        // leader.
+        isServedByCopy &= !journal.isReplicated();
+        isServedByCopy |= mismatch.kind() == SiteProblem.Kind.SAME_SITE
                 && response.status().phase() == SitePhase.SERVING;
         SiteState primary = response.status().state();
         if (mismatch.exists() || !isFollowing() || epoch().supersedes(primary.epoch())) {
@@ -341,7 +344,6 @@ public final class SiteAgent {
     /** An attempt to reach the other site has failed at all of its addresses. */
     public void onUnreachable(String reason) {
         partner.onAsked(reason);
-        isServedByCopy = false;
     }
 
     private SiteProblem onStatus(SiteStatus heard) {

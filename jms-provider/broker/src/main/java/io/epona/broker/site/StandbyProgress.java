@@ -44,16 +44,26 @@ final class StandbyProgress {
     /** Takes over the pin of the last run, or of the last leader, before compaction starts. */
     void recover() {
         behindSinceMs = clock.time();
+        SiteMark last = store.lastMark();
         try {
-            store.marks().find(store.lastMark().acknowledgedSequence(), journal).ifPresent(this::advanceTo);
+            Optional<MarkIndex.Entry> kept = store.marks().find(last.acknowledgedSequence(), journal);
+            if (kept.isPresent()) {
+                advanceTo(kept.get());
+            } else if (last.acknowledgedSequence() > last.droppedSequence()) {
+                // The standby has advanced since the last mark, and compaction has followed it.
+                onSeeded(journal.oldestPosition());
+            }
         } catch (JournalFailedException e) {
             // Damage must not keep the broker from starting. The standby's next request reports it.
             forget();
         }
     }
 
-    long acknowledgedSequence() {
-        return acknowledgedSequence;
+    /** The mark from which the next run must keep the log; 0 for none. A seed may complete without a further mark, so it keeps all. */
+    long keptSequence(long droppedSequence) {
+        boolean isSeed =
+                acknowledgedSequence == 0 && neededPosition != NONE && neededPosition >= journal.oldestPosition();
+        return isSeed ? droppedSequence + 1 : acknowledgedSequence;
     }
 
     void onMarked(MarkIndex.Entry entry) {
