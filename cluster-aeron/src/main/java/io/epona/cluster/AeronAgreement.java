@@ -19,6 +19,7 @@ import io.epona.cluster.health.PeerHealthMonitor;
 import io.epona.cluster.log.RaftLogExtent;
 import io.epona.cluster.membership.ClusterJoinCoordinator;
 import io.epona.cluster.membership.ClusterMembershipRunner;
+import io.epona.cluster.membership.SeedProgress;
 import io.epona.cluster.net.ClusterDatagramCipher;
 import io.epona.cluster.net.ClusterSocketFactory;
 import io.epona.cluster.peer.MemberListReport;
@@ -28,6 +29,7 @@ import io.epona.cluster.peer.NodeJoinState.Phase;
 import io.epona.cluster.peer.NodeStatusReport;
 import io.epona.cluster.peer.PeerRequestServer;
 import io.epona.cluster.peer.PeerStatusPoller;
+import io.epona.cluster.peer.SeedStatus;
 import io.epona.cluster.progress.ReplicationStatus;
 import io.epona.cluster.raft.AeronErrorLogger;
 import io.epona.cluster.raft.RaftStatus;
@@ -39,6 +41,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.EpochClock;
@@ -139,15 +142,50 @@ public final class AeronAgreement implements Agreement {
         }
     }
 
+    /**
+     * Lets the other nodes, which are empty, copy the journal of a single broker while that serves, and closes this instance. Blocks
+     * until they have caught up, or the thread is interrupted. When the broker then restarts as this node, they copy only the rest.
+     * Changes nothing in the journal.
+     *
+     * @param progress gets a line for each node that is behind, every few seconds
+     * @throws IOException if this is no single broker's journal, or another node has data
+     */
+    public void seed(Path journal, Consumer<String> progress) throws IOException {
+        try {
+            NodeDataDirectories files = new NodeDataDirectories(settings.node(), settings.directory(), journal);
+            if (files.isMember()) {
+                throw new IOException(
+                        "this is the directory of a cluster node already: directory=" + settings.directory());
+            } else if (ResyncJournalFile.journalId(journal) == ResyncJournalFile.NO_JOURNAL) {
+                throw new IOException("no journal here: directory=" + journal);
+            }
+            synchronized (admitting) {
+                listen(
+                        files,
+                        new NodeDiskBudget(
+                                settings.logLength(),
+                                JournalConfig.builder(journal).build().segmentLength()));
+            }
+            new SeedProgress(settings, journal, peers, coordinator.seedStatus().run()).await(progress);
+        } finally {
+            close();
+        }
+    }
+
     private void open(Path journal, NodeDiskBudget budget) throws IOException {
         lock = NodeDataDirectories.lock(settings.directory());
         NodeDataDirectories opened = new NodeDataDirectories(settings.node(), settings.directory(), journal);
         opened.open();
+        listen(opened, budget);
+        healthMonitor.start();
+    }
+
+    private void listen(NodeDataDirectories opened, NodeDiskBudget budget) throws IOException {
         coordinator = new ClusterJoinCoordinator(settings, budget, opened, peers, counters, () -> isClosed);
         healthMonitor = new PeerHealthMonitor(settings, budget, opened, peers, self, commonSettings);
         directory = opened;
         server = PeerRequestServer.open(settings.own(), sockets, self);
-        healthMonitor.start();
+
         for (int node = 0; node < settings.members().size(); node++) {
             MemberEndpoints member = settings.members().get(node);
             if (node != settings.node()) {
@@ -325,6 +363,16 @@ public final class AeronAgreement implements Agreement {
         public ResyncPinnedFiles pin() throws IOException {
             ClusterMembershipRunner current = membership;
             return current == null ? coordinator.pinOrigin() : current.pin();
+        }
+
+        @Override
+        public SeedStatus seedStatus() {
+            return coordinator.seedStatus();
+        }
+
+        @Override
+        public Path journal() {
+            return directory.journal();
         }
 
         @Override

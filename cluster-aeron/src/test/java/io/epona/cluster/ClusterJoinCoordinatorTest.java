@@ -21,6 +21,7 @@ import io.epona.cluster.peer.NodeStatusReport;
 import io.epona.cluster.peer.PeerConnection;
 import io.epona.cluster.peer.PeerRequestServer;
 import io.epona.cluster.peer.PeerStatusPoller;
+import io.epona.cluster.peer.SeedStatus;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -104,6 +105,16 @@ class ClusterJoinCoordinatorTest {
                     }
 
                     @Override
+                    public SeedStatus seedStatus() {
+                        throw new UnsupportedOperationException("no files");
+                    }
+
+                    @Override
+                    public Path journal() {
+                        throw new UnsupportedOperationException("no files");
+                    }
+
+                    @Override
                     public long timeMs() {
                         throw new UnsupportedOperationException("no clock");
                     }
@@ -131,6 +142,20 @@ class ClusterJoinCoordinatorTest {
         admission(0).run();
 
         assertEquals("0", Files.readString(directory.resolve("node0/cluster/node")));
+    }
+
+    @Test
+    void shouldNotStartAnEmptyClusterAfterItHasBegunToCopyAJournal() throws IOException {
+        open(1, state(1, Phase.READY));
+        open(2, state(2, Phase.READY));
+        Files.createDirectories(directory.resolve("node0/journal.seed"));
+        AtomicInteger rounds = new AtomicInteger();
+
+        assertThrows(
+                IOException.class,
+                () -> admission(0, () -> rounds.incrementAndGet() > 3).run());
+
+        assertFalse(Files.exists(directory.resolve("node0/cluster/node")));
     }
 
     @Test

@@ -40,7 +40,7 @@ class EncryptedClusterTest {
     private Path directory;
 
     /** A self-signed certificate with its key, in a store that also serves as the trusted authorities. */
-    private TlsFiles certificate(String name, String host) throws Exception {
+    static TlsFiles certificate(Path directory, String name, String host) throws Exception {
         Path store = directory.resolve(name + ".p12");
         Path password = Files.writeString(directory.resolve("password"), "changeit\n");
         String keytool = Jdk.tool("keytool");
@@ -63,7 +63,7 @@ class EncryptedClusterTest {
 
     @Test
     void shouldEnableEncryptionOnARunningClusterAndThenRejectNonMembers() throws Exception {
-        TlsFiles members = certificate("members", "ip:127.0.0.1");
+        TlsFiles members = certificate(directory, "members", "ip:127.0.0.1");
         try (LocalCluster cluster = new LocalCluster(directory)) {
             cluster.start(0, 1, 2);
             cluster.awaitHealthy();
@@ -78,7 +78,7 @@ class EncryptedClusterTest {
             assertEquals(6, cluster.browse().size());
             assertTrue(cluster.view(0).members().stream().allMatch(ClusterView.Member::isEncrypted));
             assertNoFilesFor(cluster, NetworkSettings.DEFAULT);
-            TlsFiles stranger = certificate("stranger", "ip:127.0.0.1");
+            TlsFiles stranger = certificate(directory, "stranger", "ip:127.0.0.1");
             assertNoFilesFor(
                     cluster,
                     new NetworkSettings(
@@ -100,6 +100,12 @@ class EncryptedClusterTest {
                 connection.request(PeerRequestServer.ASK_FILES).readInt();
             }
         });
+        assertThrows(IOException.class, () -> {
+            try (PeerConnection connection = new PeerConnection(
+                    sockets.connect(cluster.settings(0).forNode().own()))) {
+                connection.seedFiles();
+            }
+        });
     }
 
     private static void assertDropsAPlainDatagram(LocalCluster cluster) throws IOException {
@@ -115,7 +121,7 @@ class EncryptedClusterTest {
 
     @Test
     void shouldRejectATrustedCertificateOfANonMember() throws Exception {
-        TlsFiles files = certificate("application", "dns:application.example");
+        TlsFiles files = certificate(directory, "application", "dns:application.example");
         assertThrows(TlsException.class, () -> InterNodeTls.context(files, "node0.example"));
         InterNodeTls tls = new InterNodeTls(files, "application.example", List.of("node0.example"));
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());

@@ -117,16 +117,21 @@ final class LocalCluster implements AutoCloseable {
 
     void start(int... numbers) {
         for (int node : numbers) {
-            BrokerBuilder broker = EponaBroker.builder()
-                    .dataDirectory(data(node))
-                    .port(ports[node])
-                    .resumeGraceMs(0)
-                    .scrubRate(0)
-                    .journal(journal -> journal.segmentLength(4 * MIB));
+
             agreements[node] = new AeronAgreement(
                     settings(node), Map::of, () -> SystemEpochClock.INSTANCE.time() + clocksAheadMs.get(node));
-            nodes[node] = BrokerNode.start(brokerSettings.apply(broker), agreements[node], serving -> {});
+            nodes[node] = BrokerNode.start(broker(node), agreements[node], serving -> {});
         }
+    }
+
+    /** Started by itself, it is a single broker with the node's directory and port. */
+    BrokerBuilder broker(int node) {
+        return brokerSettings.apply(EponaBroker.builder()
+                .dataDirectory(data(node))
+                .port(ports[node])
+                .resumeGraceMs(0)
+                .scrubRate(0)
+                .journal(journal -> journal.segmentLength(4 * MIB)));
     }
 
     void stop(int... numbers) {

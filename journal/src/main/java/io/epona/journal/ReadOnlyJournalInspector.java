@@ -108,6 +108,11 @@ public final class ReadOnlyJournalInspector {
         return segments.stream().map(JournalSegment::of).toList();
     }
 
+    /** The headers of the {@link #segments}. */
+    public List<SegmentHeader> headers() {
+        return List.copyOf(segments);
+    }
+
     /** The newest file if it never became a segment; recovery would set it aside. */
     public Optional<String> headlessFile() {
         return Optional.ofNullable(headlessFile);
@@ -132,7 +137,12 @@ public final class ReadOnlyJournalInspector {
      * @return the end of the log
      */
     public JournalEndState read(JournalVisitor visitor) throws IOException {
-        nextPosition = segments.get(0).firstRecordPosition();
+        return readFrom(0, visitor);
+    }
+
+    /** Like {@link #read}, from the segment with this index in {@link #segments} on. */
+    public JournalEndState readFrom(int segment, JournalVisitor visitor) throws IOException {
+        nextPosition = segments.get(segment).firstRecordPosition();
         JournalRecoveryScan scan = scan(visitor);
         long start = nextPosition;
         while (true) {

@@ -36,6 +36,16 @@ public final class JournalIntegrityCheck implements JournalVisitor {
         }
     }
 
+    /** Checks all headers, and the records of the newest segment. */
+    static void runOnNewest(Path directory) throws IOException {
+        try {
+            ReadOnlyJournalInspector journal = ReadOnlyJournalInspector.open(directory);
+            journal.readFrom(journal.segments().size() - 1, new JournalIntegrityCheck(directory, length -> {}));
+        } catch (JournalOpenException | NodeResyncRequiredException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
     @Override
     public void onRecord(JournalRecordView view) {
         onChecked.accept(view.recordLength());

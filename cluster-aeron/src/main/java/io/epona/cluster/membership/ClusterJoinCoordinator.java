@@ -17,6 +17,8 @@ import io.epona.cluster.peer.NodeJoinState;
 import io.epona.cluster.peer.NodeJoinState.Phase;
 import io.epona.cluster.peer.NodeStatusReport;
 import io.epona.cluster.peer.PeerStatusPoller;
+import io.epona.cluster.peer.SeedStatus;
+import io.epona.cluster.peer.SeedStatus.Stage;
 import io.epona.journal.JournalOpenException;
 import java.io.IOException;
 import java.util.List;
@@ -43,6 +45,7 @@ public final class ClusterJoinCoordinator {
     private final NodeDataDirectories directory;
     private final PeerStatusPoller peers;
     private final Resync resync;
+    private final Seeding seeding;
     private final MemberListGuard memberList;
     private final BooleanSupplier isClosed;
     private final long startNs = System.nanoTime();
@@ -51,6 +54,7 @@ public final class ClusterJoinCoordinator {
     private volatile long journalId;
     private volatile boolean isResyncing;
     private volatile boolean isOrigin;
+    private volatile boolean isClaimed;
 
     public ClusterJoinCoordinator(
             NodeSettings settings,
@@ -66,6 +70,8 @@ public final class ClusterJoinCoordinator {
         this.isClosed = isClosed;
         resync = new Resync(settings, budget, directory, peers, counters, isClosed);
         memberList = new MemberListGuard(settings, directory, peers);
+        seeding = new Seeding(settings, directory.journal(), peers, counters, isClosed);
+        isClaimed = directory.isMember();
         phase = directory.isMember() ? Phase.FOLLOWS : Phase.NEW;
         // Read the journal's id before any peer can ask for this node's state. Otherwise the peers would start a new
         // cluster without this journal.
@@ -98,7 +104,16 @@ public final class ClusterJoinCoordinator {
         return memberList.report(own.isParticipating(), own.log());
     }
 
-    /** The journal from which a new cluster starts, for the other nodes. Any thread. */
+    /** Any thread. */
+    public SeedStatus seedStatus() {
+        // In the reverse order of the writes, so that a member never appears as an origin.
+        Stage unclaimed = journalId == ResyncJournalFile.NO_JOURNAL
+                ? Stage.COPYING
+                : phase == Phase.READY ? Stage.CLOSED : Stage.OPEN;
+        return seeding.status(isClaimed ? Stage.MEMBER : unclaimed);
+    }
+
+    /** The journal from which a new cluster starts, for the nodes of an earlier release. Any thread. */
     public ResyncPinnedFiles pinOrigin() throws IOException {
         if (!isOrigin) {
             throw new IOException("node has no files to give");
@@ -116,6 +131,7 @@ public final class ClusterJoinCoordinator {
                     && others.stream().noneMatch(other -> other.state().phase().hasPast());
             checkMembers(others, isMember);
             if (isNewCluster ? mayBootstrap(others) : mayRejoin(others, isMember)) {
+                seeding.end();
                 phase = isNewCluster ? Phase.READY : Phase.FOLLOWS;
                 isResyncing = false;
                 return;
@@ -181,6 +197,9 @@ public final class ClusterJoinCoordinator {
             return true;
         }
         isResyncing = true;
+        if (PeerStatusPoller.leader(others).isPresent()) {
+            seeding.end();
+        }
         if (resync.attempt(others)) {
             return true;
         } else if (PeerStatusPoller.leader(others).isEmpty()) {
@@ -194,6 +213,23 @@ public final class ClusterJoinCoordinator {
     }
 
     private boolean mayBootstrap(List<NodeStatusReport> others) throws IOException {
+        Seeding.Outcome outcome =
+                journalId == ResyncJournalFile.NO_JOURNAL ? seeding.follow(others) : Seeding.Outcome.UNUSED;
+        switch (outcome) {
+            case UNUSED -> {
+                return mayBootstrapTogether(others);
+            }
+            case INSTALLED -> {
+                claim();
+                journalId = ResyncJournalFile.journalId(directory.journal());
+            }
+            case ORIGIN_MISSING -> report("node waits for the broker whose journal it has copied", others);
+            default -> phase = Phase.NEW;
+        }
+        return outcome == Seeding.Outcome.INSTALLED;
+    }
+
+    private boolean mayBootstrapTogether(List<NodeStatusReport> others) throws IOException {
         if (others.size() < settings.members().size() - 1) {
             report(
                     journalId == ResyncJournalFile.NO_JOURNAL
@@ -202,9 +238,7 @@ public final class ClusterJoinCoordinator {
                     others);
             return false;
         }
-        Optional<NodeStatusReport> origin = others.stream()
-                .filter(other -> other.state().journalId() != ResyncJournalFile.NO_JOURNAL)
-                .findFirst();
+        Optional<NodeStatusReport> origin = Seeding.origin(others);
         if (origin.isPresent() && journalId == ResyncJournalFile.NO_JOURNAL) {
             if (origin.get().state().phase() != Phase.READY || !resync.copyOrigin(origin.get())) {
                 return false;
@@ -218,21 +252,30 @@ public final class ClusterJoinCoordinator {
             restartHistory();
         }
         isOrigin = journalId != ResyncJournalFile.NO_JOURNAL;
-        boolean areReady = phase == Phase.READY
-                && others.stream().allMatch(other -> other.state().phase() == Phase.READY);
+        boolean areReady = phase == Phase.READY && others.stream().allMatch(this::isReady);
         phase = Phase.READY;
         if (areReady) {
             isOrigin = false;
-            directory.claim();
-            directory.recordMembers(RecordedMembers.first(settings.memberList()));
+            claim();
         }
         return areReady;
     }
 
+    private boolean isReady(NodeStatusReport other) {
+        boolean needsCopy = isOrigin && other.state().journalId() != journalId && !other.isParticipating();
+        return needsCopy ? seeding.isCopiedBy(other) : other.state().phase() == Phase.READY;
+    }
+
+    private void claim() throws IOException {
+        directory.claim();
+        directory.recordMembers(RecordedMembers.first(settings.memberList()));
+        isClaimed = true;
+    }
+
     /** Makes a single broker's journal the initial state of a new cluster. */
     private void restartHistory() throws IOException {
-        try (OfflineReplicationApplier replica = new OfflineReplicationApplier(directory.journal())) {
-            replica.restartHistory();
+        try {
+            OfflineReplicationApplier.restartHistory(directory.journal());
         } catch (JournalOpenException e) {
             throw new IOException(e.getMessage(), e);
         }

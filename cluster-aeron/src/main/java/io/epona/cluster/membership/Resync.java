@@ -290,7 +290,7 @@ final class Resync {
         }
     }
 
-    /** Copies the journal from which a new cluster starts; returns whether that has succeeded. */
+    /** Copies the whole journal of an origin that runs an earlier release; returns whether that has succeeded. */
     boolean copyOrigin(NodeStatusReport origin) throws IOException {
         return copy(origin, copied -> directory.acceptJournal());
     }

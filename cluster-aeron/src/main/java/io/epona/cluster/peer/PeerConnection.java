@@ -3,6 +3,7 @@ package io.epona.cluster.peer;
 import io.epona.cluster.base.MemberEndpoints;
 import io.epona.cluster.clock.PeerClockPoller;
 import io.epona.cluster.files.NodeDataDirectories;
+import io.epona.cluster.files.SeedFile;
 import io.epona.cluster.net.ClusterDatagramCipher;
 import io.epona.cluster.net.ClusterSocketFactory;
 import io.epona.logging.FileErrors;
@@ -18,6 +19,8 @@ import java.net.Socket;
 import java.net.SocketException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.regex.Pattern;
@@ -155,8 +158,40 @@ public final class PeerConnection implements PeerClockPoller.Connection {
         if (!NAME.matcher(name).matches()) {
             throw new IOException("node gives a file with an impossible name: name=" + name);
         }
+        receive(directory.stagingPath(name), progress);
+    }
+
+    /** Empty from an earlier release. */
+    public Optional<SeedStatus> seedStatus() throws IOException {
+        return SeedStatus.read(request(PeerRequestServer.ASK_SEED));
+    }
+
+    /** See {@link SeedFile#list}. */
+    public List<SeedFile> seedFiles() throws IOException {
+        socket.setSoTimeout(FILES_TIMEOUT_MS);
+        int count = request(PeerRequestServer.ASK_SEED_FILES).readInt();
+        if (count < 1 || count > MAX_FILES) {
+            throw new IOException("node gives an impossible number of files: count=" + count);
+        }
+        List<SeedFile> files = new ArrayList<>();
+        while (files.size() < count) {
+            files.add(SeedFile.read(in));
+        }
+        return files;
+    }
+
+    /** Copies one file. Returns false if the journal has dropped it meanwhile. */
+    public boolean fetch(SeedFile file, Path target, CopyProgress progress) throws IOException {
+        socket.setSoTimeout(FILES_TIMEOUT_MS);
+        begin(PeerRequestServer.ASK_SEED_FILE);
+        file.write(out);
+        out.flush();
+        receive(target, progress);
+        return in.readBoolean();
+    }
+
+    private void receive(Path path, CopyProgress progress) throws IOException {
         long length = in.readLong();
-        Path path = directory.stagingPath(name);
         try (OutputStream file = Files.newOutputStream(path)) {
             byte[] chunk = new byte[CHUNK];
             for (long left = length; left > 0; left -= Math.min(left, CHUNK)) {

@@ -6,6 +6,7 @@ import io.epona.cluster.base.ClusterNodeThreads;
 import io.epona.cluster.base.MemberEndpoints;
 import io.epona.cluster.files.ResyncPinnedFiles;
 import io.epona.cluster.files.ResyncedNodeFile;
+import io.epona.cluster.files.SeedFile;
 import io.epona.cluster.net.ClusterDatagramCipher;
 import io.epona.cluster.net.ClusterSocketFactory;
 import io.epona.cluster.net.InterNodeTls;
@@ -23,7 +24,13 @@ import java.net.ProtocolException;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.UnknownHostException;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -60,6 +67,15 @@ public final class PeerRequestServer implements AutoCloseable {
     /** The response is a {@link MemberListReport}. It exchanges no keys, since the caller may be no member any more. */
     static final int ASK_MEMBER_LIST = 9;
 
+    /** The response is a {@link SeedStatus}. */
+    static final int ASK_SEED = 11;
+
+    /** The response is a count, and each {@link SeedFile} of the journal. */
+    static final int ASK_SEED_FILES = 12;
+
+    /** Followed by a {@link SeedFile}. The response is its length, its content, and whether the journal still has it. */
+    static final int ASK_SEED_FILE = 13;
+
     /**
      * Starts the clock response. It tells this format from the response of an earlier release, which starts with a node
      * number.
@@ -88,6 +104,11 @@ public final class PeerRequestServer implements AutoCloseable {
         ResyncPinnedFiles pin() throws IOException;
 
         void scrub();
+
+        SeedStatus seedStatus();
+
+        /** The directory of its journal. */
+        Path journal();
 
         /** This machine's wall clock. */
         long timeMs();
@@ -191,6 +212,9 @@ public final class PeerRequestServer implements AutoCloseable {
                     out.writeInt(NodeStatusReport.MARK);
                 }
                 case ASK_FILES -> give(caller, out);
+                case ASK_SEED -> node.seedStatus().write(out);
+                case ASK_SEED_FILES -> listSeedFiles(out);
+                case ASK_SEED_FILE -> giveSeedFile(SeedFile.read(in), caller, out);
                 case ASK_CLOCK -> {
                     out.writeInt(CLOCK_MARK);
                     out.writeLong(node.timeMs());
@@ -235,6 +259,28 @@ public final class PeerRequestServer implements AutoCloseable {
             isWhole = pinned.release().getAsBoolean();
         }
         out.writeBoolean(isWhole);
+    }
+
+    private void listSeedFiles(DataOutputStream out) throws IOException {
+        List<SeedFile> files = read(() -> SeedFile.list(node.journal()));
+        out.writeInt(files.size());
+        for (SeedFile file : files) {
+            file.write(out);
+        }
+    }
+
+    /** Nothing is pinned, since the broker may be another process. It renames a dropped segment before it overwrites it. */
+    private void giveSeedFile(SeedFile file, Socket caller, DataOutputStream out) throws IOException {
+        Path path = node.journal().resolve(file.name());
+        try (FileChannel content = FileChannel.open(path)) {
+            long length = content.size();
+            out.writeLong(length);
+            copy(Channels.newInputStream(content), caller, out, length);
+            out.writeBoolean(Files.exists(path));
+        } catch (NoSuchFileException e) {
+            out.writeLong(0);
+            out.writeBoolean(false);
+        }
     }
 
     private interface FileRead<T> {

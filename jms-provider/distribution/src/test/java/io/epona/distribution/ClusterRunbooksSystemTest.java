@@ -28,6 +28,7 @@ class ClusterRunbooksSystemTest {
     private static final String SHRINK = "Shrink from five nodes to three";
     private static final String ENCRYPT = "Turn on encryption";
     private static final String ROTATE = "Rotate the CA";
+    private static final String SEED = "Grow a single broker into a cluster";
     private static final String SINGLE = "Go back to a single broker";
     private static final String LOST_MAJORITY = "Recover from a lost majority";
     private static final String RESTORE = "Back up and restore";
@@ -75,8 +76,8 @@ class ClusterRunbooksSystemTest {
     }
 
     @Test
-    @Follows({PAGE + RESTORE, PAGE + RESCUE, PAGE + SINGLE})
-    void shouldRestoreThenRescueDivergedDataThenGoBackToASingleBroker() throws Exception {
+    @Follows({PAGE + RESTORE, PAGE + RESCUE, PAGE + SINGLE, PAGE + SEED})
+    void shouldRestoreThenRescueDivergedDataThenGoBackToASingleBrokerAndGrowAgain() throws Exception {
         cluster.node(1).run(manual.block(RESTORE, 1));
         cluster.runOnAll(manual.block(RESTORE, 2));
         cluster.node(1).run(manual.block(RESTORE, 3));
@@ -86,7 +87,22 @@ class ClusterRunbooksSystemTest {
         rescueDivergedData(cluster.node(2));
         cluster.assertHasOrdersAnd("missing");
 
-        goBackToASingleBroker();
+        growIntoACluster(goBackToASingleBroker());
+    }
+
+    private void growIntoACluster(DebianMachine single) throws Exception {
+        single.run("epona receive queue://orders --count 3");
+        for (DebianMachine node : cluster.nodes()) {
+            if (node != single) {
+                node.run(manual.block(SEED, 1));
+            }
+        }
+        single.run(manual.block(SEED, 2));
+        cluster.send();
+        single.run(manual.block(SEED, 3));
+        cluster.awaitHealthy();
+        single.run("sudo systemctl stop epona");
+        cluster.assertHasOrdersAnd();
     }
 
     private void rescueDivergedData(DebianMachine node) throws Exception {
@@ -108,7 +124,7 @@ class ClusterRunbooksSystemTest {
     }
 
     /** Only the configuration file has the retention that keeps the three consumed orders. */
-    private void goBackToASingleBroker() throws Exception {
+    private DebianMachine goBackToASingleBroker() throws Exception {
         List<String> status = cluster.node(0).run(manual.block(SINGLE, 1));
         DebianMachine leader =
                 cluster.node(Integer.parseInt(String.join(" ", status).replaceFirst(".*node (\\d) leads.*", "$1")));
@@ -126,6 +142,7 @@ class ClusterRunbooksSystemTest {
         String replayed = leader.run("epona messages replay queue://orders --from -1h --json")
                 .toString();
         assertTrue(replayed.contains("\"replayed\":3"), replayed);
+        return leader;
     }
 
     @Test

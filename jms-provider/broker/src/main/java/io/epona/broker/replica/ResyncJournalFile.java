@@ -8,6 +8,7 @@ import io.epona.logging.FileErrors;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -79,6 +80,8 @@ public record ResyncJournalFile(Path path, long length) {
         byte[] header = new byte[SegmentHeader.LENGTH];
         try (InputStream in = Files.newInputStream(file)) {
             FileErrors.naming("read", file, () -> in.readNBytes(header, 0, header.length));
+        } catch (NoSuchFileException e) {
+            // A running broker has dropped the segment since it was listed.
         }
         return header;
     }

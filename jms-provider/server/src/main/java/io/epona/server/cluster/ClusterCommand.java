@@ -10,6 +10,7 @@ import picocli.CommandLine.Command;
             ClusterStatusCommand.class,
             ClusterCanStopCommand.class,
             ClusterStepDownCommand.class,
+            ClusterSeedCommand.class,
             ClusterInspectCommand.class,
             ClusterDetachCommand.class
         })

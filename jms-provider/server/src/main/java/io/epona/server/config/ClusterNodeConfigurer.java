@@ -52,13 +52,30 @@ public final class ClusterNodeConfigurer {
      */
     public static BrokerNode start(
             ServerConfiguration configuration, BrokerBuilder builder, Consumer<EponaBroker> onServing) {
+        ClusterSettings cluster = settings(configuration);
+        AeronAgreement agreement = new AeronAgreement(cluster, new ClusterSettingHashes(configuration));
+        // A pipe, such as standard input, cannot be read again.
+        configuration
+                .file()
+                .filter(Files::isRegularFile)
+                .map(ConfigFileCheck::new)
+                .ifPresent(builder::reloadCheck);
+        return BrokerNode.start(builder.reloadCheck(agreement::reloadError), agreement, onServing);
+    }
+
+    /**
+     * Returns a node's settings.
+     *
+     * @throws IllegalArgumentException if they are incomplete or invalid
+     */
+    public static ClusterSettings settings(ServerConfiguration configuration) {
         if (!configuration.has(ConfigKey.CLUSTER_NODE)) {
             throw new IllegalArgumentException("node number is missing, set cluster.node or --cluster-node: members="
                     + configuration.text(ConfigKey.CLUSTER_MEMBERS));
         } else if (configuration.flag(ConfigKey.MEMORY)) {
             throw new IllegalArgumentException("a cluster node requires a data directory: memory=true");
         }
-        ClusterSettings cluster = new ClusterSettings(
+        return new ClusterSettings(
                 configuration.integer(ConfigKey.CLUSTER_NODE),
                 ClusterSettings.members(configuration.text(ConfigKey.CLUSTER_MEMBERS)),
                 Path.of(configuration.text(ConfigKey.DATA))
@@ -71,14 +88,6 @@ public final class ClusterNodeConfigurer {
                 PreferredLeaders.parse(
                         configuration.text(ConfigKey.CLUSTER_PREFERRED_LEADERS),
                         configuration.integer(ConfigKey.CLUSTER_HANDOVER_DELAY_MS)));
-        AeronAgreement agreement = new AeronAgreement(cluster, new ClusterSettingHashes(configuration));
-        // A pipe, such as standard input, cannot be read again.
-        configuration
-                .file()
-                .filter(Files::isRegularFile)
-                .map(ConfigFileCheck::new)
-                .ifPresent(builder::reloadCheck);
-        return BrokerNode.start(builder.reloadCheck(agreement::reloadError), agreement, onServing);
     }
 
     /**

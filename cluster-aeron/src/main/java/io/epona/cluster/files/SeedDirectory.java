@@ -1,0 +1,112 @@
+package io.epona.cluster.files;
+
+import io.epona.journal.FinishedSegmentCheck;
+import io.epona.journal.disk.DurableFileOperations;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * An empty node's copy of the journal from which its cluster will start. It is kept apart from the node's journal, since the origin
+ * may yet serve on as a single broker. An empty file marks each segment that is verified and durable. For one thread.
+ */
+public final class SeedDirectory {
+    private final DurableFileOperations operations = new DurableFileOperations();
+    private final Path journal;
+    private final Path root;
+    private final Path files;
+    private final Path marks;
+    private final Path complete;
+
+    public SeedDirectory(Path journal) {
+        this.journal = journal;
+        root = journal.resolveSibling(journal.getFileName() + ".seed");
+        files = root.resolve("files");
+        marks = root.resolve("verified");
+        complete = root.resolve("complete");
+    }
+
+    public boolean exists() {
+        return Files.exists(root);
+    }
+
+    /** The origin's run of which this is a complete copy, if it is one. */
+    public OptionalLong completedRun() throws IOException {
+        byte[] run = Files.exists(complete) && Files.exists(files) ? Files.readAllBytes(complete) : new byte[0];
+        return run.length == Long.BYTES ? OptionalLong.of(ByteBuffer.wrap(run).getLong()) : OptionalLong.empty();
+    }
+
+    /** Deletes all but the verified copies of these files. */
+    public void retain(List<SeedFile> wanted) throws IOException {
+        if (!Files.exists(files) || !Files.exists(marks)) {
+            operations.createPrivate(files);
+            operations.createPrivate(marks);
+        }
+        if (Files.deleteIfExists(complete)) {
+            operations.sync(root);
+        }
+        List<SeedFile> kept = wanted.stream().filter(this::has).toList();
+        deleteOthers(marks, kept.stream().map(this::mark).collect(Collectors.toSet()));
+        deleteOthers(files, kept.stream().map(this::path).collect(Collectors.toSet()));
+    }
+
+    private void deleteOthers(Path directory, Set<Path> kept) throws IOException {
+        try (Stream<Path> all = Files.list(directory)) {
+            for (Path file : all.filter(each -> !kept.contains(each)).toList()) {
+                Files.delete(file);
+            }
+        }
+        operations.sync(directory);
+    }
+
+    public boolean has(SeedFile file) {
+        return Files.exists(mark(file)) && Files.exists(path(file));
+    }
+
+    private Path path(SeedFile file) {
+        return files.resolve(file.name());
+    }
+
+    private Path mark(SeedFile file) {
+        return marks.resolve(file.name() + "-" + Long.toHexString(file.version()));
+    }
+
+    /** Where the caller writes the next file. */
+    public Path draft() {
+        return root.resolve("draft.tmp");
+    }
+
+    /** Makes the {@link #draft} the durable copy of a file, and verifies it if it is a finished segment. */
+    public void add(SeedFile file) throws IOException {
+        operations.replace(draft(), path(file));
+        if (file.isFinished()) {
+            FinishedSegmentCheck.run(files, file.name(), file.recordEnd());
+            // If a power loss takes the mark, the segment is copied again.
+            Files.createFile(mark(file));
+        }
+    }
+
+    /** All files of the origin's closed journal were added. Verifies what {@link #add} has not. */
+    public void complete(long run) throws IOException {
+        JournalIntegrityCheck.runOnNewest(files);
+        operations.write(complete, ByteBuffer.allocate(Long.BYTES).putLong(run).array());
+    }
+
+    /** Makes the complete copy the journal of the node, which has none. */
+    public void install() throws IOException {
+        NodeDataDirectories.delete(journal);
+        operations.rename(files, journal);
+        operations.sync(root);
+    }
+
+    public void delete() throws IOException {
+        Files.deleteIfExists(complete);
+        NodeDataDirectories.delete(root);
+    }
+}

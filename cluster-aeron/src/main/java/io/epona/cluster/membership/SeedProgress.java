@@ -1,0 +1,117 @@
+package io.epona.cluster.membership;
+
+import io.epona.broker.replica.ResyncJournalFile;
+import io.epona.cluster.base.MemberEndpoints;
+import io.epona.cluster.base.NodeSettings;
+import io.epona.cluster.files.SeedFile;
+import io.epona.cluster.peer.NodeStatusReport;
+import io.epona.cluster.peer.PeerConnection;
+import io.epona.cluster.peer.PeerStatusPoller;
+import io.epona.cluster.peer.SeedStatus;
+import io.epona.logging.FileErrors;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** Watches the other nodes copy a journal that a single broker has open. For one thread. */
+public final class SeedProgress {
+    private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final long REPORT_INTERVAL_NS = TimeUnit.SECONDS.toNanos(5);
+
+    /** Nodes that need no longer than this for the latest finished segments have caught up. */
+    private static final long CAUGHT_UP_NS = TimeUnit.SECONDS.toNanos(2);
+
+    private final NodeSettings settings;
+    private final Path journal;
+    private final PeerStatusPoller peers;
+    private final long run;
+
+    /** @param run see {@link SeedStatus#run} */
+    public SeedProgress(NodeSettings settings, Path journal, PeerStatusPoller peers, long run) {
+        this.settings = settings;
+        this.journal = journal;
+        this.peers = peers;
+        this.run = run;
+    }
+
+    /**
+     * Blocks until all have caught up, or the thread is interrupted.
+     *
+     * @param report gets a line for each node that has not, every few seconds
+     * @throws IOException if a node cannot become a member of this cluster
+     */
+    public void await(Consumer<String> report) throws IOException {
+        long reportDueNs = System.nanoTime();
+        long startNs;
+        List<SeedFile> next = finishedSegments();
+        List<SeedFile> target;
+        do {
+            startNs = System.nanoTime();
+            target = next;
+            for (List<String> waits = waits(target); !waits.isEmpty(); waits = waits(target)) {
+                if (System.nanoTime() - reportDueNs >= 0) {
+                    reportDueNs = System.nanoTime() + REPORT_INTERVAL_NS;
+                    waits.forEach(report);
+                }
+                LockSupport.parkNanos(PAUSE_NS);
+                if (Thread.interrupted()) {
+                    throw new InterruptedIOException("interrupted while the other nodes were copying");
+                }
+                // Segments that the broker has dropped or truncated need no copy.
+                target.retainAll(Set.copyOf(finishedSegments()));
+            }
+            next = finishedSegments();
+        } while (System.nanoTime() - startNs > CAUGHT_UP_NS && !next.equals(target));
+    }
+
+    private List<SeedFile> finishedSegments() throws IOException {
+        return SeedFile.list(journal).stream()
+                .filter(SeedFile::isFinished)
+                .collect(Collectors.toCollection(ArrayList::new));
+    }
+
+    private List<String> waits(List<SeedFile> target) throws IOException {
+        for (NodeStatusReport other : peers.poll(NodeStatusReport.Query.NONE)) {
+            if (other.state().phase().hasPast()
+                    || other.isParticipating()
+                    || other.state().journalId() != ResyncJournalFile.NO_JOURNAL) {
+                throw new IOException(
+                        "another node has data of its own; start it with an empty directory: node=" + other.node());
+            }
+        }
+        return IntStream.range(0, settings.members().size())
+                .filter(node -> node != settings.node())
+                .mapToObj(node -> waitFor(settings.members().get(node), target).map(why -> "node " + node + " " + why))
+                .flatMap(Optional::stream)
+                .toList();
+    }
+
+    private Optional<String> waitFor(MemberEndpoints member, List<SeedFile> target) {
+        Optional<SeedStatus> status;
+        try (PeerConnection call = peers.connect(member)) {
+            status = call.seedStatus();
+        } catch (IOException e) {
+            return Optional.of("does not respond: member=" + member.text() + " cause=" + FileErrors.describe(e));
+        }
+        if (status.isEmpty()) {
+            return Optional.of("runs an earlier release; upgrade it");
+        } else if (status.get().run() != run) {
+            return Optional.of("has not connected to this one yet");
+        } else if (!status.get().problem().isEmpty()) {
+            return Optional.of("cannot copy, and tries again: " + status.get().problem());
+        }
+        long left = target.stream()
+                .filter(file -> file.recordEnd() > status.get().position())
+                .count();
+        return left == 0 ? Optional.empty() : Optional.of("copies: segmentsLeft=" + left);
+    }
+}

@@ -1,0 +1,135 @@
+package io.epona.cluster.membership;
+
+import io.epona.broker.replica.ResyncJournalFile;
+import io.epona.cluster.base.ChangedConditionLogger;
+import io.epona.cluster.base.ClusterNodeCounters;
+import io.epona.cluster.base.NodeSettings;
+import io.epona.cluster.files.SeedDirectory;
+import io.epona.cluster.peer.NodeStatusReport;
+import io.epona.cluster.peer.PeerConnection;
+import io.epona.cluster.peer.PeerStatusPoller;
+import io.epona.cluster.peer.SeedStatus;
+import io.epona.cluster.peer.SeedStatus.Stage;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Gives all nodes of a new cluster the same journal, by a two-phase commit:
+ *
+ * <ol>
+ *   <li>The origin closes its journal, and each other node completes a durable copy for that run of the origin.
+ *   <li>The origin becomes a member. Until then it may serve on as a single broker, which makes all copies out of date.
+ *   <li>The others see a member, and install their copies.
+ * </ol>
+ *
+ * For one thread, except for {@link #status}.
+ */
+final class Seeding {
+    private static final Logger LOGGER = LoggerFactory.getLogger(Seeding.class);
+
+    private final long run = new SecureRandom().nextLong();
+    private final NodeSettings settings;
+    private final PeerStatusPoller peers;
+    private final SeedDirectory seed;
+    private final SeedCopier copier;
+    private final ChangedConditionLogger problemLogger = new ChangedConditionLogger();
+
+    /** How far a node without a journal has come. */
+    enum Outcome {
+        /** No node has messages, or an earlier release has them, which gives its journal only as a whole. */
+        UNUSED,
+        COPYING,
+        /** An empty cluster would hide that the origin was started in the wrong directory. */
+        ORIGIN_MISSING,
+        INSTALLED
+    }
+
+    Seeding(
+            NodeSettings settings,
+            Path journal,
+            PeerStatusPoller peers,
+            ClusterNodeCounters counters,
+            BooleanSupplier isClosed)
+            throws IOException {
+        this.settings = settings;
+        this.peers = peers;
+        seed = new SeedDirectory(journal);
+        copier = new SeedCopier(seed, peers, counters, isClosed);
+    }
+
+    /** @param stage {@link Stage#COPYING} for a node without a journal */
+    SeedStatus status(Stage stage) {
+        return stage == Stage.COPYING ? copier.status() : new SeedStatus(stage, run, 0, "");
+    }
+
+    static Optional<NodeStatusReport> origin(List<NodeStatusReport> others) {
+        return others.stream()
+                .filter(other -> other.state().journalId() != ResyncJournalFile.NO_JOURNAL)
+                .findFirst();
+    }
+
+    /** One round of a node without a journal. */
+    Outcome follow(List<NodeStatusReport> others) throws IOException {
+        boolean isCopied = seed.completedRun().isPresent();
+        // A member that has restarted no longer reports a journal.
+        Optional<NodeStatusReport> origin = origin(others)
+                .or(() -> others.stream()
+                        .filter(other -> isCopied && other.isParticipating())
+                        .findFirst());
+        if (origin.isEmpty()) {
+            return seed.exists() ? Outcome.ORIGIN_MISSING : Outcome.UNUSED;
+        }
+        Optional<SeedStatus> source;
+        try {
+            source = ask(origin.get());
+        } catch (IOException e) {
+            LOGGER.debug("origin does not answer: cause={}", e.getMessage());
+            return Outcome.COPYING;
+        }
+        if (source.isEmpty()) {
+            return Outcome.UNUSED;
+        }
+        Stage stage = source.get().stage();
+        if (stage == Stage.MEMBER && isCopied) {
+            seed.install();
+            return Outcome.INSTALLED;
+        } else if (stage == Stage.OPEN || stage == Stage.CLOSED) {
+            copier.update(settings.members().get(origin.get().node()), source.get());
+        }
+        return Outcome.COPYING;
+    }
+
+    /** Whether another node has a complete copy of this one's journal as it is now. */
+    boolean isCopiedBy(NodeStatusReport other) {
+        try {
+            Optional<SeedStatus> copy = ask(other).filter(status -> status.run() == run);
+            copy.map(SeedStatus::problem)
+                    .filter(problem -> !problem.isEmpty() && problemLogger.isDue(problem))
+                    .ifPresent(problem -> LOGGER.warn(
+                            "node waits, since another cannot copy its journal: other={} cause={}",
+                            other.node(),
+                            problem));
+            return copy.filter(status -> status.stage() == Stage.COPIED).isPresent();
+        } catch (IOException e) {
+            LOGGER.debug("node does not answer: node={} cause={}", other.node(), e.getMessage());
+            return false;
+        }
+    }
+
+    private Optional<SeedStatus> ask(NodeStatusReport other) throws IOException {
+        try (PeerConnection call = peers.connect(settings.members().get(other.node()))) {
+            return call.seedStatus();
+        }
+    }
+
+    /** The copy is installed, or the cluster has started without it. */
+    void end() throws IOException {
+        seed.delete();
+    }
+}
