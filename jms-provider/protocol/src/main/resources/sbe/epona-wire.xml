@@ -170,6 +170,9 @@
         <field name="sharded" id="10" type="uint8" sinceVersion="17" />
         <field name="maxMessageLength" id="11" type="uint32" sinceVersion="18" />
         <field name="verifiesSender" id="12" type="uint8" sinceVersion="25" />
+        <field name="deploymentId" id="13" type="int64" sinceVersion="27" />
+        <field name="siteEpoch" id="14" type="int64" sinceVersion="27" />
+        <field name="forcedPromotionMs" id="15" type="int64" sinceVersion="27" />
         <data name="product" id="7" type="shortText" />
     </sbe:message>
     <sbe:message name="Disconnect" id="3">

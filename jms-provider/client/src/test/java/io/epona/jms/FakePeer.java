@@ -142,6 +142,9 @@ final class FakePeer {
                 .heartbeatMs(heartbeatMs)
                 .resumeGraceMs(5_000)
                 .acceptsCompression((short) (acceptsCompression ? 1 : 0))
+                .deploymentId(0)
+                .siteEpoch(0)
+                .forcedPromotionMs(0)
                 .product("fake");
         write(welcome.encodedLength());
     }

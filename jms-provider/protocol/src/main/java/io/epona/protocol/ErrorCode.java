@@ -49,6 +49,8 @@ public enum ErrorCode {
     DIRECTORY_UNAVAILABLE(1021),
     /** A message's {@code JMSXUserID} is not the authenticated user. */
     FORGED_SENDER(1026),
+    /** The client has seen a site with a higher epoch than this broker's. */
+    SITE_SUPERSEDED(1030),
 
     /** The name or kind of a destination is not acceptable. */
     INVALID_DESTINATION(2001),
@@ -94,6 +96,8 @@ public enum ErrorCode {
     TAKEN_BY_OTHERS(4005),
     /** A message was not acknowledged within the acknowledgement timeout, and has been requeued. */
     ACK_TIMED_OUT(4006),
+    /** A standby site was promoted by force, and may lack work that was confirmed. */
+    WORK_MAY_BE_LOST(4007),
 
     /** This part of the API is not supported. */
     NOT_SUPPORTED(5001),

@@ -105,6 +105,9 @@ public final class Protocol {
     /** The first version in which the sender's stamp of an imported message does not count towards the message limit. */
     public static final int IMPORTED_STAMP_VERSION = 26;
 
+    /** The first version whose clients learn of a site's epoch, and of a forced promotion. */
+    public static final int SITE_EPOCH_VERSION = 27;
+
     /** The maximum number of connections that share a socket. */
     public static final int MAX_LINKS = 1_000;
     /** Length of the length field in front of each frame. */

@@ -26,6 +26,7 @@ final class ClientResumeGracePeriod {
     private final MessageNumberSequence numbers;
     private final DestinationRegistry destinations;
     private final ConnectionRegistry connections;
+    private final boolean followsForcedPromotion;
     private final Queue<MessageQueue> queues = new ArrayDeque<>();
 
     ClientResumeGracePeriod(
@@ -36,13 +37,16 @@ final class ClientResumeGracePeriod {
         this.numbers = state.numbers();
         this.destinations = state.destinations();
         this.connections = connections;
+        this.followsForcedPromotion = state.site().isNewlyForced();
     }
 
     /** Starts the grace period. */
     void start() {
         connections.redeliveryMarks().recover(destinations.durableQueues(), numbers);
         for (MessageQueue queue : destinations.durableQueues()) {
-            if (!queue.awaitedHolders().isEmpty()) {
+            if (followsForcedPromotion) {
+                connections.redeliveryMarks().onForcedPromotion(queue);
+            } else if (!queue.awaitedHolders().isEmpty()) {
                 queues.add(queue);
             }
         }

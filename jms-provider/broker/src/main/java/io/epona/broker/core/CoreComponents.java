@@ -74,6 +74,7 @@ import io.epona.broker.session.ConnectionRegistry;
 import io.epona.broker.session.ConsumerRequestHandler;
 import io.epona.broker.session.DeliveryRecall;
 import io.epona.broker.session.DestinationCheckHandler;
+import io.epona.broker.session.PromotionGuard;
 import io.epona.broker.session.QueueBrowseHandler;
 import io.epona.broker.session.ResponseSender;
 import io.epona.broker.session.ShardConnections;
@@ -538,7 +539,8 @@ final class CoreComponents {
                 effects,
                 state.destinations(),
                 temporaryRequests,
-                sessions);
+                sessions,
+                new PromotionGuard(state.site(), state.duplicateDetector(), effects));
     }
 
     private ConnectionAcceptor acceptor(ClientRequestDecoder requests) {

@@ -32,6 +32,7 @@ import java.util.function.Predicate;
  */
 public final class BrokerConnection implements SendingClient {
     private final SessionFactory sessionFactory;
+    private final PromotionGuard promotions;
     private final AllConnectionsTotals totals;
     private final ConnectionAuthorizer authorizer;
     private final SendingConnectionIdentity sender;
@@ -63,7 +64,9 @@ public final class BrokerConnection implements SendingClient {
             ConnectionAuthorizer authorizer,
             ConsumedQueueRecorder consumedQueues,
             AllConnectionsTotals totals,
-            SessionFactory sessionFactory) {
+            SessionFactory sessionFactory,
+            PromotionGuard promotions) {
+        this.promotions = promotions;
         this.number = number;
         this.sinceMs = sinceMs;
         this.sender = sender;
@@ -125,6 +128,13 @@ public final class BrokerConnection implements SendingClient {
 
     ClientQuotas quotas() {
         return authorizer.quotas();
+    }
+
+    /** Called for a frame that may refer to work on an earlier socket; see {@link PromotionGuard}. */
+    public void checkMayResumeWork() {
+        if (isResuming) {
+            promotions.requireAdmitted(this);
+        }
     }
 
     /** Whether the client is still restoring what it had before a reconnect. */
@@ -401,6 +411,7 @@ public final class BrokerConnection implements SendingClient {
      */
     public void finishResume() {
         isResuming = false;
+        promotions.admit(this);
         consumers.finishResume();
         for (BrokerSession session : sessions.values().toArray(new BrokerSession[0])) {
             if (session.generation() != generation()) {
@@ -418,6 +429,7 @@ public final class BrokerConnection implements SendingClient {
      */
     void close(boolean isOrderly) {
         socket.detach();
+        promotions.onClosed(this, isOrderly);
         consumedQueues.onConnectionClosing(isOrderly);
         for (BrokerSession session : sessions.values().toArray(new BrokerSession[0])) {
             releaseSession(session, isOrderly && !isGateway() ? RequeueReason.UNSEEN : RequeueReason.LOST);

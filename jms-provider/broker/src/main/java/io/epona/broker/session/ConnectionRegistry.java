@@ -62,6 +62,7 @@ public final class ConnectionRegistry implements JournaledState {
     private final Map<ConnectionId, BrokerConnection> byId = new HashMap<>();
     private final AllConnectionsTotals totals;
     private final RedeliveryMarks marks;
+    private final PromotionGuard promotions;
     private final QuotaAccounts quotaAccounts;
     private final Map<String, BrokerConnection> byClientId = new HashMap<>();
     private final NavigableMap<Integer, BrokerConnection> byNumber = new TreeMap<>();
@@ -82,7 +83,9 @@ public final class ConnectionRegistry implements JournaledState {
             JournalEffectWriter effects,
             DestinationRegistry destinations,
             TemporaryDestinationHandler temporaryRequests,
-            BrokerSessionFactory sessionFactory) {
+            BrokerSessionFactory sessionFactory,
+            PromotionGuard promotions) {
+        this.promotions = promotions;
         this.settings = settings;
         this.access = access;
         this.loop = loop;
@@ -101,6 +104,10 @@ public final class ConnectionRegistry implements JournaledState {
 
     public QuotaAccounts quotaAccounts() {
         return quotaAccounts;
+    }
+
+    public PromotionGuard promotions() {
+        return promotions;
     }
 
     public RedeliveryMarks redeliveryMarks() {
@@ -232,7 +239,8 @@ public final class ConnectionRegistry implements JournaledState {
                         socket),
                 new ConsumedQueueRecorder(socket.isGateway() ? id.asGateway() : id, marks, effects, destinations),
                 totals,
-                sessionFactory);
+                sessionFactory,
+                promotions);
     }
 
     /** Any client can claim the name, so the room is bounded: each shard's supervisor, and that of its former leader. */

@@ -116,6 +116,9 @@ public final class ConsumerRequestHandler {
      */
     public void open(BrokerConnection connection, OpenRequest request, LongArrayList held)
             throws RequestRejectedException {
+        if (request.nextDeliveryId() > 1) {
+            connection.checkMayResumeWork();
+        }
         BrokerSession session = connection.session(request.session());
         BrokerConsumer known = connection.consumers().find(request.consumer());
         if (known != null && (!request.isResumed() || known.session() != session)) {

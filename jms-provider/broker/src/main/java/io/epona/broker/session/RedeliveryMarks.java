@@ -69,6 +69,15 @@ public final class RedeliveryMarks {
         }
     }
 
+    /** Ends a queue's hold. No client reclaims a delivery of the old site, whose last consumers the journal may lack. */
+    public void onForcedPromotion(MessageQueue queue) {
+        mark(queue);
+        for (Object holder : queue.awaitedHolders().all()) {
+            queue.awaitedHolders().remove(holder);
+            onHolderLost((ConnectionId) holder, queue);
+        }
+    }
+
     /** Detaches such a consumer. The mark comes first, so a crash leaves at least one of the two in the journal. */
     void onHolderLost(ConnectionId holder, MessageQueue queue) {
         mark(queue);

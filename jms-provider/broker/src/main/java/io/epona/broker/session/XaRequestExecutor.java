@@ -79,6 +79,7 @@ public final class XaRequestExecutor {
             BrokerSession session,
             long request,
             XaBranchAssociations.XaStartRequest start) {
+        connection.checkMayResumeWork();
         respond(connection, session, request, branches.start(session, start));
     }
 
@@ -107,6 +108,7 @@ public final class XaRequestExecutor {
     /** Prepares, commits, rolls back or forgets a branch, and responds once the outcome is durable. */
     public void complete(
             BrokerConnection connection, BrokerSession session, long request, XaCompleteRequest requested) {
+        connection.checkMayResumeWork();
         complete(connection, session, request, requested, loop.nanoTime());
     }
 

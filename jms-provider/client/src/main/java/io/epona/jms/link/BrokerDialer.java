@@ -6,11 +6,11 @@ import io.epona.protocol.EponaUri;
 import io.epona.protocol.EponaUri.Host;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.UriOption;
+import io.epona.protocol.loop.ClientLoop;
 import io.epona.protocol.tls.TlsException;
 import io.epona.protocol.transport.FrameLink;
 import io.epona.protocol.transport.FrameListener;
 import io.epona.protocol.transport.Transports;
-import io.epona.shaded.io.netty.channel.EventLoop;
 import io.epona.shaded.io.netty.util.concurrent.ScheduledFuture;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -33,10 +33,11 @@ import javax.net.ssl.SSLException;
  * only.
  */
 final class BrokerDialer {
-    private final EventLoop loop;
+    private final ClientLoop loop;
     private final ClientPlatform platform;
     private final SharedClientSocketPool sockets;
     private final DialLimiter dials;
+    private final SilentAddresses silent;
     private final SharedDnsLookups lookups;
     private final Function<FrameLink, FrameListener> onConnected;
     private final Consumer<ErrorCodeAndText> onRoundFailed;
@@ -92,6 +93,7 @@ final class BrokerDialer {
         this.platform = lease.platform();
         this.sockets = lease.sockets();
         this.dials = lease.dials();
+        this.silent = lease.silent();
         this.lookups = lease.lookups();
         this.onConnected = onConnected;
         this.onRoundFailed = onRoundFailed;
@@ -215,7 +217,8 @@ final class BrokerDialer {
                         || reason.code() == ErrorCode.TOO_MANY_CONNECTIONS
                         || reason.code() == ErrorCode.WRONG_SHARD
                         || reason.code() == ErrorCode.DIRECTORY_UNAVAILABLE;
-                code = isRejection ? reason.code() : code;
+                // The site that has superseded this one may be in the middle of a failover, so a retry can help.
+                code = isRejection || reason.code() == ErrorCode.SITE_SUPERSEDED ? reason.code() : code;
                 isRejected |= isRejection && !isDrop;
                 wasDropped |= isDrop;
                 next();
@@ -298,14 +301,57 @@ final class BrokerDialer {
         int limit = uri.option(UriOption.CONNECTIONS_PER_SOCKET);
         isOnSharedSocket =
                 mayShare && sockets.open(socketKey, limit, endpoint(current).listeners());
-        if (!isOnSharedSocket) {
+        if (isOnSharedSocket) {
+            return;
+        }
+        if (brokerAddressRotation.areSeveral() && silent.isSilent(socketKey.address())) {
+            probe(socketKey.address());
+            skip(current);
+        } else {
             dial(current);
         }
     }
 
+    private void probe(InetSocketAddress address) {
+        if (silent.takeProbe(address)) {
+            long startNs = loop.nowNs();
+            platform.connect(address, timeoutMs, new Transports.Endpoint(loop, BrokerDialer::discard))
+                    .addListener(future -> silent.onOutcome(address, startNs, future.isSuccess()));
+        }
+    }
+
+    private void skip(int current) {
+        endTicket(DialLimiter.Outcome.TIMED_OUT);
+        failed(current, unreachable("no response"), false);
+    }
+
+    /** Goes on to the next address if a TCP connect that starts now stays silent. The result takes whether that has succeeded. */
+    private Consumer<Boolean> watchConnect(int current) {
+        InetSocketAddress address = socketKey.address();
+        if (!brokerAddressRotation.areSeveral()) {
+            return isConnected -> {};
+        }
+        long startNs = loop.nowNs();
+        ScheduledFuture<?> silence = loop.schedule(
+                () -> {
+                    if (current == attempt && !silent.isSlow(address)) {
+                        silent.onSilent(address);
+                        skip(current);
+                    }
+                },
+                SilentAddresses.SILENCE_MS,
+                TimeUnit.MILLISECONDS);
+        return isConnected -> {
+            silence.cancel(false);
+            silent.onOutcome(address, startNs, isConnected);
+        };
+    }
+
     private void dial(int current) {
         if (socketKey.tls() == null) {
+            Consumer<Boolean> onTcpOutcome = watchConnect(current);
             platform.connect(socketKey.address(), timeoutMs, endpoint(current))
+                    .addListener(future -> onTcpOutcome.accept(future.isSuccess()))
                     .addListener(future -> onOutcome(current, future.cause()));
         } else {
             SharedClientSocketPool.SocketKey wanted = socketKey;
@@ -327,7 +373,7 @@ final class BrokerDialer {
         if (failure != null) {
             onOutcome(current, failure.getCause());
         } else if (current == attempt) {
-            Transports.connect(socketKey.address(), timeoutMs, endpoint(current), engine)
+            Transports.connect(socketKey.address(), timeoutMs, endpoint(current), engine, watchConnect(current))
                     .addListener(future -> onOutcome(current, future.cause()));
         }
     }
@@ -371,10 +417,11 @@ final class BrokerDialer {
     }
 
     private FrameListener connected(int current, FrameLink link) {
-        if (current != attempt) {
-            link.close();
-            return new DiscardingFrameListener();
-        }
-        return onConnected.apply(link);
+        return current == attempt ? onConnected.apply(link) : discard(link);
+    }
+
+    private static FrameListener discard(FrameLink link) {
+        link.close();
+        return new DiscardingFrameListener();
     }
 }

@@ -98,7 +98,7 @@ public final class ClientSession implements SessionXaBranches.Owner {
                 requests,
                 transaction);
         opener = new SessionOpener(
-                writer, link, sends, consumerOpening, acknowledgements, requests, transaction, branches.work());
+                writer, link, sends, consumerOpening, acknowledgements, requests, transaction, branches);
         receiving = new SessionReceiver(
                 sessionNumber,
                 uri,

@@ -1,19 +1,16 @@
 package io.epona.jms.link;
 
 import io.epona.jms.errors.JmsExceptionFactory;
-import io.epona.jms.session.ClientPlatform;
 import io.epona.jms.session.ErrorCodeAndText;
 import io.epona.jms.session.FrameWriter;
 import io.epona.jms.session.SilenceClock;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.ConnectionEnding;
-import io.epona.protocol.DirectoryLoginRequest;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.LoginMechanism;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.UriOption;
-import io.epona.protocol.UriText;
 import io.epona.protocol.loop.ClientLoop;
 import io.epona.protocol.shard.ShardSets;
 import io.epona.protocol.transport.FrameLink;
@@ -33,10 +30,10 @@ final class ConnectionLifecycle implements FrameReader.Owner {
             ErrorCode.WRONG_SHARD, "broker was a shard and has lost its data, restore it or run epona shards replace");
 
     private final EponaUri uri;
-    private final Credentials credentials;
+    private final LoginMethod login;
+    private final SiteTracker site;
     private final DeploymentMemory memory;
     private final ClientLoop loop;
-    private final ClientPlatform platform;
     private final FrameWriter writer;
     private final FrameRoutingTable routingTable;
     private final TemporaryDestinationRegistry temporaryNames;
@@ -86,11 +83,11 @@ final class ConnectionLifecycle implements FrameReader.Owner {
             Consumer<ErrorCodeAndText> onFailure) {
         this.shards = shards;
         this.uri = target.uri();
-        this.platform = lease.platform();
-        RandomGenerator random = platform.newRandom();
+        RandomGenerator random = lease.platform().newRandom();
         identity = ConnectionIdentity.of(uri, random);
         initialBackoff = new ReconnectBackoff(random);
-        this.credentials = target.credentials();
+        login = new LoginMethod(target, lease);
+        site = new SiteTracker(lease.epochs(), target.entryAddress(), shards);
         this.memory = target.memory();
         this.loop = lease.loop();
         this.allocator = lease.allocator();
@@ -101,7 +98,7 @@ final class ConnectionLifecycle implements FrameReader.Owner {
         router = new InboundFrameRouter(routingTable, shards, this::checkResumed, this::onMap);
         dialer = new BrokerDialer(uri, lease, this::onConnected, this::onRoundFailed);
         reconnects = new ReconnectScheduler(uri, loop, new ReconnectBackoff(random), dialer, this::onResumeTimeout);
-        heartbeats = new Heartbeats(loop, writer);
+        heartbeats = new Heartbeats(loop, writer, site);
         closer = new LinkCloser(loop, uri.option(UriOption.CONNECT_TIMEOUT_MS));
     }
 
@@ -204,34 +201,12 @@ final class ConnectionLifecycle implements FrameReader.Owner {
                 onReachable();
             }
         };
-        if (credentials.isAnonymous() && !hasToken()) {
+        if (login.isAnonymous()) {
             onReachable();
         } else {
-            connected.authenticate(newHandshake(onAuthenticated));
+            connected.authenticate(login.newHandshake(identity.connectionId(), onAuthenticated));
         }
         return connected;
-    }
-
-    private boolean hasToken() {
-        return usesTokenFile() || uri.loginMechanism() == LoginMechanism.OIDC && credentials.hasPassword();
-    }
-
-    private boolean usesTokenFile() {
-        return credentials.isAnonymous() && uri.text(UriText.TOKEN_FILE) != null;
-    }
-
-    private LoginMechanism mechanism() {
-        return usesTokenFile() ? LoginMechanism.OIDC : uri.loginMechanism();
-    }
-
-    private LoginHandshake newHandshake(Runnable onDone) {
-        LoginMechanism mechanism = mechanism();
-        if (mechanism == LoginMechanism.SCRAM) {
-            return new ScramHandshake(credentials, loop, platform, onDone);
-        }
-        DirectoryLoginRequest request =
-                new DirectoryLoginRequest(mechanism, identity.connectionId(), credentials.user());
-        return new DirectoryHandshake(request, credentials, uri.text(UriText.TOKEN_FILE), loop, platform, onDone);
     }
 
     /** The broker has accepted the link and authenticated the user, if there is one. */
@@ -270,6 +245,19 @@ final class ConnectionLifecycle implements FrameReader.Owner {
             from.end(NO_LONGER_A_SHARD);
             return;
         }
+        AnnouncedEpoch epoch = AnnouncedEpoch.of(welcome);
+        ErrorCodeAndText refusal = site.refusalOf(epoch);
+        if (refusal == null) {
+            onAccepted(from, welcome, site.accept(epoch));
+        } else {
+            reader = null;
+            from.refuse(refusal);
+            onHandshakeFailed(refusal);
+        }
+    }
+
+    /** @param loss the warning of a forced promotion; usually null */
+    private void onAccepted(FrameReader from, WelcomeDecoder welcome, ErrorCodeAndText loss) {
         dialer.onSucceeded();
         protocolVersion = welcome.protocolVersion();
         checksSends = welcome.checksSends() == 1;
@@ -297,6 +285,10 @@ final class ConnectionLifecycle implements FrameReader.Owner {
             reconnects.onWelcomed();
             resuming.clear();
             resuming.addAll(routingTable.sessions());
+            if (loss != null) {
+                routingTable.sessions().forEach(session -> session.events().onForcedPromotion());
+                onFailure.accept(loss);
+            }
             temporaryNames.reopen(writer);
             routingTable.sessions().forEach(session -> session.events().onLink(isSameRun));
             checkResumed();
@@ -405,20 +397,13 @@ final class ConnectionLifecycle implements FrameReader.Owner {
         if (isFinal(reason)) {
             dialer.stop();
             moveTo(ConnectionState.NEW);
-            fail(waiting, new ErrorCodeAndText(reason.code(), reason.text() + adviceFor(reason.code())));
+            fail(waiting, new ErrorCodeAndText(reason.code(), reason.text() + login.adviceFor(reason.code())));
         } else {
             if (state == ConnectionState.GREETING) {
                 moveTo(ConnectionState.DIALING);
             }
             dialer.fail(reason);
         }
-    }
-
-    private String adviceFor(ErrorCode code) {
-        if (code == ErrorCode.MALFORMED_FRAME && mechanism() != LoginMechanism.SCRAM) {
-            return "; the broker may be too old for directory logins";
-        }
-        return code == ErrorCode.AUTHENTICATION_FAILED ? "; check the credentials" : "";
     }
 
     private void onLost(ErrorCodeAndText reason) {
@@ -436,7 +421,7 @@ final class ConnectionLifecycle implements FrameReader.Owner {
 
     private void onLostAgain(boolean wasWelcomed, ErrorCodeAndText reason) {
         // The token file may be late in being renewed.
-        boolean awaitsToken = reason.code() == ErrorCode.AUTHENTICATION_FAILED && usesTokenFile();
+        boolean awaitsToken = reason.code() == ErrorCode.AUTHENTICATION_FAILED && login.usesTokenFile();
         if (isFinal(reason) && !awaitsToken && (wasWelcomed || !awaitsUser(reason.code()))) {
             fail(reason);
         } else if (wasWelcomed) {
@@ -454,7 +439,7 @@ final class ConnectionLifecycle implements FrameReader.Owner {
      */
     private boolean awaitsUser(ErrorCode code) {
         return (code == ErrorCode.AUTHENTICATION_FAILED || code == ErrorCode.AUTHENTICATION_REQUIRED)
-                && mechanism() != LoginMechanism.LDAP
+                && login.mechanism() != LoginMechanism.LDAP
                 && shards.map() != null
                 && !ShardSets.contains(shards.map().shardsWithSlots(), shards.shard());
     }

@@ -106,6 +106,12 @@ final class FrameReader implements FrameListener, FragmentedFrame.Listener {
         writeNow(ConnectionFrameEncoder.disconnect(null, ""));
     }
 
+    /** Like {@link #end}, and ignores what the broker has sent behind its welcome. */
+    void refuse(ErrorCodeAndText failure) {
+        isDiscarding = true;
+        end(failure);
+    }
+
     /** Closes the link, and sends the reason to a broker that will not take it for a graceful close. */
     void end(ErrorCodeAndText failure) {
         reason = failure;

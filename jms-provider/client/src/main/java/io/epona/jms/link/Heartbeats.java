@@ -10,7 +10,7 @@ import io.epona.shaded.io.netty.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Sends heartbeats on an idle link, and closes a link on which the broker has gone silent. Event loop only, unless
+ * Sends heartbeats on an idle link, and closes a link on which the broker has gone silent or is superseded. Event loop only, unless
  * stated.
  */
 final class Heartbeats implements SilenceClock {
@@ -18,13 +18,15 @@ final class Heartbeats implements SilenceClock {
 
     private final ClientLoop loop;
     private final FrameWriter writer;
+    private final SiteTracker site;
     private ScheduledFuture<?> ticks;
     /** Null while there is no socket. */
     private volatile FrameLink link;
     /** When a caller was first seen waiting since the last read. Guarded by this. */
     private long waitingSinceNs;
 
-    Heartbeats(ClientLoop loop, FrameWriter writer) {
+    Heartbeats(ClientLoop loop, FrameWriter writer, SiteTracker site) {
+        this.site = site;
         this.loop = loop;
         this.waitingSinceNs = loop.nowNs();
         this.writer = writer;
@@ -80,6 +82,9 @@ final class Heartbeats implements SilenceClock {
                     ErrorCode.PEER_SILENT,
                     "heartbeat timeout, nothing received from the broker: silentMs=" + silentMs));
             reader.link().drop();
+        } else if (site.refusal() != null) {
+            stop();
+            reader.end(site.refusal());
         } else if (nowNs - writer.lastFlushNs() >= intervalNs / 2) {
             writer.write(ConnectionFrameEncoder.heartbeat());
         }

@@ -79,7 +79,7 @@ public final class ResumableConnection implements XaSessionTransport {
     /**
      * Connects a socket and authenticates the user, if there is one. Blocks for at most the connect timeout per host.
      *
-     * @param onFailure called on the event loop when the connection or one of its consumers fails permanently
+     * @param onFailure called on the event loop when the connection or one of its consumers fails permanently, and after a forced promotion
      * @throws JMSException with {@link ErrorCode#CONNECT_FAILED}, naming every address tried
      * @throws jakarta.jms.JMSSecurityException if the user does not exist or the password is wrong
      */

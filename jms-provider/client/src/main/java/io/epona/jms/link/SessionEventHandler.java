@@ -69,6 +69,11 @@ final class SessionEventHandler {
         });
     }
 
+    /** See {@link SessionOpener#onForcedPromotion}. */
+    void onForcedPromotion() {
+        locked(opener::onForcedPromotion);
+    }
+
     /** See {@link SessionLink#onTransferProgress}. */
     void onTransferProgress() {
         link.onTransferProgress();

@@ -11,6 +11,7 @@ import io.epona.jms.session.OutgoingFrame;
 import io.epona.jms.session.RequestsAwaitingResponse;
 import io.epona.jms.session.SessionLink;
 import io.epona.jms.session.SessionLock;
+import io.epona.jms.xa.SessionXaBranches;
 import io.epona.jms.xa.UnpreparedXaWork;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +29,7 @@ final class SessionOpener {
     private final AcknowledgementBatcher acknowledgements;
     private final RequestsAwaitingResponse requests;
     private final LocalTransactionState transaction;
+    private final SessionXaBranches branches;
     private final UnpreparedXaWork unprepared;
     private boolean hasOpened;
     private boolean hasSessionResponse;
@@ -40,7 +42,7 @@ final class SessionOpener {
             AcknowledgementBatcher acknowledgements,
             RequestsAwaitingResponse requests,
             LocalTransactionState transaction,
-            UnpreparedXaWork unprepared) {
+            SessionXaBranches branches) {
         this.writer = writer;
         this.link = link;
         this.lock = link.lock();
@@ -49,7 +51,8 @@ final class SessionOpener {
         this.acknowledgements = acknowledgements;
         this.requests = requests;
         this.transaction = transaction;
-        this.unprepared = unprepared;
+        this.branches = branches;
+        this.unprepared = branches.work();
         consumers.onEachResponse(this::proceed);
     }
 
@@ -64,6 +67,16 @@ final class SessionOpener {
         consumers.onLost();
         unprepared.onLost();
         lock.signalArrival();
+    }
+
+    /**
+     * Precedes {@link #reopen} if the broker has an earlier state than the last one. What it lacks may have taken effect at the old site,
+     * and may be imported from there, so nothing that was written is repeated.
+     */
+    void onForcedPromotion() {
+        sends.onForcedPromotion();
+        consumers.onForcedPromotion();
+        branches.onForcedPromotion();
     }
 
     /**

@@ -12,6 +12,10 @@ final class SharedClientEventLoop {
     private final ClassLoaderLeakWorkaround leakWorkaround = new ClassLoaderLeakWorkaround();
 
     private final ClientPlatform platform;
+
+    /** Outlives the loop. */
+    private final KnownEpochs epochs = new KnownEpochs();
+
     private Lease lease;
     private int userCount;
 
@@ -20,6 +24,8 @@ final class SharedClientEventLoop {
             ClientLoop loop,
             SharedClientSocketPool sockets,
             DialLimiter dials,
+            SilentAddresses silent,
+            KnownEpochs epochs,
             SharedDnsLookups lookups,
             LargeArrayAllocator allocator,
             ClientPlatform platform) {}
@@ -35,6 +41,8 @@ final class SharedClientEventLoop {
                     loop,
                     new SharedClientSocketPool(),
                     new DialLimiter(loop),
+                    new SilentAddresses(loop),
+                    epochs,
                     new SharedDnsLookups(loop, platform),
                     new LargeArrayAllocator(task -> platform.offload(task, "epona-client-allocator")),
                     platform);

@@ -71,6 +71,22 @@ public final class ConsumerOpener {
     }
 
     /**
+     * Gives up all deliveries instead of reclaiming them. The promoted site may lack a message, and if its clock is behind, it may have
+     * given that number to another one, which the acknowledgement would then remove.
+     */
+    public void onForcedPromotion() {
+        for (ClientConsumer consumer : consumers.all()) {
+            if (consumer.spec().survivesRestart()) {
+                loseAll(consumer);
+            }
+        }
+    }
+
+    private void loseAll(ClientConsumer consumer) {
+        consumer.deliveries().markAllLost((id, wasAcknowledged) -> noteRefused(consumer, id, wasAcknowledged));
+    }
+
+    /**
      * Reopens all consumers, reclaiming their unacknowledged deliveries.
      *
      * @param isSameRun whether the broker is the same run that made those deliveries
@@ -190,7 +206,7 @@ public final class ConsumerOpener {
 
     private void onRefused(ClientConsumer consumer, ErrorCodeAndText rejection) {
         // The subscription is deleted or has another owner, so all its deliveries are lost.
-        consumer.deliveries().markAllLost((id, wasAcknowledged) -> noteRefused(consumer, id, wasAcknowledged));
+        loseAll(consumer);
         if (consumer.state() == ClientConsumer.State.CLOSING) {
             requests.complete(consumer.closeRequest().number(), null);
         } else if (consumer.state() == ClientConsumer.State.OPEN) {

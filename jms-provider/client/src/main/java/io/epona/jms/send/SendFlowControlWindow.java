@@ -39,6 +39,10 @@ public final class SendFlowControlWindow {
             ErrorCode.OUTCOME_UNKNOWN,
             "outcome is unknown: the response was lost, and the broker no longer remembers it");
 
+    private static final ErrorCodeAndText SENT_TO_LOST_SITE = new ErrorCodeAndText(
+            ErrorCode.OUTCOME_UNKNOWN,
+            "outcome is unknown: the request went to a site that a forced promotion has replaced");
+
     private final int sessionNumber;
     private final FrameWriter writer;
     private final SessionLink link;
@@ -71,6 +75,9 @@ public final class SendFlowControlWindow {
     private long writtenTo;
 
     private long earlierRunTo;
+
+    /** The highest sequence that was written before the last forced promotion. */
+    private long lostSiteTo;
     /** The shortest time for which one of this session's brokers remembers a lost producer. */
     private long retentionMs = Long.MAX_VALUE;
 
@@ -283,6 +290,7 @@ public final class SendFlowControlWindow {
             log.reject(rejected.sequence(), new ErrorCodeAndText(ErrorCode.of(rejected.code()), text));
         }
         log.confirmTo(opened.lastSequence());
+        log.rejectTo(lostSiteTo, SENT_TO_LOST_SITE);
         // No record means "never arrived" only while the broker cannot have forgotten.
         if (opened.lastSequence() == 0 && (isCloseSent || mayBeForgotten(log.oldestAgeMs()))) {
             log.rejectTo(writtenTo, FORGOTTEN);
@@ -311,6 +319,11 @@ public final class SendFlowControlWindow {
     public void onBrokerRestarted() {
         log.voidNonPersistentTo(writtenTo);
         earlierRunTo = writtenTo;
+    }
+
+    /** What was written so far has an unknown outcome, unless the promoted site has it. */
+    public void onForcedPromotion() {
+        lostSiteTo = writtenTo;
     }
 
     /** The last sequence that an earlier run of the broker may have received. */

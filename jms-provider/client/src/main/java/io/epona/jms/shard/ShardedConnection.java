@@ -8,7 +8,6 @@ import io.epona.jms.link.TemporaryDestinationRegistry;
 import io.epona.jms.session.CloseDeadline;
 import io.epona.jms.session.ErrorCodeAndText;
 import io.epona.jms.xa.ResourceManagerIds;
-import io.epona.protocol.EponaUri;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.UriOption;
@@ -267,7 +266,7 @@ public final class ShardedConnection {
                     link.shard == 0 || next.version() == map().version() + 1 || next.version() == link.announcedVersion;
             if (isSameShard || link.connection.brokerRunId() == 0) {
                 link.address = address;
-                link.connection.readdress(targetAt(address).uri());
+                link.connection.readdress(target.at(address).uri());
             } else if (link.connection.hasSocket()) {
                 link.deferred = next;
                 return false;
@@ -307,22 +306,18 @@ public final class ShardedConnection {
         Link link = new Link();
         link.shard = shard;
         link.address = address;
-        link.connection = ResumableConnection.unconnected(targetAt(address), resources, link, onFailure);
+        link.connection = ResumableConnection.unconnected(target.at(address), resources, link, onFailure);
         return link;
-    }
-
-    private BrokerUriAndCredentials targetAt(String address) {
-        return new BrokerUriAndCredentials(target.uri().withHostsOf(EponaUri.parse(address)), target.credentials());
     }
 
     /** Connects with this connection's options and credentials to another broker, without routing. Blocks; the caller performs the handshake. */
     public ResumableConnection connectTo(String address) throws JMSException {
-        return ResumableConnection.connect(targetAt(address), resources, ShardListener.NONE, failure -> {});
+        return ResumableConnection.connect(target.at(address), resources, ShardListener.NONE, failure -> {});
     }
 
     /** The address that this connection uses for a shard's: with TLS, if either has it. */
     public String effectiveAddress(String address) {
-        return targetAt(address).uri().address();
+        return target.at(address).uri().address();
     }
 
     /** The URI's scheme and hosts; null for a broker in this JVM. */

@@ -74,6 +74,7 @@ final class ClientXaBranchCompleter {
                 switch (verb) {
                     case PREPARE, COMMIT_ONE_PHASE -> requestWithParts(verb);
                     case ROLLBACK -> rollBack();
+                    case COMMIT -> commit();
                     default -> branches.requests().request(verb, xid, 0, shards);
                 };
         boolean isPrepared = verb == BranchVerb.PREPARE && response.code() == XAResource.XA_OK;
@@ -93,6 +94,14 @@ final class ClientXaBranchCompleter {
         }
         response.check();
         return response.code();
+    }
+
+    /** XAER_NOTA would pass for an earlier commit, with a transaction manager and among the results of several shards. */
+    private XaResponse commit() throws JMSException {
+        XaResponse response = branches.requests().request(BranchVerb.COMMIT, xid, 0, shards);
+        return response.isUnknownBranch() && xaParticipantRegistry.predatesForcedPromotion(xid)
+                ? XaResponse.ofLostSite(xid)
+                : response;
     }
 
     private void release(boolean isUndone) {
@@ -164,7 +173,6 @@ final class ClientXaBranchCompleter {
             }
         }
         xaParticipantRegistry.onRequested(xid, verb);
-        participants.forEach(each -> each.onCompletionRequested(xid));
         return send(verb, true);
     }
 
@@ -177,6 +185,7 @@ final class ClientXaBranchCompleter {
             parts += each.awaitParts(xid, isFirst ? branches.writer() : null);
             isBehind |= isFirst && each.ends().hasOpen();
         }
+        participants.forEach(each -> each.onCompletionRequested(xid));
         // The broker may still have the parts of failed sessions, unless it was restarted.
         int lostParts = xaParticipantRegistry.lostParts(xid);
         return new Attempt(branches.requests().begin(verb, xid, parts + lostParts, shards), parts, lostParts, isBehind);

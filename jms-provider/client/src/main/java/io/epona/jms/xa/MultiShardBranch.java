@@ -109,7 +109,7 @@ public final class MultiShardBranch {
      */
     public void commit(boolean areOthersAwaited) throws JMSException, XAException {
         SessionXaBranches coordinator = sessions.get(sessions.firstKey());
-        XaResponse decision = coordinator.requests().request(BranchVerb.COMMIT, xid, 0, shards);
+        XaResponse decision = coordinator.requests().commitAcrossShards(xid, shards);
         if (decision.isSuccess() || decision.code() == XAException.XA_HEURCOM) {
             commitOthers(coordinator, areOthersAwaited);
             forget(true);

@@ -36,6 +36,7 @@ final class SessionXaBranchPart {
 
     private boolean isRollbackOnly;
     private boolean isUncounted;
+    private boolean mayHaveCompletedAtLostSite;
 
     /** That of the response to the start; 0 without one. */
     private long backupEpoch;
@@ -142,7 +143,7 @@ final class SessionXaBranchPart {
         return endRequest != null;
     }
 
-    /** Whether the part is rollback-only, because a message that it consumed went to another consumer. */
+    /** Whether the part is rollback-only, because a message that it consumed went to another consumer, or its site was lost. */
     boolean isRollbackOnly() {
         return isRollbackOnly;
     }
@@ -172,6 +173,16 @@ final class SessionXaBranchPart {
         if (ageClock == null) {
             ageClock = new RequestAgeClock(monotonicNs);
         }
+    }
+
+    /** Another shard may have lost the rest of the branch, so even a part that has only sent cannot commit. */
+    void onForcedPromotion() {
+        isRollbackOnly = true;
+        mayHaveCompletedAtLostSite = ageClock != null;
+    }
+
+    boolean mayHaveCompletedAtLostSite() {
+        return mayHaveCompletedAtLostSite;
     }
 
     /** For how long the branch may have been prepared or committed without this session's knowledge. */

@@ -413,6 +413,17 @@ public final class SessionXaBranches {
         }
     }
 
+    /** Keeps the work of the old site from being repeated, or from being completed in part. Lock held. */
+    public void onForcedPromotion() {
+        assert lock.isHeld();
+        participants.onForcedPromotion(this);
+        ended.forEach(SessionXaBranchPart::onForcedPromotion);
+        if (work.isActive()) {
+            work.current().onForcedPromotion();
+        }
+        requestSender.onForcedPromotion();
+    }
+
     /** Deregisters a failed session, whose unprepared work can no longer be replayed. Lock held. */
     public void abandon() {
         assert lock.isHeld();

@@ -27,7 +27,7 @@ final class XaBranchResender {
     }
 
     void add(SessionXaBranchPart part) {
-        if (sends.mayBeForgotten(part.completionAgeMs())) {
+        if (part.mayHaveCompletedAtLostSite() || sends.mayBeForgotten(part.completionAgeMs())) {
             // The broker may have committed this work and forgotten it, so a replay could commit it twice. Resend only
             // the end, which changes nothing but gets a response.
             addEnd(part);

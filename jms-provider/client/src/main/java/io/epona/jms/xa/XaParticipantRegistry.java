@@ -27,6 +27,7 @@ public final class XaParticipantRegistry {
         private FirstXaBranchPart firstPart = FirstXaBranchPart.NONE;
         private boolean isCompleting;
         private boolean isUncounted;
+        private boolean predatesForcedPromotion;
     }
 
     synchronized void add(BranchXid xid, SessionXaBranches session) {
@@ -120,6 +121,16 @@ public final class XaParticipantRegistry {
     synchronized boolean isUncounted(BranchXid xid) {
         Members members = branches.get(xid);
         return members != null && members.isUncounted;
+    }
+
+    /** Marks the branches of a session, which the promoted site may lack. */
+    synchronized void onForcedPromotion(SessionXaBranches session) {
+        branches.values().forEach(members -> members.predatesForcedPromotion |= members.sessions.contains(session));
+    }
+
+    synchronized boolean predatesForcedPromotion(BranchXid xid) {
+        Members members = branches.get(xid);
+        return members != null && members.predatesForcedPromotion;
     }
 
     /** Removes a completed branch. */

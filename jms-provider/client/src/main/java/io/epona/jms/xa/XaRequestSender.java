@@ -27,6 +27,9 @@ public final class XaRequestSender {
     /** The cross-shard transactions that have committed, but perhaps not yet on this shard. */
     private final Map<BranchXid, DecidedCommit> uncommitted = new LinkedHashMap<>();
 
+    /** The commits of cross-shard transactions that have no response yet, by request number. */
+    private final Map<Integer, BranchXid> unansweredCommits = new LinkedHashMap<>();
+
     private long backupEpoch;
 
     private record DecidedCommit(int shards, RequestsAwaitingResponse.Request request, Runnable onCommitted) {}
@@ -49,6 +52,35 @@ public final class XaRequestSender {
     /** Sends one completion request, without involving other sessions. Blocks until the result is durable. */
     XaResponse request(BranchVerb verb, BranchXid xid, int parts, int shards) throws JMSException {
         return await(begin(verb, xid, parts, shards), verb, xid);
+    }
+
+    /** Like {@link #request}, for the commit of a prepared cross-shard transaction. */
+    XaResponse commitAcrossShards(BranchXid xid, int shards) throws JMSException {
+        lock.lock();
+        try {
+            if (participants.predatesForcedPromotion(xid)) {
+                return XaResponse.ofLostSite(xid);
+            }
+            RequestsAwaitingResponse.Request request = begin(BranchVerb.COMMIT, xid, 0, shards);
+            unansweredCommits.put(request.number(), xid);
+            return await(request, BranchVerb.COMMIT, xid);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /**
+     * Leaves the cross-shard transactions to the shards. The promoted site may lack a prepare or the coordinator's commit, and a repeated
+     * commit would then take effect on only some of them. Lock held.
+     */
+    void onForcedPromotion() {
+        uncommitted.values().forEach(commit -> cancel(commit.request()));
+        uncommitted.clear();
+        unansweredCommits.forEach((request, xid) -> {
+            responses.put(request, XaResponse.ofLostSite(xid));
+            requests.complete(request, null);
+        });
+        unansweredCommits.clear();
     }
 
     /** The first half of {@link #request}, which {@link #await} or {@link #cancel} must follow. */
@@ -126,7 +158,9 @@ public final class XaRequestSender {
     void commitInBackground(BranchXid xid, int shards, Runnable onCommitted) {
         lock.lock();
         try {
-            uncommitted.put(xid, new DecidedCommit(shards, decide(BranchVerb.COMMIT, xid, shards), onCommitted));
+            if (!participants.predatesForcedPromotion(xid)) {
+                uncommitted.put(xid, new DecidedCommit(shards, decide(BranchVerb.COMMIT, xid, shards), onCommitted));
+            }
         } finally {
             lock.unlock();
         }
@@ -184,7 +218,7 @@ public final class XaRequestSender {
     }
 
     private void repeatCommit(BranchXid xid, int shards) throws JMSException {
-        XaResponse response = request(BranchVerb.COMMIT, xid, 0, shards);
+        XaResponse response = commitAcrossShards(xid, shards);
         if (response.code() == XAException.XAER_RMFAIL) {
             throw JmsExceptionFactory.of(
                     ErrorCode.RESOURCES_EXHAUSTED, "an earlier transaction cannot be completed: " + response.text());
@@ -218,6 +252,7 @@ public final class XaRequestSender {
         lock.lock();
         try {
             backupEpoch = Math.max(0, epoch);
+            unansweredCommits.remove(request);
             if (requests.isPending(request) && !ends.isOpen(request)) {
                 responses.put(request, new XaResponse(code, text));
             }

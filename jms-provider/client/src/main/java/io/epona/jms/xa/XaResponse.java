@@ -39,6 +39,15 @@ public record XaResponse(int code, String text) {
                         + " outcome is unknown: the broker no longer remembers the branch: xid=" + xid);
     }
 
+    /** The response for a commit that a forced promotion has interrupted. */
+    static XaResponse ofLostSite(BranchXid xid) {
+        return new XaResponse(
+                XAException.XA_HEURHAZ,
+                ErrorCode.OUTCOME_UNKNOWN.label()
+                        + " outcome is unknown: the branch was prepared at a site that a forced promotion has replaced: xid="
+                        + xid);
+    }
+
     boolean isRolledBack() {
         return code >= XAException.XA_RBBASE || code == XAException.XA_HEURRB;
     }

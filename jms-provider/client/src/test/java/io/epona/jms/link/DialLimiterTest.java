@@ -64,9 +64,10 @@ class DialLimiterTest {
     private Object connect(InetSocketAddress address, Transports.Endpoint endpoint) {
         if (address.getPort() == SERVING_PORT) {
             handshakes.add(endpoint);
-        } else {
-            silentDialCount++;
+            // The kernel accepts at once, however busy the broker is.
+            return timers.newSucceededFuture();
         }
+        silentDialCount++;
         return timers.newPromise();
     }
 

@@ -33,6 +33,7 @@ import java.net.UnknownHostException;
 import java.nio.channels.spi.SelectorProvider;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import javax.net.ssl.SSLEngine;
 
@@ -144,6 +145,16 @@ public final class Transports {
      * @param timeoutMs for the connection, and again for the handshake
      */
     public static Future<Void> connect(InetSocketAddress address, int timeoutMs, Endpoint endpoint, SSLEngine engine) {
+        return connect(address, timeoutMs, endpoint, engine, isConnected -> {});
+    }
+
+    /** The same, and reports before the handshake whether the TCP connection is established. */
+    public static Future<Void> connect(
+            InetSocketAddress address,
+            int timeoutMs,
+            Endpoint endpoint,
+            SSLEngine engine,
+            Consumer<Boolean> onTcpOutcome) {
         Promise<Void> outcome = endpoint.loop().newPromise();
         ChannelInitializer<Channel> socket = new ChannelInitializer<>() {
             @Override
@@ -167,6 +178,7 @@ public final class Transports {
         // No direct writes from other threads: they would bypass the encryption.
         connect(address, timeoutMs, endpoint.loop(), NioSocketChannel::new, socket)
                 .addListener(connected -> {
+                    onTcpOutcome.accept(connected.isSuccess());
                     if (!connected.isSuccess()) {
                         outcome.tryFailure(connected.cause());
                     }

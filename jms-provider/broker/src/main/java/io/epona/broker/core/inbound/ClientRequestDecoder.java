@@ -172,6 +172,9 @@ public final class ClientRequestDecoder {
     private void openSession(BrokerConnection connection, OpenSessionDecoder frame, int blockLength) {
         long sendTimeoutMs = frame.sendTimeoutMs();
         long earlierRunTo = blockLength < OpenSessionDecoder.BLOCK_LENGTH ? 0 : frame.earlierRunTo();
+        if (earlierRunTo > 0) {
+            connection.checkMayResumeWork();
+        }
         try {
             connection.openSession(
                     frame.request(),

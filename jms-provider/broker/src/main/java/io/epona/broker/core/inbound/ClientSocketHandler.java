@@ -287,6 +287,7 @@ public final class ClientSocketHandler {
             timer.cancel();
             connection = admission.connection();
             connection.setProtocolVersion(version);
+            acceptor.connections().promotions().onHello(connection, routing != null && routing.mapId() != 0);
             connection.authorizer().shards().setRouting(routing != null);
             heartbeatMs = Math.max(MIN_HEARTBEAT_MS, wantedMs);
             lastSentNs = loop.nanoTime();
@@ -333,7 +334,8 @@ public final class ClientSocketHandler {
                         effects.versions().allows(EffectsSchemaVersions.COMPRESSION),
                         hasMap,
                         settings.limits().messageSize(),
-                        access.users().verifiesSenders()));
+                        access.users().verifiesSenders(),
+                        acceptor.connections().promotions().siteState()));
         if (hasMap) {
             frames.shardMapChanged(socket, shards.shard(), shards.durableMap());
         }

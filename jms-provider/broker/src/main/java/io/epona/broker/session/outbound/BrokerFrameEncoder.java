@@ -4,6 +4,7 @@ import io.epona.broker.destination.delivery.QueuedMessageReader;
 import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.message.queue.QueueIterator;
 import io.epona.broker.storage.producer.ProducerOutcomes;
+import io.epona.broker.storage.site.SiteState;
 import io.epona.broker.transaction.xa.XaBranchResult;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
@@ -72,7 +73,8 @@ public final class BrokerFrameEncoder {
             boolean acceptsCompression,
             boolean isSharded,
             int messageLimit,
-            boolean verifiesSender) {}
+            boolean verifiesSender,
+            SiteState site) {}
 
     public void welcome(ClientSocket socket, WelcomeFields fields) {
         byte[] product = text("Epona");
@@ -94,6 +96,9 @@ public final class BrokerFrameEncoder {
                 .acceptsCompression((short) (fields.acceptsCompression() ? 1 : 0))
                 .sharded((short) (fields.isSharded() ? 1 : 0))
                 .verifiesSender((short) (fields.verifiesSender() ? 1 : 0))
+                .deploymentId(fields.site().deploymentId())
+                .siteEpoch(fields.site().epoch().number())
+                .forcedPromotionMs(fields.site().epoch().forced().timeMs())
                 .putProduct(product, 0, product.length);
         socket.end(HEADER + welcome.encodedLength());
     }

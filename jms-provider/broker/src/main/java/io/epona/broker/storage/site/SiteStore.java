@@ -45,6 +45,15 @@ public final class SiteStore implements JournaledState {
         return marks.last().mark();
     }
 
+    /** Whether the site was promoted by force, and has written no mark since. A formerly fenced site has marks after the common one. */
+    public boolean isNewlyForced() {
+        SiteEpoch.ForcedPromotion forced = state.epoch().forced();
+        return forced.timeMs() != 0
+                && (lastMark().id().equals(forced.mark())
+                        || state.epoch().startedMs() == forced.timeMs()
+                                && lastMark().timeMs() < forced.timeMs());
+    }
+
     /** From where compaction must keep the log for the standby; {@link Long#MAX_VALUE} for nowhere. */
     public long pinnedPosition() {
         return pinnedPosition;

@@ -1,0 +1,98 @@
+package io.epona.broker.session;
+
+import io.epona.broker.runtime.ProtocolViolationException;
+import io.epona.broker.storage.effect.JournalEffectWriter;
+import io.epona.broker.storage.producer.DuplicateSendDetector;
+import io.epona.broker.storage.site.SiteState;
+import io.epona.broker.storage.site.SiteStore;
+import io.epona.protocol.ErrorCode;
+import io.epona.protocol.Protocol;
+import java.time.Instant;
+
+/**
+ * Keeps a client that knows nothing of sites from resuming across a forced promotion. It would hide the loss from its application, resend
+ * what the old site may have delivered, and claim messages by numbers that may have been reused. Event loop only.
+ *
+ * <p>Such a client must still resume after later restarts. So each of its connections that begins after the promotion is journaled, as an
+ * internal producer whose sequence is the promotion's time.
+ */
+public final class PromotionGuard {
+    /** Derives the internal producer's id from the connection's. */
+    private static final long KEY_MASK = 0x5052_4F4D_4F54_4544L;
+
+    private static final int RECORD_LENGTH = 56;
+
+    private final SiteStore site;
+    private final DuplicateSendDetector producers;
+    private final JournalEffectWriter effects;
+
+    public PromotionGuard(SiteStore site, DuplicateSendDetector producers, JournalEffectWriter effects) {
+        this.site = site;
+        this.producers = producers;
+        this.effects = effects;
+    }
+
+    /** What newer clients are told instead. */
+    public SiteState siteState() {
+        return site.state();
+    }
+
+    /**
+     * Called when a connection has got a socket.
+     *
+     * @param isShardLink whether the client may be connecting to a further shard for the first time, which looks like a resume
+     */
+    public void onHello(BrokerConnection connection, boolean isShardLink) {
+        if (!connection.isResuming()) {
+            admit(connection);
+        } else if (!isShardLink) {
+            requireAdmitted(connection);
+        }
+        producers.adopt(keyOf(connection));
+    }
+
+    /** Called when a connection is known to have no state from before the promotion. */
+    void admit(BrokerConnection connection) {
+        if (isAdmitted(connection)) {
+            return;
+        }
+        if (!effects.reserve().hasRoomToCopy(RECORD_LENGTH)) {
+            producers.advance(keyOf(connection), forcedMs());
+        } else {
+            effects.producerAdvanced(keyOf(connection), forcedMs());
+            producers.advance(keyOf(connection), forcedMs(), effects.lastPosition());
+        }
+    }
+
+    /** Called when a client refers to earlier work. The code is one that clients of all versions take for final. */
+    void requireAdmitted(BrokerConnection connection) {
+        if (!isAdmitted(connection)) {
+            throw new ProtocolViolationException(
+                    ErrorCode.CLOSED_BY_ADMINISTRATOR,
+                    ErrorCode.WORK_MAY_BE_LOST.label()
+                            + " standby site was promoted by force, confirmed work may be lost; this client cannot resume, connect again: promoted="
+                            + Instant.ofEpochMilli(forcedMs()) + " wireVersion=" + connection.protocolVersion());
+        }
+    }
+
+    void onClosed(BrokerConnection connection, boolean isOrderly) {
+        if (!isOrderly) {
+            producers.abandon(keyOf(connection));
+        } else if (producers.forget(keyOf(connection))) {
+            effects.producerForgotten(keyOf(connection));
+        }
+    }
+
+    private boolean isAdmitted(BrokerConnection connection) {
+        return connection.protocolVersion() >= Protocol.SITE_EPOCH_VERSION
+                || producers.lastSequence(keyOf(connection)) >= forcedMs();
+    }
+
+    private long forcedMs() {
+        return site.state().epoch().forced().timeMs();
+    }
+
+    private static long keyOf(BrokerConnection connection) {
+        return (31 * connection.id().high() + connection.id().low()) ^ KEY_MASK;
+    }
+}

@@ -1,0 +1,24 @@
+package io.epona.jms.link;
+
+import io.epona.protocol.Protocol;
+import io.epona.protocol.wire.WelcomeDecoder;
+
+/**
+ * What a broker says of its site in the handshake. All fields are 0 without sites.
+ *
+ * @param forcedMs identifies the last forced promotion; 0 if there was none
+ */
+record AnnouncedEpoch(long deploymentId, long number, long forcedMs) {
+    private static final AnnouncedEpoch NONE = new AnnouncedEpoch(0, 0, 0);
+
+    static AnnouncedEpoch of(WelcomeDecoder welcome) {
+        return welcome.protocolVersion() < Protocol.SITE_EPOCH_VERSION
+                ? NONE
+                : new AnnouncedEpoch(welcome.deploymentId(), welcome.siteEpoch(), welcome.forcedPromotionMs());
+    }
+
+    /** Two sites that were both promoted may have the same number. A client must not alternate between them. */
+    boolean isBefore(AnnouncedEpoch other) {
+        return number < other.number || number == other.number && forcedMs < other.forcedMs;
+    }
+}
