@@ -287,8 +287,13 @@ final class FaultInjector {
         if (broker.hasOmittedDeliveryCounts()) {
             workload.history.onDeliveryCountsLost();
         }
+        boolean isStandby = broker.isStandby();
         broker.stop(how);
-        workload.history.onBrokerFailure(failure);
+        if (isStandby) {
+            workload.observer.count("standby " + fault, "");
+        } else {
+            workload.history.onBrokerFailure(failure);
+        }
         scheduler.after(downNs, () -> {
             // A graceful shutdown that runs out of space has scheduled two starts.
             if (!broker.isRunning()) {

@@ -63,7 +63,9 @@ enum Feature {
     /** Queues and the topic have an acknowledgement timeout, and consumers sometimes hang beyond it. */
     ACK_TIMEOUT,
     /** The producers' users have a send rate, and without shards another user stays at its other quotas. Only with logins. */
-    QUOTAS;
+    QUOTAS,
+    /** Each broker has a standby at a second site, which faults hit too. Only a run with faults switches over under load. */
+    STANDBY;
 
     /** Draws about half of the features. Those after {@link #LARGE_SENDERS} take no numbers from the run's generator. */
     static Set<Feature> draw(long seed, Random random) {

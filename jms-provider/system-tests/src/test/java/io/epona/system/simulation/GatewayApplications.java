@@ -12,6 +12,7 @@ import io.epona.system.simulation.world.VirtualScheduler;
 import io.epona.testing.production.ProductionConditions;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +32,10 @@ final class GatewayApplications {
     private final Scenario scenario;
     private final Random random;
     private final SimulatedNetwork network;
-    private final List<SimulatedGateways> shards = new ArrayList<>();
+
+    /** By the port of their broker's first node. */
+    private final Map<Integer, SimulatedGateways> installed = new HashMap<>();
+
     private final Map<GatewayWorker, Coroutine> threads = new LinkedHashMap<>();
     private final List<GatewayConnection> connections = new ArrayList<>();
 
@@ -42,18 +46,19 @@ final class GatewayApplications {
         this.network = network;
     }
 
-    /** Gives the next shard the scenario's gateways. */
-    void install(SimulatedBroker broker) {
+    /** Gives a broker the scenario's gateways. */
+    void install(SimulatedBroker broker, int shard, int siteOffset) {
         Map<String, Integer> ports = new LinkedHashMap<>();
-        scenario.protocols().forEach(protocol -> ports.put(protocol.label(), protocol.port(shards.size())));
+        scenario.protocols().forEach(protocol -> ports.put(protocol.label(), protocol.port(shard) + siteOffset));
         boolean isTight = scenario.has(Feature.SMALL_HEAP) || scenario.has(Feature.LARGE_SENDERS);
-        shards.add(new SimulatedGateways(
+        SimulatedGateways gateways = new SimulatedGateways(
                 workload.scheduler,
                 network,
                 ports,
                 isTight ? Scenario.MIB : ProductionConditions.HEAP_BUDGET,
-                Scenario.MESSAGE_SIZE_LIMIT));
-        broker.host(shards.get(shards.size() - 1));
+                Scenario.MESSAGE_SIZE_LIMIT);
+        installed.put(Scenario.port(shard) + siteOffset, gateways);
+        broker.host(gateways);
     }
 
     /** Starts the producers, and the workers for the jobs. */
@@ -103,10 +108,11 @@ final class GatewayApplications {
             GatewayWorker worker, GatewayProtocol protocol, boolean isOld, NetworkPath path, SimulatedProcess process) {
         GatewayConnection connection = null;
         try {
-            int node = scenario.has(Feature.CLUSTER) ? random.nextInt(2) : 0;
+            int siteOffset = workload.uses(Feature.STANDBY, 2) ? Scenario.SECOND_SITE : 0;
+            int node = scenario.has(Feature.CLUSTER) && siteOffset == 0 ? random.nextInt(2) : 0;
             // A move may change the worker's shard while it connects.
             int shard = worker.shard();
-            BlockingSocket socket = network.connect(path, process, protocol.port(shard) + node);
+            BlockingSocket socket = network.connect(path, process, protocol.port(shard) + siteOffset + node);
             long silenceNs =
                     scenario.isHealthy() ? ClientWire.FOREVER_NS : VirtualScheduler.ms(3L * scenario.heartbeatMs());
             ClientWire wire = new ClientWire(socket, workload.scheduler, silenceNs);
@@ -115,7 +121,7 @@ final class GatewayApplications {
                     protocol,
                     protocol.newClient(wire, random, isOld),
                     wire,
-                    shards.get(shard).sideOf(socket.socket()));
+                    installed.get(Scenario.port(shard) + siteOffset).sideOf(socket.socket()));
             connections.add(connection);
             connection.open(worker.login());
             worker.work(connection);

@@ -53,6 +53,9 @@ record Scenario(
     /** Leaves room for the headers. */
     static final int MESSAGE_SIZE_LIMIT = MAX_MESSAGE_LENGTH + 64 * KIB;
 
+    /** What the second site adds to each port of the first. */
+    static final int SECOND_SITE = 100;
+
     private static final int HEALTHY_ONE_IN = 4;
     private static final int FIRST_PORT = 7667;
     private static final int LIMITED_QUEUE_LENGTH = 4;
@@ -244,7 +247,8 @@ record Scenario(
     }
 
     String address(int shard) {
-        return "epona://127.0.0.1:" + port(shard) + (has(Feature.CLUSTER) ? ",127.0.0.1:" + (port(shard) + 1) : "");
+        return "epona://127.0.0.1:" + port(shard) + (has(Feature.CLUSTER) ? ",127.0.0.1:" + (port(shard) + 1) : "")
+                + (has(Feature.STANDBY) ? ",127.0.0.1:" + (port(shard) + SECOND_SITE) : "");
     }
 
     /** The URI of a shard, with these options besides the scenario's own. */

@@ -8,6 +8,7 @@ import io.epona.jms.EponaXAConnectionFactory;
 import io.epona.protocol.Durability;
 import io.epona.system.simulation.history.Failure;
 import io.epona.system.simulation.history.Reader;
+import io.epona.system.simulation.site.SiteOperator;
 import io.epona.system.simulation.world.Coroutine;
 import io.epona.system.simulation.world.NetworkPath;
 import io.epona.system.simulation.world.SimulatedBroker;
@@ -32,6 +33,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 
@@ -50,6 +52,8 @@ final class Simulation implements AutoCloseable {
     private final VirtualScheduler scheduler;
     private final SimulatedNetwork network;
     private final List<SimulatedBroker> brokers = new ArrayList<>();
+    private final List<SimulatedBroker> standbys = new ArrayList<>();
+    private final SiteOperator sites;
     private final ShardOperator shardOperator;
     private final ParkedWork parked;
     private final QuotaHolder quotaHolder;
@@ -76,19 +80,18 @@ final class Simulation implements AutoCloseable {
         coordinator = new XaCoordinator(workload);
         gateways = new GatewayApplications(workload, network);
         ShardSupervisors supervisors = new ShardSupervisors(workload, network);
+        sites = new SiteOperator(
+                scheduler,
+                workload.observer::count,
+                this::beforeSwitchover,
+                scenario.has(Feature.TINY_DISK) || scenario.faults().contains(Fault.FULL_DISK));
         CoreSettings settings = scenario.drawCoreSettings(random);
         for (int shard = 0; shard < scenario.brokerCount(); shard++) {
-            brokers.add(new SimulatedBroker(
-                    scheduler,
-                    network,
-                    Scenario.port(shard),
-                    settings,
-                    scenario.drawJournalConfig(random),
-                    Scenario.oneOf(random, List.of(0, 400_000, 400_000)),
-                    scenario.has(Feature.CLUSTER)));
-            brokers.get(shard).setDiskSize(scenario.drawDiskSize(random));
-            gateways.install(brokers.get(shard));
-            supervisors.install(brokers.get(shard));
+            brokers.add(newBroker(settings, supervisors, shard, 0));
+            if (scenario.has(Feature.STANDBY)) {
+                standbys.add(newBroker(settings, supervisors, shard, Scenario.SECOND_SITE));
+                sites.add(brokers.get(shard), standbys.get(shard));
+            }
         }
         operator = machine(100_000, NetworkPath.FAST_BYTES_PER_S);
         shardOperator = new ShardOperator(workload, operator, supervisors.isEnabled());
@@ -96,6 +99,33 @@ final class Simulation implements AutoCloseable {
         quotaHolder = new QuotaHolder(workload);
         trace.accept(scenario + " " + settings.limits());
         scenario.features().forEach(feature -> occurred.add(feature.name()));
+    }
+
+    /** Only a single broker can be seeded, so a cluster is a standby only after a switchover. */
+    private SimulatedBroker newBroker(CoreSettings settings, ShardSupervisors supervisors, int shard, int siteOffset) {
+        SimulatedBroker broker = new SimulatedBroker(
+                scheduler,
+                network,
+                Scenario.port(shard) + siteOffset,
+                settings,
+                scenario.drawJournalConfig(random),
+                Scenario.oneOf(random, List.of(0, 400_000, 400_000)),
+                scenario.has(Feature.CLUSTER) && siteOffset == 0);
+        broker.setDiskSize(scenario.drawDiskSize(random));
+        gateways.install(broker, shard, siteOffset);
+        supervisors.install(broker);
+        return broker;
+    }
+
+    /** A switchover may cost no more than a graceful restart. */
+    private void beforeSwitchover(SimulatedBroker broker) {
+        if (broker.hasOmittedDeliveryCounts()) {
+            workload.history.onDeliveryCountsLost();
+        }
+        // What arrives while the core stops is at risk too.
+        scheduler.after(0, () -> workload.history.onBrokerFailure(Failure.RESTART));
+        // Another fault may hit any of its steps.
+        workload.beforeCall();
     }
 
     private ClientMachine machine(long latencyNs, long bytesPerS) {
@@ -107,6 +137,7 @@ final class Simulation implements AutoCloseable {
     void run() {
         try {
             brokers.forEach(SimulatedBroker::start);
+            sites.awaitPrimaries();
             shardOperator.setUp();
             shardOperator.replaceOne(brokers);
             if (quotaHolder.isEnabled()) {
@@ -114,13 +145,22 @@ final class Simulation implements AutoCloseable {
             }
             operate("setup", this::setUp);
             operate("park work", connection -> parked.create(connection.jms()));
+            sites.startStandbys();
             startApplications();
-            FaultInjector faults = new FaultInjector(workload, network, brokers, machines);
+            FaultInjector faults = new FaultInjector(
+                    workload,
+                    network,
+                    Stream.concat(brokers.stream(), standbys.stream()).toList(),
+                    machines);
             faults.start();
+            if (!scenario.isHealthy()) {
+                sites.startFaults();
+            }
             shardOperator.start();
             await(producers, () -> producers.stream().allMatch(Worker::isDone));
             await(gateways::busyProducer);
             faults.stop();
+            sites.stopFaults();
             awaitLostConnections();
             operate("recovery", connection -> coordinator.recover(xaResource(connection), connection));
             shardOperator.finish();
@@ -268,6 +308,9 @@ final class Simulation implements AutoCloseable {
                     QuotaHolder.LOGIN,
                     connection -> QuotaHolder.takeAll(connection.jms().createSession()));
         }
+        if (scenario.has(Feature.STANDBY)) {
+            drainAtOtherSite();
+        }
         if (!scenario.isHealthy() && scenario.durability() == Durability.FSYNC && random.nextBoolean()) {
             if (brokers.stream().anyMatch(SimulatedBroker::hasOmittedDeliveryCounts)) {
                 workload.history.onDeliveryCountsLost();
@@ -298,6 +341,16 @@ final class Simulation implements AutoCloseable {
         if (!violations.isEmpty()) {
             throw new AssertionError(violations.stream().limit(MAX_REPORTED).collect(Collectors.joining("\n")));
         }
+    }
+
+    /** The remaining checks then read what was replicated. A tiny disk may be too small for the other site's log. */
+    private void drainAtOtherSite() {
+        if (!scenario.has(Feature.TINY_DISK)) {
+            sites.switchOver();
+            sites.awaitReplication();
+            awaitLostConnections();
+        }
+        Collections.copy(brokers, sites.primaries());
     }
 
     private static XAResource xaResource(ApplicationConnection connection) throws JMSException {

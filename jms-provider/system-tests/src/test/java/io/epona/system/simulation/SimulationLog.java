@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * Takes Epona's log lines while a simulation runs. Faults make it warn, also of timeouts, but an error is a bug.
  * Thread-safe.
  */
-final class SimulationLog extends AppenderBase<ILoggingEvent> implements AutoCloseable {
+public final class SimulationLog extends AppenderBase<ILoggingEvent> implements AutoCloseable {
     /** Only the fault of a full disk, which may precede the reserve and outlasts deletions, makes the free space negative. */
     private static final Pattern SPACE_TAKEN = Pattern.compile("journal waits for disk space.* usableSpace=-");
 
@@ -29,7 +29,7 @@ final class SimulationLog extends AppenderBase<ILoggingEvent> implements AutoClo
     private final Consumer<String> lines;
     private volatile boolean isHealthy;
 
-    SimulationLog(Level level, Consumer<String> lines) {
+    public SimulationLog(Level level, Consumer<String> lines) {
         this.lines = lines;
         start();
         logger.addAppender(this);
@@ -59,7 +59,7 @@ final class SimulationLog extends AppenderBase<ILoggingEvent> implements AutoClo
     }
 
     /** Returns and forgets the errors that have been logged. */
-    List<String> takeErrors() {
+    public List<String> takeErrors() {
         AsyncLogger.flush();
         List<String> taken = List.copyOf(errors);
         errors.clear();

@@ -1,6 +1,7 @@
 package io.epona.system.simulation.world;
 
 import io.epona.broker.core.BrokerCore;
+import io.epona.broker.core.CoreRecovery;
 import io.epona.broker.core.transport.BrokerTransport;
 import io.epona.broker.destination.policy.ShardMembership;
 import io.epona.broker.replica.SimulatedCluster;
@@ -49,12 +50,18 @@ public final class SimulatedBroker {
     /** Null for none. */
     private SimulatedGateways gateways;
 
+    /** Null without a second site. */
+    private SimulatedSite site;
+
     private BiConsumer<SimulatedProcess, SupervisedShard> onStart = (started, shard) -> {};
     private int node;
     private SimulatedProcess process;
     private SimulatedEventLoop loop;
     private BrokerTransport transport;
+
+    /** Null unless the process serves. */
     private BrokerCore core;
+
     private Journal journal;
     private Users users;
     private boolean isWriterDue;
@@ -139,6 +146,15 @@ public final class SimulatedBroker {
         };
     }
 
+    /** Makes the stopped broker a single one with an empty disk, which is all that can be seeded. */
+    void emptyForSeed() {
+        newDisks(false);
+        node = 0;
+        if (diskSize != 0) {
+            setDiskSize(diskSize);
+        }
+    }
+
     private void newDisks(boolean isCluster) {
         nodes.clear();
         cluster = isCluster ? new SimulatedCluster(this::nowMs, scheduler::readClock) : null;
@@ -169,11 +185,31 @@ public final class SimulatedBroker {
         return process != null && process.isAlive();
     }
 
-    /** Recovers from the disk and listens; in a cluster, usually on the other node. */
+    /** Whether it runs a core, which a site that is not the primary does not. */
+    public boolean isServing() {
+        return isRunning() && core != null;
+    }
+
+    /** Whether a failure now affects no client's work. */
+    public boolean isStandby() {
+        return site != null && site.isPassive();
+    }
+
+    boolean isCluster() {
+        return cluster != null;
+    }
+
+    /** Lets a site decide when the broker serves. Call before the first start. */
+    void join(SimulatedSite newSite) {
+        site = newSite;
+    }
+
+    /** Recovers from the disk and, unless its site objects, listens; in a cluster, usually on the other node. */
     public void start() {
         node = cluster == null || scheduler.random().nextInt(4) == 0 ? node : 1 - node;
         SimulatedProcess started = new SimulatedProcess(scheduler);
         process = started;
+        core = null;
         isWriterDue = false;
         isPipelineDue = false;
         loop = new SimulatedEventLoop(started, this::wakeWriter);
@@ -185,18 +221,33 @@ public final class SimulatedBroker {
         // A real node does not stand for election until it has room to catch up.
         store().setFull(isDiskFull && cluster == null);
         try {
-            core = new BrokerCore(settings, this::openJournal, transport, this::nowMs);
+            CoreRecovery recovery = new CoreRecovery(settings, this::openJournal, this::nowMs);
+            if (site == null) {
+                serve(recovery);
+            } else {
+                store().setFull(isDiskFull);
+                site.onOpened(started, recovery);
+            }
         } catch (JournalOpenException e) {
             throw new AssertionError("broker does not start: " + e, e);
         }
+    }
+
+    void serve(CoreRecovery recovery) throws JournalOpenException {
+        core = new BrokerCore(recovery, transport);
         store().setFull(isDiskFull);
         transport.start(core);
         changeUsers(users);
         network.listen(port + node, transport.endpoint());
         if (gateways != null) {
-            gateways.start(started, node, transport.endpoint(), () -> users);
+            gateways.start(process, node, transport.endpoint(), () -> users);
         }
-        onStart.accept(started, core.supervisedShard());
+        onStart.accept(process, core.supervisedShard());
+    }
+
+    /** Runs a task on the event loop of the serving core, before a duty cycle. */
+    void runInCore(Runnable task) {
+        transport.schedule(0, task);
     }
 
     private Journal openJournal(JournalRecoveryHandler handler) throws JournalOpenException {
@@ -219,13 +270,22 @@ public final class SimulatedBroker {
         }
     }
 
-    private void shutDown() {
+    /** Leaves the journal open. */
+    void stopCore() {
+        network.unlisten(process);
         loop.runTasksAtOnce();
         Runnable stopCore = () -> transport.stop(ErrorCode.BROKER_CLOSING, "");
         if (gateways == null) {
             stopCore.run();
         } else {
             gateways.stopAfter(stopCore);
+        }
+        core = null;
+    }
+
+    private void shutDown() {
+        if (core != null) {
+            stopCore();
         }
         if (journal.freeLength() < journal.segmentLength()) {
             // A shutdown keeps unconfirmed messages only if the operator makes room for them.
@@ -256,7 +316,7 @@ public final class SimulatedBroker {
         }
     }
 
-    private void wakeWriter() {
+    void wakeWriter() {
         if (!isWriterDue) {
             isWriterDue = true;
             long stallNs = Math.max(0, diskStalledUntilNs - scheduler.nowNs());
@@ -324,12 +384,12 @@ public final class SimulatedBroker {
 
     /** Whether a restart may clear redelivered flags, as the manual allows after a full disk. */
     public boolean hasOmittedDeliveryCounts() {
-        return isRunning() && core.diskReserve().hasOmittedDeliveryCounts();
+        return isServing() && core.diskReserve().hasOmittedDeliveryCounts();
     }
 
     public void changeUsers(Users newUsers) {
         users = newUsers;
-        if (isRunning() && newUsers.isConfigured()) {
+        if (isServing() && newUsers.isConfigured()) {
             BrokerCore running = core;
             transport.schedule(0, () -> running.changeUsers(newUsers));
         }

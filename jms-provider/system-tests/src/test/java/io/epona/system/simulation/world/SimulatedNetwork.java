@@ -7,8 +7,10 @@ import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
@@ -22,6 +24,8 @@ public final class SimulatedNetwork {
     private Consumer<SimulatedSocket> onConnected = socket -> {};
     private final Map<Integer, Listener> listeners = new HashMap<>();
 
+    private final Set<Integer> silentPorts = new HashSet<>();
+
     /** @param initializer prepares an accepted channel, before that is registered */
     private record Listener(SimulatedEventLoop loop, BiConsumer<SimulatedChannel, SimulatedSocket> initializer) {}
 
@@ -32,6 +36,15 @@ public final class SimulatedNetwork {
     /** @param observer sees each new socket before its first byte */
     public void onConnected(Consumer<SimulatedSocket> observer) {
         onConnected = observer;
+    }
+
+    /** A silent port neither accepts nor refuses the connects of Epona's client, like one of a machine that is gone. */
+    public void setSilent(int port, boolean isSilent) {
+        if (isSilent) {
+            silentPorts.add(port);
+        } else {
+            silentPorts.remove(port);
+        }
     }
 
     /** The sockets that a client's process still uses. */
@@ -61,6 +74,10 @@ public final class SimulatedNetwork {
     public void kill(SimulatedProcess process, boolean isSilent) {
         process.kill();
         sockets.forEach(socket -> socket.onKilled(process, isSilent));
+        unlisten(process);
+    }
+
+    void unlisten(SimulatedProcess process) {
         listeners.values().removeIf(listener -> listener.loop().process() == process);
     }
 
@@ -73,6 +90,7 @@ public final class SimulatedNetwork {
         scheduler.after(2 * path.latencyNs(), () -> {
             // In a partition nothing responds, and the client's own timeout ends the attempt.
             if (scheduler.nowNs() < path.partitionedUntilNs()
+                    || silentPorts.contains(address.getPort())
                     || client.loop().isShutdown()
                     || !loopOf(client).process().isAlive()) {
                 return;
