@@ -333,3 +333,43 @@ groups:
           severity: warning
         annotations:
           summary: "shard {{ $labels.shard }} has no working connection to all other shards: see epona shards status"
+  # Both sites report a problem, so a Prometheus that scrapes only one of them alerts too.
+  - name: epona-site
+    rules:
+      # Only the primary measures lag. A problem has its own alert.
+      - alert: EponaSiteLag
+        expr: >-
+          epona_site_lag_seconds > 30
+          and ignoring (role) epona_site_role{role="primary"} == 1
+          unless ignoring (problem) min_over_time(epona_site_problem[2m]) == 1
+        for: 3m
+        labels:
+          severity: warning
+        annotations:
+          summary: "the standby of {{ $labels.instance }} is {{ $value | humanizeDuration }} behind"
+      - alert: EponaSiteSilent
+        expr: epona_site_silence_seconds > 60
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} has not heard from the other site for {{ $value | humanizeDuration }}"
+      - alert: EponaSiteCutOff
+        expr: epona_site_problem{problem=~"cut_off|log_not_kept"} == 1
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} reports that the primary no longer keeps the log for the standby: see epona site status"
+      - alert: EponaSiteFenced
+        expr: epona_site_problem{problem="fenced"} == 1
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} reports that the former primary is fenced: take its loss report, and reseed it"
+      # During a switchover, neither site is the primary for a moment.
+      - alert: EponaSiteProblem
+        expr: epona_site_problem{problem!~"unreachable|cut_off|log_not_kept|fenced"} == 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "site replication has the problem {{ $labels.problem }} at {{ $labels.instance }}: see epona site status"

@@ -1,5 +1,6 @@
 package io.epona.broker;
 
+import io.epona.broker.admin.report.ClusterReport;
 import io.epona.broker.replica.Agreement;
 import io.epona.broker.replica.BatchId;
 import io.epona.broker.replica.ClusterView;
@@ -117,7 +118,8 @@ public final class BrokerNode implements AutoCloseable {
                     new InetSocketAddress(host, port.port()),
                     tls,
                     () -> users().orElseThrow(),
-                    port.partner()));
+                    port.partner(),
+                    () -> view().map(ClusterReport::rows).orElse(List.of())));
         } catch (IOException e) {
             throw new BrokerStartException(
                     BrokerStartException.Reason.ADDRESS_NOT_AVAILABLE,
@@ -240,9 +242,15 @@ public final class BrokerNode implements AutoCloseable {
         return consensus().flatMap(Agreement::view);
     }
 
-    /** Whether the node's consensus thread has made no progress for this long, in any role. Never blocks. */
+    /** False for a single broker that has a second site. */
+    public boolean isClustered() {
+        return cluster.isPresent();
+    }
+
+    /** Whether the node's consensus thread, in any role, or the thread of a standby has made no progress for this long. Never blocks. */
     public boolean isStalled(long durationMs) {
-        return consensus().filter(agreement -> agreement.isStalled(durationMs)).isPresent();
+        return consensus().filter(agreement -> agreement.isStalled(durationMs)).isPresent()
+                || site.filter(local -> local.isStalled(durationMs)).isPresent();
     }
 
     /** Returns the current users and permissions, also on a follower; empty if their files have never been valid. */

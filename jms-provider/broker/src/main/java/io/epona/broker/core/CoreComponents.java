@@ -23,6 +23,7 @@ import io.epona.broker.admin.report.ReportRequestHandler;
 import io.epona.broker.admin.report.ShardBacklogReport;
 import io.epona.broker.admin.report.ShardDefinitionReport;
 import io.epona.broker.admin.report.ShardReport;
+import io.epona.broker.admin.report.SiteReport;
 import io.epona.broker.core.inbound.AckTimeoutRequestDecoder;
 import io.epona.broker.core.inbound.AdminRequestDecoder;
 import io.epona.broker.core.inbound.ClientRequestDecoder;
@@ -139,6 +140,7 @@ final class CoreComponents {
     private final XaBranchAssociations branches;
     private final CrossShardKeyHolds keyHolds;
     private final LargeTransactionCommitter largeCommitter;
+    private final SiteReport siteReport;
     private final BrokerFrameEncoder frames = new BrokerFrameEncoder();
 
     CoreComponents(CoreRecovery recovered, BrokerEventLoop loop) throws JournalOpenException {
@@ -147,6 +149,7 @@ final class CoreComponents {
         this.clock = recovered.clock;
         this.state = recovered.state;
         this.journal = recovered.journal;
+        this.siteReport = new SiteReport(recovered.site());
         recovered.finish();
         BrokerRecovery recovery = recovered.handler;
         DestinationPolicyResolver policies = state.destinations().policies();
@@ -338,19 +341,7 @@ final class CoreComponents {
         boolean isDurable = settings.isDurable();
         DestinationDeleter deleter = new DestinationDeleter(state, deliveries, connections);
         BulkMessageOperations bulkOperations = new BulkMessageOperations(state, deliveries, flow.throttle(), loop);
-        ReportRequestHandler reports = new ReportRequestHandler(
-                state,
-                deliveries,
-                flow,
-                connections,
-                policies,
-                scheduler,
-                indexedJournal,
-                catchUp,
-                leadership,
-                settings,
-                access,
-                clock);
+        ReportRequestHandler reports = reports(policies);
         ShardConnections shardConnections = shardConnections();
         ShardMapHandler shardMaps = new ShardMapHandler(state, effects.versions(), shardConnections, isDurable, clock);
         reports.with(
@@ -387,12 +378,30 @@ final class CoreComponents {
                 new ReplayRequestHandler(state, flow.throttle(), loop, indexedJournal, isDurable, clock),
                 new SubscriptionSeekHandler(state, catchUp, indexedJournal, isDurable, loop),
                 new ScheduleRequestHandler(state, scheduler),
-                reports.with(ReportType.METRICS_HISTORY, new MetricsHistoryReport(metrics)),
+                reports,
                 new BrokerControlHandler(access, connections, leadership, loop),
                 new BackupRequestHandler(
                         indexedJournal, policies.shards(), effects, branches.backupFence(), isDurable, loop, clock),
                 shardMaps,
                 new HandoverRequestDecoder(handover, handoverTarget()));
+    }
+
+    private ReportRequestHandler reports(DestinationPolicyResolver policies) {
+        return new ReportRequestHandler(
+                        state,
+                        deliveries,
+                        flow,
+                        connections,
+                        policies,
+                        scheduler,
+                        indexedJournal,
+                        catchUp,
+                        leadership,
+                        settings,
+                        access,
+                        clock)
+                .with(ReportType.SITE, siteReport)
+                .with(ReportType.METRICS_HISTORY, new MetricsHistoryReport(metrics));
     }
 
     private HandoverSource handoverSource() {

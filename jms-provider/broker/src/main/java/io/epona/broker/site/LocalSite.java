@@ -87,6 +87,12 @@ public final class LocalSite implements AutoCloseable {
         return current == null ? SiteStatus.UNKNOWN : current.lastStatus();
     }
 
+    /** Whether an agent that runs without a core has made no progress for this long. Never blocks. */
+    public boolean isStalled(long durationMs) {
+        SiteAgentRunner current = runner;
+        return current != null && current.isStalled(durationMs);
+    }
+
     /** See {@link SiteAgent#nextRequest}. */
     public SiteRequest nextRequest() {
         return query(SiteAgent::nextRequest).orElse(SiteRequest.STATUS);

@@ -4,6 +4,7 @@ import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.journal.JournalOpenException;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -35,6 +36,8 @@ public final class SiteAgentRunner implements AutoCloseable {
     private volatile SitePhase phase;
     private volatile SiteStatus status = SiteStatus.UNKNOWN;
     private volatile boolean isClosed;
+    /** Empty while a core runs, whose event loop has its own probe. */
+    private volatile OptionalLong tickNs = OptionalLong.empty();
 
     /** A call to an agent. Any other exception than a rejection stops the broker. */
     @FunctionalInterface
@@ -97,6 +100,12 @@ public final class SiteAgentRunner implements AutoCloseable {
         return isClosed ? SiteStatus.UNKNOWN : status;
     }
 
+    /** See {@link LocalSite#isStalled}. */
+    boolean isStalled(long durationMs) {
+        OptionalLong lastNs = tickNs;
+        return lastNs.isPresent() && System.nanoTime() - lastNs.getAsLong() > TimeUnit.MILLISECONDS.toNanos(durationMs);
+    }
+
     /** The agent's phase after its last call. */
     SitePhase phase() {
         return phase;
@@ -152,6 +161,7 @@ public final class SiteAgentRunner implements AutoCloseable {
                 first.run();
             }
             while (!isClosed && tick()) {
+                tickNs = OptionalLong.of(System.nanoTime());
                 if (agent.isSaturated()) {
                     LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(WRITING_MS));
                 } else {
@@ -162,6 +172,7 @@ public final class SiteAgentRunner implements AutoCloseable {
             Thread.currentThread().interrupt();
             throw new JournalOpenException("interrupted while the site did not serve", e);
         } finally {
+            tickNs = OptionalLong.empty();
             ownership.unlock();
         }
     }

@@ -3,6 +3,7 @@ package io.epona.broker.site;
 import io.epona.broker.storage.site.MarkId;
 import io.epona.broker.storage.site.SiteRole;
 import io.epona.broker.storage.site.SiteState;
+import io.epona.protocol.report.SiteRow;
 
 /**
  * What a site reports to the other site and to operators.
@@ -35,6 +36,18 @@ public record SiteStatus(
      */
     public record Lag(long bytes, long ms) {
         public static final Lag NONE = new Lag(0, 0);
+    }
+
+    /** The part that monitoring shows. */
+    public SiteRow row() {
+        return new SiteRow(
+                role().label(),
+                state.epoch().number(),
+                lag.ms(),
+                lag.bytes(),
+                silentMs,
+                problem.exists() ? problem.kind().label() : "",
+                problem.message());
     }
 
     public SiteRole role() {

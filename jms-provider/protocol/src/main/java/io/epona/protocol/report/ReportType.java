@@ -16,6 +16,7 @@ public record ReportType<R extends Row>(String name, Class<R> rowClass, Sharding
     public static final ReportType<StatusRow> STATUS = new ReportType<>("status", StatusRow.class, Sharding.ONE_BROKER);
     public static final ReportType<ClusterMemberRow> CLUSTER =
             new ReportType<>("cluster", ClusterMemberRow.class, Sharding.ONE_BROKER);
+    public static final ReportType<SiteRow> SITE = new ReportType<>("site", SiteRow.class, Sharding.ONE_BROKER);
     public static final ReportType<LatencyBucketRow> SYNCS =
             new ReportType<>("syncs", LatencyBucketRow.class, Sharding.ONE_BROKER);
     public static final ReportType<StageLatencyRow> STAGES =
@@ -68,6 +69,7 @@ public record ReportType<R extends Row>(String name, Class<R> rowClass, Sharding
     public static final List<ReportType<?>> ALL = List.of(
             STATUS,
             CLUSTER,
+            SITE,
             SYNCS,
             STAGES,
             METRICS_HISTORY,

@@ -7,6 +7,7 @@ import io.epona.server.monitor.ClusterHealthFindings;
 import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandFailedException;
+import io.epona.server.site.ClusterSiteOption;
 import io.epona.server.text.JsonWriter;
 import jakarta.jms.JMSException;
 import java.io.IOException;
@@ -41,13 +42,24 @@ final class ClusterCanStopCommand implements Callable<Integer> {
     @Mixin
     private AdminCommandOptions options;
 
+    @Mixin
+    private ClusterSiteOption site;
+
     private record Result(int node, boolean canStop, long remaining, int quorum, String reloadError) implements Row {}
+
+    private interface ViewSource {
+        ClusterView read() throws CommandFailedException, JMSException, IOException;
+    }
 
     @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
         ClusterView view;
-        try (EponaAdmin admin = options.connectWithoutRouting()) {
-            view = readFreshView(admin);
+        if (site.isGiven()) {
+            view = readFreshView(() -> site.read(options.broker()));
+        } else {
+            try (EponaAdmin admin = options.connectWithoutRouting()) {
+                view = readFreshView(() -> ClusterStatusQuery.read(admin));
+            }
         }
         boolean canStop = view.canRestart(node);
         long remaining = view.remainingWithout(node);
@@ -74,8 +86,8 @@ final class ClusterCanStopCommand implements Callable<Integer> {
      * A follower or a link that has just failed still counts for a few seconds. So this waits until each has either worked since the
      * command began, or counts no more, and until a file that was changed just before has been reported.
      */
-    private ClusterView readFreshView(EponaAdmin admin) throws CommandFailedException, JMSException {
-        ClusterView view = ClusterStatusQuery.read(admin);
+    private ClusterView readFreshView(ViewSource leader) throws CommandFailedException, JMSException, IOException {
+        ClusterView view = leader.read();
         if (node < 0 || node >= view.members().size()) {
             throw new CommandFailedException(
                     CliExitCode.USAGE,
@@ -88,7 +100,7 @@ final class ClusterCanStopCommand implements Callable<Integer> {
         while (view.canRestart(node) && (elapsedMs < FILE_REPORT_DELAY_MS || !view.isFreshWithout(node, elapsedMs))) {
             LockSupport.parkNanos(POLL_INTERVAL_NS);
             elapsedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
-            view = ClusterStatusQuery.read(admin);
+            view = leader.read();
         }
         return view;
     }

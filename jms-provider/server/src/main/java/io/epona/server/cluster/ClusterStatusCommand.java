@@ -7,6 +7,7 @@ import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.BrokerLoginOptions;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandFailedException;
+import io.epona.server.site.ClusterSiteOption;
 import io.epona.server.text.JsonWriter;
 import jakarta.jms.JMSException;
 import java.io.IOException;
@@ -46,10 +47,17 @@ final class ClusterStatusCommand implements Callable<Integer> {
     @Mixin
     private AdminCommandOptions options;
 
+    @Mixin
+    private ClusterSiteOption site;
+
     @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
         ParseResult given = spec.commandLine().getParseResult();
-        boolean isRemote = given.hasMatchedOption("--url")
+        if (site.isGiven() && given.hasMatchedOption("--data")) {
+            throw new CommandFailedException(CliExitCode.USAGE, "--data cannot be combined with --site", null);
+        }
+        boolean isRemote = site.isGiven()
+                || given.hasMatchedOption("--url")
                 || given.hasMatchedOption("--user")
                 || !given.hasMatchedOption("--data")
                         && BrokerLoginOptions.environmentUrl().isPresent();
@@ -58,7 +66,7 @@ final class ClusterStatusCommand implements Callable<Integer> {
         } else if (given.hasMatchedOption("--data")) {
             throw new CommandFailedException(CliExitCode.USAGE, "--data cannot be combined with --url or --user", null);
         }
-        ClusterView view = ClusterStatusQuery.read(options);
+        ClusterView view = site.isGiven() ? site.read(options.broker()) : ClusterStatusQuery.read(options);
         PrintWriter out = spec.commandLine().getOut();
         if (options.isJson()) {
             out.println(JsonWriter.of(ClusterStatusRow.of(view)));

@@ -5,7 +5,9 @@ import static io.epona.protocol.row.Column.Omit.IF_NULL;
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.protocol.report.ReportType;
+import io.epona.protocol.report.SiteRow;
 import io.epona.protocol.row.Column;
+import io.epona.protocol.row.Inline;
 import io.epona.protocol.row.Row;
 import io.epona.server.BuildVersion;
 import io.epona.server.http.HttpException;
@@ -15,11 +17,13 @@ import io.epona.server.monitor.BrokerStatusSnapshot;
 import io.epona.server.monitor.DeploymentStatus;
 import io.epona.server.monitor.HealthFinding;
 import io.epona.server.monitor.ShardOverview;
+import io.epona.server.monitor.SiteHealthFindings;
 import io.epona.server.shell.BrokerReports;
 import jakarta.jms.JMSException;
 import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** The API handlers for the broker's status, connections and consumers. */
 final class BrokerApi {
@@ -33,6 +37,8 @@ final class BrokerApi {
             List<HealthFinding> findings,
             @Column(omit = IF_NULL) List<Row> shards)
             implements Row {}
+
+    private record Site(@Inline SiteRow site, List<HealthFinding> findings) implements Row {}
 
     /** The actual usage and limits of the process, from which the broker's budgets are derived. Only Unix counts files. */
     private record ProcessUsage(
@@ -85,6 +91,16 @@ final class BrokerApi {
     HttpHandlerResponse shards(HttpHandlerRequest request) throws HttpException, JMSException {
         return HttpHandlerResponse.json(
                 ShardOverview.of(request.connection().admin()).row());
+    }
+
+    /** A site that is not the primary responds too. */
+    HttpHandlerResponse site(HttpHandlerRequest request) throws HttpException, JMSException {
+        Optional<SiteRow> passive = request.passiveSite();
+        SiteRow site = passive.isPresent()
+                ? passive.get()
+                : BrokerStatusSnapshot.site(request.connection().admin())
+                        .orElseThrow(() -> new HttpException(HttpException.NOT_FOUND, "broker has no second site"));
+        return HttpHandlerResponse.json(new Site(site, SiteHealthFindings.in(site)));
     }
 
     /** Responds with one connection, and its consumers as rows. */

@@ -79,6 +79,7 @@ public final class ConsoleRoutes {
         List<HttpRoute> routes = new ArrayList<>(List.of(sendRoute()));
         routes.add(new HttpRoute(GET, "/api/overview", broker::overview, HttpRouteCategory.DESTINATIONS));
         routes.add(new HttpRoute(GET, "/api/shards", broker::shards));
+        routes.add(new HttpRoute(GET, "/api/site", broker::site));
         routes.add(new HttpRoute(GET, "/api/cluster", cluster::status));
         routes.add(HttpRoute.post("/api/cluster/step-down", cluster::stepDown));
         routes.add(new HttpRoute(GET, "/api/history", reportByDestination(ReportType.METRICS_HISTORY)));

@@ -30,6 +30,7 @@ record StaticFile(String path, String name, String type) {
             new StaticFile("/send.js", "send.js", SCRIPT),
             new StaticFile("/settings.js", "settings.js", SCRIPT),
             new StaticFile("/shards.js", "shards.js", SCRIPT),
+            new StaticFile("/site.js", "site.js", SCRIPT),
             new StaticFile("/users.js", "users.js", SCRIPT),
             new StaticFile("/cluster.js", "cluster.js", SCRIPT),
             new StaticFile("/page.js", "page.js", SCRIPT),

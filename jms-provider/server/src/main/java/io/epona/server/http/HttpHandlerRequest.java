@@ -1,6 +1,7 @@
 package io.epona.server.http;
 
 import io.epona.broker.replica.ClusterView;
+import io.epona.protocol.report.SiteRow;
 import io.epona.shaded.io.netty.handler.codec.http.HttpHeaders;
 import java.net.URLDecoder;
 import java.nio.ByteBuffer;
@@ -10,6 +11,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -137,10 +139,10 @@ public final class HttpHandlerRequest implements AutoCloseable {
         return connection;
     }
 
-    /** Rejects a caller whom the broker would not accept. A follower, which has no broker, accepts only monitors. */
+    /** Rejects a caller whom the broker would not accept. A follower or standby, which has no broker, accepts only monitors. */
     public void authenticate() throws HttpException {
-        if (connections.isStandby()) {
-            cluster();
+        if (connections.isPassive()) {
+            requireMonitor();
         } else {
             connection();
         }
@@ -168,6 +170,16 @@ public final class HttpHandlerRequest implements AutoCloseable {
     /** The cluster as this node sees it, if the sender may monitor it. Works on a follower, too. */
     public ClusterView cluster() throws HttpException {
         return connections.cluster(header("Authorization"), peer);
+    }
+
+    /** The status of this site if it is not the primary, for a sender who may monitor it. */
+    public Optional<SiteRow> passiveSite() throws HttpException {
+        return connections.passiveSite(header("Authorization"), peer);
+    }
+
+    /** Rejects a sender who may not monitor this node. Needs no broker. */
+    void requireMonitor() throws HttpException {
+        connections.requireMonitor(header("Authorization"), peer);
     }
 
     /** Releases the login. The port calls this after the response body has been generated. */

@@ -43,10 +43,17 @@ final class HttpHealthProbes {
                 : status("ready");
     }
 
-    /** Reports whether the node counts towards the quorum. For a single broker, this equals readiness. */
+    /**
+     * Reports whether the node counts towards the quorum. A single broker must be ready, unless its site is not the primary. The other site plays no part,
+     * or its outage would stop a rolling update here.
+     */
     private HttpHandlerResponse member(HttpHandlerRequest request) {
         if (!local.isClustered()) {
-            return ready(request);
+            return local.passiveSite()
+                    .map(site -> local.isStuck(BUSY_MS)
+                            ? unavailable("site does not respond: role=" + site.role())
+                            : status(site.role()))
+                    .orElseGet(() -> ready(request));
         } else if (local.isStuck(BUSY_MS)) {
             return unavailable("node does not respond: " + local.role());
         }

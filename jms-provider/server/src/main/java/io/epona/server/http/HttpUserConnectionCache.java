@@ -5,6 +5,7 @@ import io.epona.broker.replica.ClusterView;
 import io.epona.broker.users.User;
 import io.epona.broker.users.Users;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.report.SiteRow;
 import io.epona.protocol.transport.InJvmCertificateAlias;
 import jakarta.jms.JMSException;
 import java.util.LinkedHashMap;
@@ -13,7 +14,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 
 /**
  * Caches the broker connections of recent HTTP callers. The broker verifies passwords, which is slow, so requests with
@@ -110,7 +110,7 @@ final class HttpUserConnectionCache implements AutoCloseable {
     }
 
     private HttpUserBrokerConnection acquire(Object caller, Connector connector) throws HttpException {
-        if (local.isStandby()) {
+        if (local.isPassive()) {
             throw new HttpException(HttpException.UNAVAILABLE, local.unavailability());
         }
         // A reload may have disconnected the cached login, or mapped its certificate to another user.
@@ -136,8 +136,8 @@ final class HttpUserConnectionCache implements AutoCloseable {
         return connection;
     }
 
-    boolean isStandby() {
-        return local.isStandby();
+    boolean isPassive() {
+        return local.isPassive();
     }
 
     /** Looks up the user that an already authenticated request names. */
@@ -191,9 +191,27 @@ final class HttpUserConnectionCache implements AutoCloseable {
         if (!local.isClustered()) {
             throw new HttpException(HttpException.NOT_FOUND, "broker is not part of a cluster");
         }
-        Supplier<HttpException> starting = () -> new HttpException(HttpException.UNAVAILABLE, "node is starting");
-        nodeAccess.requireMonitor(local.users().orElseThrow(starting), credentials(header), peer);
-        return local.view().orElseThrow(starting);
+        requireMonitor(header, peer);
+        return local.view().orElseThrow(HttpUserConnectionCache::starting);
+    }
+
+    /** Likewise, the status of a site that is not the primary; empty anywhere else. */
+    Optional<SiteRow> passiveSite(String header, HttpPeer peer) throws HttpException {
+        Optional<SiteRow> site = local.passiveSite();
+        if (site.isPresent()) {
+            requireMonitor(header, peer);
+        }
+        return site;
+    }
+
+    /** Checks a caller against the node's own users. Needs no broker; may block. */
+    void requireMonitor(String header, HttpPeer peer) throws HttpException {
+        nodeAccess.requireMonitor(
+                local.users().orElseThrow(HttpUserConnectionCache::starting), credentials(header), peer);
+    }
+
+    private static HttpException starting() {
+        return new HttpException(HttpException.UNAVAILABLE, "node is starting");
     }
 
     /**

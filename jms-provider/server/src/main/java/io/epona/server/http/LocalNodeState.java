@@ -3,12 +3,14 @@ package io.epona.server.http;
 import io.epona.broker.BrokerNode;
 import io.epona.broker.EponaBroker;
 import io.epona.broker.replica.ClusterView;
+import io.epona.broker.site.SiteStatus;
 import io.epona.broker.users.Users;
+import io.epona.protocol.report.SiteRow;
 import java.util.Optional;
 
 /**
- * The state of the process as the HTTP server sees it: a single broker, or a cluster node, which has a broker only
- * while it is the leader. Thread-safe.
+ * The state of the process as the HTTP server sees it: a single broker, or a node, which has a broker only
+ * while it is the leader and its site is the primary. A single broker with a second site is a node too. Thread-safe.
  */
 final class LocalNodeState {
     private final boolean isConfiguredAsNode;
@@ -30,6 +32,10 @@ final class LocalNodeState {
     }
 
     boolean isClustered() {
+        return isConfiguredAsNode || node != null && node.isClustered();
+    }
+
+    private boolean isNode() {
         return isConfiguredAsNode || node != null;
     }
 
@@ -41,7 +47,7 @@ final class LocalNodeState {
 
     /** A node's broker also fails when it loses leadership, which is not a failure of the node. */
     boolean hasFailed() {
-        return isClustered()
+        return isNode()
                 ? Optional.ofNullable(node).flatMap(BrokerNode::failure).isPresent()
                 : Optional.ofNullable(broker).flatMap(EponaBroker::failure).isPresent();
     }
@@ -60,8 +66,8 @@ final class LocalNodeState {
     }
 
     /** Whether this is a node that has no broker at present. */
-    boolean isStandby() {
-        return isClustered() && broker().isEmpty();
+    boolean isPassive() {
+        return isNode() && broker().isEmpty();
     }
 
     /** Empty for a single broker, and while the node starts. */
@@ -74,9 +80,21 @@ final class LocalNodeState {
         return Optional.ofNullable(node).flatMap(BrokerNode::users);
     }
 
+    /** Empty unless this node speaks for a site that is not the primary. */
+    Optional<SiteRow> passiveSite() {
+        return Optional.ofNullable(node)
+                .flatMap(BrokerNode::siteStatus)
+                .filter(status -> !status.role().isWritable())
+                .map(SiteStatus::row);
+    }
+
     /** Describes why no broker is serving here. */
     String unavailability() {
-        if (isStandby()) {
+        Optional<SiteRow> site = passiveSite();
+        if (site.isPresent()) {
+            return "site is not the primary: role=" + site.get().role() + " epoch="
+                    + site.get().epoch();
+        } else if (isPassive()) {
             return "node does not serve clients: " + role();
         }
         return broker == null ? "broker is starting" : "broker does not respond";

@@ -57,12 +57,16 @@ final class PrometheusMetricsHandler implements HttpRequestHandler {
             return metrics;
         } catch (HttpException | JMSException e) {
             // Checked afterwards, because the node may lose the leadership during the scrape.
-            if (!local.isStandby()) {
+            if (!local.isPassive()) {
                 throw e;
             }
-            return isAuthenticating
-                    ? PrometheusCollector.ofStandby(request.cluster())
-                    : local.view().map(PrometheusCollector::ofStandby).orElse(List.of());
+            if (isAuthenticating) {
+                request.requireMonitor();
+            }
+            List<MetricSnapshot> metrics = new ArrayList<>();
+            local.view().map(PrometheusCollector::ofPassive).ifPresent(metrics::addAll);
+            local.passiveSite().map(PrometheusCollector::ofSite).ifPresent(metrics::addAll);
+            return metrics;
         }
     }
 }

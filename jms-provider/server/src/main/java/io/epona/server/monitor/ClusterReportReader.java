@@ -3,7 +3,6 @@ package io.epona.server.monitor;
 import io.epona.broker.replica.ClusterView;
 import io.epona.broker.replica.ClusterView.Role;
 import io.epona.jms.admin.EponaAdmin;
-import io.epona.protocol.ErrorCode;
 import io.epona.protocol.report.ClusterMemberRow;
 import io.epona.protocol.report.ReportType;
 import io.epona.server.shell.BrokerReports;
@@ -19,19 +18,11 @@ public final class ClusterReportReader {
 
     /** Blocks. Empty for a single broker, and for a release that has no such report. */
     public static Optional<ClusterView> read(EponaAdmin admin) throws JMSException {
-        List<ClusterMemberRow> rows;
-        try {
-            rows = BrokerReports.list(admin, ReportType.CLUSTER, "");
-        } catch (JMSException e) {
-            if (ErrorCode.NOT_SUPPORTED.label().equals(e.getErrorCode())) {
-                return Optional.empty();
-            }
-            throw e;
-        }
-        return of(rows);
+        return of(BrokerReports.ifSupported(() -> BrokerReports.list(admin, ReportType.CLUSTER, "")));
     }
 
-    static Optional<ClusterView> of(List<ClusterMemberRow> rows) {
+    /** Empty without rows. */
+    public static Optional<ClusterView> of(List<ClusterMemberRow> rows) {
         return rows.isEmpty() ? Optional.empty() : Optional.of(view(rows));
     }
 

@@ -5,6 +5,7 @@ import static io.epona.protocol.row.Column.Omit.IF_NULL;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.ShardStatus;
 import io.epona.protocol.report.DestinationRow;
+import io.epona.protocol.report.SiteRow;
 import io.epona.protocol.row.Column;
 import io.epona.protocol.row.Inline;
 import io.epona.protocol.row.Row;
@@ -57,13 +58,18 @@ public record DeploymentStatus(ShardOverview overview, SortedMap<Integer, Broker
         return overview.status().shards().stream()
                 .<Row>map(shard -> new ShardStatusRow(
                         ShardSummaryRow.of(shard),
-                        shard.isReachable() ? snapshots.get(shard.number()).statusColumns() : null))
+                        shard.isReachable() ? snapshots.get(shard.number()).statusColumns() : null,
+                        shard.isReachable()
+                                ? snapshots.get(shard.number()).site().orElse(null)
+                                : null))
                 .toList();
     }
 
     private record ShardStatusRow(
             @Inline ShardSummaryRow shard,
-            @Column(omit = IF_NULL) Map<String, Object> status) implements Row {}
+            @Column(omit = IF_NULL) Map<String, Object> status,
+            @Column(omit = IF_NULL) SiteRow site)
+            implements Row {}
 
     /** The shards that have not responded. */
     public List<Integer> unreachable() {

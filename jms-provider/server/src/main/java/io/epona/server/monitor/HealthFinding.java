@@ -72,6 +72,7 @@ public record HealthFinding(
             addReload(brokerStatusSnapshot.status(), findings);
         }
         addBroker(brokerStatusSnapshot.status(), findings);
+        brokerStatusSnapshot.site().map(SiteHealthFindings::in).ifPresent(findings::addAll);
         brokerStatusSnapshot.slowConsumers().stream()
                 .collect(Collectors.groupingBy(ConsumerRow::destination, TreeMap::new, Collectors.toList()))
                 .forEach((destination, slow) -> findings.add(ofSlow(destination, slow)));

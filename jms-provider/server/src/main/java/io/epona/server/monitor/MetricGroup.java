@@ -3,6 +3,7 @@ package io.epona.server.monitor;
 import io.epona.protocol.report.DestinationRow;
 import io.epona.protocol.report.ProtocolRow;
 import io.epona.protocol.report.QuotaRow;
+import io.epona.protocol.report.SiteRow;
 import io.epona.protocol.report.StatusRow;
 import io.epona.protocol.report.SubscriptionRow;
 import io.epona.protocol.row.Column;
@@ -37,9 +38,24 @@ record MetricGroup<R extends Row>(String prefix, Class<R> rowClass) {
     static final MetricGroup<RoleRow> ROLE = new MetricGroup<>("epona_cluster_", RoleRow.class);
     static final MetricGroup<MemberStatusRow> MEMBER =
             new MetricGroup<>("epona_cluster_member_", MemberStatusRow.class);
+    static final MetricGroup<SiteRow> SITE = new MetricGroup<>("epona_site_", SiteRow.class);
+    static final MetricGroup<SiteRoleRow> SITE_ROLE = new MetricGroup<>("epona_site_", SiteRoleRow.class);
+    static final MetricGroup<SiteProblemRow> SITE_PROBLEM = new MetricGroup<>("epona_site_", SiteProblemRow.class);
 
-    static final List<MetricGroup<?>> ALL =
-            List.of(DESTINATION, SUBSCRIPTION, TOTALS, STATUS, PROTOCOL, QUOTA, SHARD, NODE, ROLE, MEMBER);
+    static final List<MetricGroup<?>> ALL = List.of(
+            DESTINATION,
+            SUBSCRIPTION,
+            TOTALS,
+            STATUS,
+            PROTOCOL,
+            QUOTA,
+            SHARD,
+            NODE,
+            ROLE,
+            MEMBER,
+            SITE,
+            SITE_ROLE,
+            SITE_PROBLEM);
 
     /** The metrics of a cluster node. */
     record NodeRow(
@@ -66,6 +82,23 @@ record MetricGroup<R extends Row>(String prefix, Class<R> rowClass) {
             String role,
 
             @Column("current") @Metric(name = "role", help = "1 for the current `role` of this node, 0 for the others")
+            boolean isCurrent)
+            implements Row {}
+
+    /** One of the roles that a site can have. */
+    record SiteRoleRow(
+            String role,
+
+            @Column("current") @Metric(name = "role", help = "1 for the current `role` of this site, 0 for the others")
+            boolean isCurrent)
+            implements Row {}
+
+    /** One of the problems that a site can have. */
+    record SiteProblemRow(
+            String problem,
+
+            @Column("current")
+            @Metric(name = "problem", help = "1 for the current `problem` of site replication, 0 for the others")
             boolean isCurrent)
             implements Row {}
 

@@ -3,12 +3,15 @@ package io.epona.server.monitor;
 import io.epona.broker.replica.ClusterView;
 import io.epona.broker.replica.ClusterView.Member;
 import io.epona.broker.replica.ClusterView.Role;
+import io.epona.broker.site.SiteProblem;
+import io.epona.broker.storage.site.SiteRole;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.protocol.report.DestinationRow;
 import io.epona.protocol.report.LatencyBucketRow;
 import io.epona.protocol.report.QuotaRow;
 import io.epona.protocol.report.ReportType;
 import io.epona.protocol.report.ShardRow;
+import io.epona.protocol.report.SiteRow;
 import io.epona.protocol.report.StageLatencyRow;
 import io.epona.protocol.report.StatusRow;
 import io.epona.protocol.report.SubscriptionRow;
@@ -68,6 +71,7 @@ public final class PrometheusCollector {
         if (!membership.map().isEmpty()) {
             snapshots.addAll(MetricGroup.SHARD.snapshots(List.of(ShardMetricsRow.of(membership)), row -> shard));
         }
+        status.site().map(PrometheusCollector::ofSite).ifPresent(snapshots::addAll);
         snapshots.add(HistogramSnapshot.builder()
                 .name(SYNC_SECONDS)
                 .help("Time to write to the journal and fsync it")
@@ -78,7 +82,7 @@ public final class PrometheusCollector {
     }
 
     /** The metrics of a node that has no broker at present. */
-    public static List<MetricSnapshot> ofStandby(ClusterView view) {
+    public static List<MetricSnapshot> ofPassive(ClusterView view) {
         List<MetricSnapshot> snapshots = new ArrayList<>(of(view));
         // Of a broker's status, such a node has only the result of its last reload.
         StatusRow status =
@@ -103,6 +107,23 @@ public final class PrometheusCollector {
         snapshots.addAll(MetricGroup.ROLE.snapshots(roles, row -> Labels.of("role", row.role())));
         snapshots.addAll(MetricGroup.MEMBER.snapshots(
                 cluster.members(), row -> Labels.of("member", Integer.toString(row.node()))));
+        return snapshots;
+    }
+
+    /** The metrics that both sites have. They have no shard label, so that a change of roles continues their series. */
+    public static List<MetricSnapshot> ofSite(SiteRow site) {
+        List<MetricGroup.SiteRoleRow> roles = EnumSet.complementOf(EnumSet.of(SiteRole.NONE)).stream()
+                .map(SiteRole::label)
+                .map(role -> new MetricGroup.SiteRoleRow(role, role.equals(site.role())))
+                .toList();
+        List<MetricGroup.SiteProblemRow> problems = EnumSet.complementOf(EnumSet.of(SiteProblem.Kind.NONE)).stream()
+                .map(SiteProblem.Kind::label)
+                .map(problem -> new MetricGroup.SiteProblemRow(problem, problem.equals(site.problem())))
+                .toList();
+        List<MetricSnapshot> snapshots = new ArrayList<>();
+        snapshots.addAll(MetricGroup.SITE.snapshots(List.of(site), row -> Labels.EMPTY));
+        snapshots.addAll(MetricGroup.SITE_ROLE.snapshots(roles, row -> Labels.of("role", row.role())));
+        snapshots.addAll(MetricGroup.SITE_PROBLEM.snapshots(problems, row -> Labels.of("problem", row.problem())));
         return snapshots;
     }
 

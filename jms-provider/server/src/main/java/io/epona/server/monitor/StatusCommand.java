@@ -3,6 +3,7 @@ package io.epona.server.monitor;
 import static io.epona.protocol.row.Column.Omit.IF_NULL;
 
 import io.epona.jms.admin.EponaAdmin;
+import io.epona.protocol.report.SiteRow;
 import io.epona.protocol.row.Column;
 import io.epona.protocol.row.Inline;
 import io.epona.protocol.row.Row;
@@ -15,8 +16,10 @@ import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
@@ -44,11 +47,16 @@ public final class StatusCommand implements Callable<Integer> {
     @Mixin
     private AdminCommandOptions options;
 
-    /** @param shards null for a broker that has none */
+    /**
+     * @param site null without a second site
+     * @param shards null for a broker that has none
+     */
     private record Result(
             @Inline Map<String, Object> status,
+            @Column(omit = IF_NULL) SiteRow site,
             @Column(omit = IF_NULL) List<Row> shards,
-            List<HealthFinding> findings) implements Row {}
+            List<HealthFinding> findings)
+            implements Row {}
 
     /** Formats timestamps for the table; JSON output keeps the numbers. */
     private static Object displayValue(String name, Object value) {
@@ -59,18 +67,22 @@ public final class StatusCommand implements Callable<Integer> {
     public Integer call() throws CommandFailedException, JMSException, IOException {
         Map<String, Object> columns;
         List<Row> shards = null;
+        Optional<SiteRow> site;
         List<HealthFinding> findings;
         CliTextTable table;
         try (EponaAdmin admin = options.connect()) {
             if (admin.shards().addresses().isEmpty()) {
                 BrokerStatusSnapshot status = BrokerStatusSnapshot.of(admin);
                 columns = status.statusColumns();
+                site = status.site();
                 findings = HealthFinding.in(status);
                 table = new CliTextTable("BROKER", options.broker().url());
                 columns.forEach((name, value) -> table.add(name, displayValue(name, value)));
+                addSites(table, List.of(status));
             } else {
                 DeploymentStatus status = DeploymentStatus.of(admin);
                 columns = BrokerStatusSnapshot.status(admin);
+                site = BrokerStatusSnapshot.site(admin);
                 findings = status.findings();
                 table = table(status, columns.keySet());
                 shards = status.shardRows();
@@ -78,7 +90,7 @@ public final class StatusCommand implements Callable<Integer> {
         }
         PrintWriter out = spec.commandLine().getOut();
         if (options.isJson()) {
-            out.println(JsonWriter.of(new Result(columns, shards, findings)));
+            out.println(JsonWriter.of(new Result(columns, site.orElse(null), shards, findings)));
         } else {
             table.lines().forEach(out::println);
             findings.forEach(finding -> out.println(finding.line()));
@@ -97,6 +109,20 @@ public final class StatusCommand implements Callable<Integer> {
                     .map(shard -> displayValue(name, shard.statusColumns().getOrDefault(name, "-")));
             table.add(Stream.concat(Stream.of(name), values).toArray());
         }
+        addSites(table, status.snapshots().values());
         return table;
+    }
+
+    /** Adds rows only if there is a second site. A problem is among the findings. */
+    private static void addSites(CliTextTable table, Collection<BrokerStatusSnapshot> brokers) {
+        if (brokers.stream().allMatch(broker -> broker.site().isEmpty())) {
+            return;
+        }
+        for (String name : List.of("role", "epoch", "lagMs", "lagBytes", "silentMs")) {
+            Stream<Object> values = brokers.stream()
+                    .map(broker ->
+                            broker.site().map(site -> site.toMap().get(name)).orElse("-"));
+            table.add(Stream.concat(Stream.of("site." + name), values).toArray());
+        }
     }
 }

@@ -41,6 +41,13 @@ final class SiteOptions {
         T send() throws IOException, RequestRejectedException;
     }
 
+    /** As if only this {@code --site} were given. */
+    static SiteOptions of(String site) {
+        SiteOptions options = new SiteOptions();
+        options.sites.add(site);
+        return options;
+    }
+
     /** One for each {@code --site}. */
     List<SiteAdmin> all(BrokerLoginOptions login) throws CommandFailedException, IOException {
         if (timeoutMs <= 0) {

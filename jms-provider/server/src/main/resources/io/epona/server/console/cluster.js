@@ -1,6 +1,7 @@
 // The cluster as this node sees it. It is the only page that a follower can show.
 import { me, needs } from "./access.js";
 import { action, age, callApi, bytes, count, findingList, h, confirmDialog, render, table, tile } from "./page.js";
+import { isPassiveSite } from "./site.js";
 
 function label(role) {
     return role.replace("_", " ");
@@ -44,6 +45,7 @@ export function cluster() {
     const button = needs("administerBroker", action("Step down…", stepDown, "danger"));
     return { root, refresh: async () => {
         const view = await callApi("cluster");
+        const canStepDown = view.leader === view.node && !await isPassiveSite();
         render(root,
             h("h1", {}, "Cluster"),
             h("p", {}, leadership(view)),
@@ -58,13 +60,13 @@ export function cluster() {
                 tile("effects version", count(view.effectsVersion))),
             h("h2", {}, "Members"),
             table(memberColumns(view), view.members),
-            view.leader === view.node ? h("div", { class: "bar" }, button) : null,
+            canStepDown ? h("div", { class: "bar" }, button) : null,
             view.clusterId ? h("p", { class: "faint" }, `Cluster ID ${view.clusterId}`) : null);
     } };
 }
 
-/** Whether this is a node of a cluster that serves no clients. */
-export function isStandby() {
+/** Whether this is a node of a cluster that is not its leader. */
+export function isFollower() {
     return callApi("cluster").then((view) => view.role !== "leader", () => false);
 }
 

@@ -4,10 +4,11 @@ import { loadAccess, mayList, me, needs } from "./access.js";
 import { budgets } from "./budgets.js";
 import { charts, depthChart, fsyncChart, rateChart } from "./charts.js";
 import { clientLink, clients, connectionPage } from "./clients.js";
-import { cluster, isStandby, offerCluster } from "./cluster.js";
+import { cluster, isFollower, offerCluster } from "./cluster.js";
 import { showIdentity } from "./identity.js";
 import { destinationPage } from "./queue.js";
 import { offerShards, shards, showMissingShards } from "./shards.js";
+import { isPassiveSite, offerSite, site } from "./site.js";
 import { subscriptionPage, subscriptions } from "./subscriptions.js";
 import { schedules, search, trace } from "./time.js";
 import { user, users } from "./users.js";
@@ -209,7 +210,7 @@ function disk() {
     } };
 }
 
-const pages = { "": overview, destinations, subscriptions, search, schedules, clients, users, transactions, disk, cluster, shards };
+const pages = { "": overview, destinations, subscriptions, search, schedules, clients, users, transactions, disk, cluster, site, shards };
 /** Detail pages, each with the navigation entry that it belongs to. */
 const subjects = { destination: [destinationPage, "destinations"], trace: [trace, "search"], user: [user, "users"],
     subscription: [subscriptionPage, "subscriptions"], connection: [connectionPage, "clients"] };
@@ -225,6 +226,7 @@ async function refresh() {
             await loadAccess().catch(() => null);
             await showIdentity();
             await offerCluster();
+            await offerSite();
             await offerShards();
             if (shown !== page) {
                 return;
@@ -236,8 +238,9 @@ async function refresh() {
                 delete document.getElementById("state").dataset.lost;
             }
         } catch (error) {
-            if (error.status === 503 && location.hash !== "#/cluster" && await isStandby()) {
-                location.replace("#/cluster");
+            const fallback = error.status === 503 && (await isFollower() ? "#/cluster" : await isPassiveSite() && "#/site");
+            if (fallback && location.hash !== fallback) {
+                location.replace(fallback);
                 return;
             }
             showStatus(error instanceof TypeError ? "The broker does not respond." : error.message, true);

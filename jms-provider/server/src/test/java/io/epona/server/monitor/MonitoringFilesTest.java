@@ -115,6 +115,11 @@ class MonitoringFilesTest {
         promtool("test", Path.of("src/test/resources/quota-alerts-test.yml"));
     }
 
+    @Test
+    void shouldAlertOnAStandbyThatDoesNotFollow() throws IOException, InterruptedException {
+        promtool("test", Path.of("src/test/resources/site-alerts-test.yml"));
+    }
+
     /** Debian has it in the package {@code prometheus}. */
     private static void promtool(String command, Path file) throws IOException, InterruptedException {
         boolean isThere = Arrays.stream(System.getenv("PATH").split(File.pathSeparator))

@@ -4,7 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.epona.broker.settings.SiteEndpoint;
+import io.epona.broker.settings.SiteSettings;
 import io.epona.broker.users.UsersFile;
+import io.epona.harness.Ports;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.protocol.report.ConnectionRow;
 import io.epona.protocol.report.ReportType;
@@ -14,6 +17,7 @@ import io.epona.server.http.HttpBrokerFixture;
 import io.epona.server.shell.BrokerReports;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -89,6 +93,28 @@ class ClusterMonitoringTest {
 
             nodes.elect(0);
             assertLeads(nodes, 0, 3);
+        }
+    }
+
+    @Test
+    void shouldReportTheClusterOnTheSitePort() throws Exception {
+        List<String> addresses = new ArrayList<>();
+        SiteEndpoint partner = SiteEndpoint.of("127.0.0.1:" + Ports.next());
+        try (MonitoredNodes nodes = new MonitoredNodes(directory, null, builder -> {
+            int port = Ports.next();
+            addresses.add("127.0.0.1:" + port);
+            return builder.site(SiteSettings.DEFAULT).siteLink(port, partner);
+        })) {
+            String site = "--site=" + String.join(",", addresses);
+            nodes.elect(1);
+            assertFollows(nodes, 0, 1);
+            nodes.stop(2);
+
+            CliRun status = CliRun.run("", "cluster", "status", "--json", site);
+            assertTrue(
+                    status.out().toString().contains("\"node\":1,\"role\":\"leader\",\"leader\":1"), status::toString);
+            assertEquals(4, CliRun.exitCodeOf("cluster", "can-stop", "0", site));
+            assertEquals(2, CliRun.exitCodeOf("cluster", "status", "--data=" + directory, site));
         }
     }
 

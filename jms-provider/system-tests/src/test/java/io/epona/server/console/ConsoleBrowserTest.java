@@ -96,6 +96,7 @@ class ConsoleBrowserTest {
                 status,
                 List.of(ReportType.DESTINATIONS.read(letters)),
                 List.of(ReportType.SLOW_CONSUMERS.read(slow)),
+                Optional.empty(),
                 Optional.empty());
     }
 

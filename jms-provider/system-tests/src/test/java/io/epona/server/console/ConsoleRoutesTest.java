@@ -206,6 +206,14 @@ class ConsoleRoutesTest {
     }
 
     @Test
+    void shouldShowNoSiteWithoutASecondOne() throws Exception {
+        try (HttpBrokerFixture rig = new HttpBrokerFixture(null).start()) {
+            assertEquals(404, rig.get("/api/site").statusCode());
+            assertFalse(rig.get("/metrics").body().contains("epona_site_"));
+        }
+    }
+
+    @Test
     void shouldDocumentEveryRoute() throws Exception {
         Set<String> described = new TreeSet<>();
         ((Map<?, ?>) description().get("paths"))

@@ -49,13 +49,14 @@ class PermissionTableTest {
             "EndBackupHold");
 
     /**
-     * These need a cluster, a lost shard or 30 seconds. Their requests have probes: {@code admin stepDown}, the other shard commands, and
-     * the reports {@code cluster} and {@code consumers}.
+     * These need a cluster, a second site, a lost shard or 30 seconds. Their requests have probes: {@code admin stepDown}, the other shard commands, and
+     * the reports {@code cluster}, {@code site} and {@code consumers}.
      */
     private static final Set<String> WITHOUT_PROBE = Set.of(
             "epona cluster step-down",
             "POST /api/cluster/step-down",
             "GET /api/cluster",
+            "GET /api/site",
             "epona shards replace",
             "admin report slowConsumers");
 

@@ -4,12 +4,13 @@ import io.epona.broker.replica.ClusterView;
 import io.epona.broker.runtime.report.Report;
 import io.epona.broker.runtime.report.ReportPageBuilder;
 import io.epona.protocol.report.ClusterMemberRow;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** Reports a row for each member of the cluster, and none for a single broker. */
-final class ClusterReport implements Report<ClusterMemberRow> {
+public final class ClusterReport implements Report<ClusterMemberRow> {
     private final Supplier<Optional<ClusterView>> views;
 
     ClusterReport(Supplier<Optional<ClusterView>> views) {
@@ -27,13 +28,18 @@ final class ClusterReport implements Report<ClusterMemberRow> {
                 page.continueAfter(next);
                 return;
             }
-            add(page, view, view.members().get((int) next));
+            page.add(row(view, view.members().get((int) next)));
         }
     }
 
-    private static void add(ReportPageBuilder<ClusterMemberRow> page, ClusterView view, ClusterView.Member member) {
+    /** The whole report, which needs no core. */
+    public static List<ClusterMemberRow> rows(ClusterView view) {
+        return view.members().stream().map(member -> row(view, member)).toList();
+    }
+
+    private static ClusterMemberRow row(ClusterView view, ClusterView.Member member) {
         ClusterView.Counters counters = view.counters();
-        page.add(new ClusterMemberRow(
+        return new ClusterMemberRow(
                 member.node(),
                 member.address(),
                 member.role().label(),
@@ -56,6 +62,6 @@ final class ClusterReport implements Report<ClusterMemberRow> {
                 counters.resyncs(),
                 counters.droppedDatagrams(),
                 counters.resyncCopiedBytes(),
-                counters.resyncTotalBytes()));
+                counters.resyncTotalBytes());
     }
 }

@@ -20,7 +20,9 @@ enum FrameType {
     /** From that site, to the primary. */
     HAND_OVER,
     PROMOTE,
-    RESEED;
+    RESEED,
+    /** The report {@code cluster}, since a standby's leader has no client port. */
+    CLUSTER;
 
     static FrameType of(int ordinal) {
         return ordinal >= 0 && ordinal < values().length ? values()[ordinal] : UNKNOWN;

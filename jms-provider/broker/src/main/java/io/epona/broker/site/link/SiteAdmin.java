@@ -4,8 +4,11 @@ import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.settings.SiteEndpoint;
 import io.epona.broker.site.SiteStatus;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.report.ClusterMemberRow;
+import io.epona.protocol.report.ReportType;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 
 /**
  * An operator's client of a site. Each call connects to the node that speaks for the site, and blocks. After a {@link RequestRejectedException} the roles
@@ -30,6 +33,11 @@ public final class SiteAdmin {
 
     public SiteStatus status() throws IOException, RequestRejectedException {
         return SiteCodec.status(call(FrameType.STATUS, new BlockWriter()));
+    }
+
+    /** The site's cluster as its leader sees it; empty for a single broker. */
+    public List<ClusterMemberRow> cluster() throws IOException, RequestRejectedException {
+        return RowCodec.decode(call(FrameType.CLUSTER, new BlockWriter()), ReportType.CLUSTER);
     }
 
     /** Makes this site the primary without loss. Does nothing if it is the primary. A cancelled switchover is a rejection. */

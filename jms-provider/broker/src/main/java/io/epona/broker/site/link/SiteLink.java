@@ -5,10 +5,12 @@ import io.epona.broker.site.LocalSite;
 import io.epona.broker.site.SiteAgent;
 import io.epona.broker.users.Users;
 import io.epona.logging.AsyncLogger;
+import io.epona.protocol.report.ClusterMemberRow;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.util.List;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 
@@ -25,15 +27,21 @@ public final class SiteLink implements AutoCloseable {
      *
      * @param tls null for none
      * @param users the node's current users
+     * @param cluster the node's report {@code cluster}
      */
     public SiteLink(
-            LocalSite site, InetSocketAddress address, SSLContext tls, Supplier<Users> users, SiteEndpoint partner)
+            LocalSite site,
+            InetSocketAddress address,
+            SSLContext tls,
+            Supplier<Users> users,
+            SiteEndpoint partner,
+            Supplier<List<ClusterMemberRow>> cluster)
             throws IOException {
         port = new ServerSocket(address.getPort(), 0, InetAddress.getByName(address.getHostString()));
         threads = new LinkThreads();
         RoleCommands commands = new RoleCommands(site, partner, threads);
         SiteListener listener = new SiteListener(
-                tls, users, threads, (socket, caller) -> new SiteSession(socket, caller, site, commands));
+                tls, users, threads, (socket, caller) -> new SiteSession(socket, caller, site, commands, cluster));
         threads.start("listener", () -> listener.acceptFrom(port));
         threads.start("dialer", new SiteDialer(site, partner, threads));
         // The lag grows just when the other site is silent, and nothing else calls the agent.

@@ -5,8 +5,11 @@ import io.epona.broker.site.LocalSite;
 import io.epona.broker.site.LogChunk;
 import io.epona.broker.site.SiteRequest;
 import io.epona.broker.site.SiteResponse;
+import io.epona.protocol.report.ClusterMemberRow;
 import java.io.IOException;
 import java.net.ProtocolException;
+import java.util.List;
+import java.util.function.Supplier;
 
 /** Serves the requests of one authenticated connection. Confined to its thread. */
 final class SiteSession {
@@ -14,13 +17,20 @@ final class SiteSession {
     private final SiteCaller caller;
     private final LocalSite site;
     private final RoleCommands commands;
+    private final Supplier<List<ClusterMemberRow>> cluster;
     private final RoundBudget budget = new RoundBudget();
 
-    SiteSession(LinkSocket socket, SiteCaller caller, LocalSite site, RoleCommands commands) {
+    SiteSession(
+            LinkSocket socket,
+            SiteCaller caller,
+            LocalSite site,
+            RoleCommands commands,
+            Supplier<List<ClusterMemberRow>> cluster) {
         this.socket = socket;
         this.caller = caller;
         this.site = site;
         this.commands = commands;
+        this.cluster = cluster;
     }
 
     void run() throws IOException, RequestRejectedException {
@@ -37,7 +47,7 @@ final class SiteSession {
 
     private void authorize(FrameType type) throws RequestRejectedException {
         switch (type) {
-            case STATUS -> caller.requireMonitor();
+            case STATUS, CLUSTER -> caller.requireMonitor();
             case REPLICATE, HAND_OVER -> caller.requirePartner();
             default -> caller.requireAdministrator();
         }
@@ -46,6 +56,7 @@ final class SiteSession {
     private BlockWriter respond(FrameType type, BlockReader request) throws IOException, RequestRejectedException {
         return switch (type) {
             case STATUS -> SiteCodec.encode(commands.status());
+            case CLUSTER -> RowCodec.encode(cluster.get());
             case REPLICATE -> SiteCodec.encode(replicate(SiteCodec.request(request)));
             case SWITCH_OVER -> SiteCodec.encode(commands.switchOver(caller, Deadline.in(request.number())));
             case HAND_OVER -> SiteCodec.encode(commands.handOver(caller, SiteCodec.status(request.block())));

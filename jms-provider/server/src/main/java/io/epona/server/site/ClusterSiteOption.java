@@ -1,0 +1,42 @@
+package io.epona.server.site;
+
+import io.epona.broker.replica.ClusterView;
+import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.site.link.SiteAdmin;
+import io.epona.server.monitor.ClusterReportReader;
+import io.epona.server.shell.BrokerLoginOptions;
+import io.epona.server.shell.CliExitCode;
+import io.epona.server.shell.CommandFailedException;
+import java.io.IOException;
+import picocli.CommandLine.Option;
+
+/** Lets a cluster command reach the leader of a standby, which has no client port. */
+public final class ClusterSiteOption {
+    @Option(
+            names = "--site",
+            paramLabel = "HOST:PORT[,...]",
+            description =
+                    "Query the leader at these site ports, as a standby requires. The TLS options of --url apply.")
+    private String addresses;
+
+    /** Kept, so that a password is asked for once. */
+    private SiteAdmin site;
+
+    public boolean isGiven() {
+        return addresses != null;
+    }
+
+    /** Reads the leader's view. Blocks. */
+    public ClusterView read(BrokerLoginOptions login) throws CommandFailedException, IOException {
+        if (site == null) {
+            site = SiteOptions.of(addresses).one(login);
+        }
+        try {
+            return ClusterReportReader.of(site.cluster())
+                    .orElseThrow(() ->
+                            new CommandFailedException(CliExitCode.FAILED, "broker is not part of a cluster", null));
+        } catch (RequestRejectedException e) {
+            throw new CommandFailedException(CliExitCode.FAILED, e.getMessage(), e);
+        }
+    }
+}
