@@ -32,7 +32,15 @@ users:
 tls:
   # false leaves the traffic of clients and between nodes in plaintext.
   enabled: true
-  # Required if enabled: a Secret with the keys tls.crt and tls.key, and for a cluster or several shards ca.crt.
+  # Required if enabled: a Secret with the keys tls.crt and tls.key, and for a cluster, several shards or a second site ca.crt.
+  secret: ""
+
+site:
+  # Enables a standby site: the nodes of the other site, each as HOST:7666. SHARD stands for the number of a shard.
+  partner: []
+  # true at the site that starts as the standby, which is seeded with replicas: 1. It need not change after a switchover.
+  standby: false
+  # Required with users: a Secret with the keys username and password, with which this site logs in to the other.
   secret: ""
 
 amqp:
@@ -105,6 +113,8 @@ networkPolicy:
   # Who may reach the client ports and the probe port, as NetworkPolicy peers; empty: everyone.
   clientsFrom: []
   probesFrom: []
+  # Who may reach the site port: the other site, and operators; empty: as clientsFrom.
+  siteFrom: []
 
 # true leaves runAsUser, runAsGroup and fsGroup to the platform, as OpenShift requires.
 arbitraryUserId: false

@@ -37,6 +37,17 @@ EPONA_TLS_CERTIFICATE: /etc/epona/tls/tls.crt
 EPONA_TLS_KEY: /etc/epona/tls/tls.key
 EPONA_SHARDS_TLS_TRUST: /etc/epona/tls/ca.crt
 {{- end }}
+{{- with include "epona.sitePartner" . }}
+EPONA_SITE_PARTNER: {{ . | quote }}
+EPONA_SITE_PORT: "7666"
+EPONA_SITE_STANDBY: {{ $.Values.site.standby | default false | quote }}
+{{- if $.Values.users.enabled }}
+EPONA_SITE_PASSWORD_FILE: /etc/epona/site/password
+{{- end }}
+{{- if $.Values.tls.enabled }}
+EPONA_SITE_TLS_TRUST: /etc/epona/tls/ca.crt
+{{- end }}
+{{- end }}
 {{- if gt (int .Values.replicas) 1 }}
 EPONA_CLUSTER_MEMBERS: {{ include "epona.members" . }}
 EPONA_CLUSTER_MTU: {{ .Values.cluster.mtu | quote }}
@@ -125,6 +136,7 @@ imagePullSecrets:
 {{- else if and .Values.metrics.podMonitor (not .Values.metrics.enabled) -}}
 {{- fail "metrics.podMonitor requires metrics.enabled" -}}
 {{- end -}}
+{{- include "epona.validateSite" . -}}
 {{- with lookup "v1" "ConfigMap" .Release.Namespace (include "epona.name" .) -}}
 {{- if and $.Release.IsUpgrade (ne .data.uri (include "epona.uri" $)) -}}
 {{- fail (printf "a rolling update cannot change replicas or tls.enabled; uninstall the release, which keeps its volumes, and install it again: installed=%s" .data.uri) -}}

@@ -26,10 +26,10 @@ release's name, the others as RELEASE-shardN. So no selector matches another sha
 
 {{/*
 Not empty if the release has the Job. A single shard has nothing to join, but an adminSecret suggests that there were more,
-which the Job then looks for in the shard map.
+which the Job then looks for in the shard map. With a second site, the map has the addresses of both, and this one may be the standby.
 */}}
 {{- define "epona.hasJoin" -}}
-{{- if or (gt (int .Values.shards) 1) .Values.users.adminSecret }}true{{ end -}}
+{{- if and (or (gt (int .Values.shards) 1) .Values.users.adminSecret) (not (include "epona.sitePartner" .)) }}true{{ end -}}
 {{- end }}
 
 {{/* The Secret with which the shards log in to each other, if any. It does not depend on their number, which then changes no pod. */}}

@@ -39,6 +39,15 @@ spec:
         {{- end }}
         {{- end }}
       {{- end }}
+    {{- if include "epona.sitePartner" . }}
+    - ports:
+        - port: site
+      {{- /* The site port gives out all messages, so by default it is no more open than the client port. */}}
+      {{- with .Values.networkPolicy.siteFrom | default .Values.networkPolicy.clientsFrom }}
+      from:
+        {{- toYaml . | nindent 8 }}
+      {{- end }}
+    {{- end }}
     - ports:
         - port: probes
       {{- with .Values.networkPolicy.probesFrom }}

@@ -33,6 +33,11 @@ spec:
     - name: clients
       port: 7667
       targetPort: clients
+    {{- if include "epona.sitePartner" $ }}
+    - name: site
+      port: 7666
+      targetPort: site
+    {{- end }}
     {{- range $protocol, $port := include "epona.gateways" $ | fromYaml }}
     - name: {{ $protocol }}
       port: {{ $port }}

@@ -74,7 +74,7 @@ spec:
               {{- .Root.Files.Get "files/start.sh" | trim | nindent 14 }}
             - start.sh
           args:
-            - "uri={{ include "epona.uri" . }} users={{ .Values.users.enabled }} permissions={{ .Values.users.permissions }}{{ if .Values.users.quotas }} quotas=true{{ end }}"
+            - "uri={{ include "epona.uri" . }} users={{ .Values.users.enabled }} permissions={{ .Values.users.permissions }}{{ if .Values.users.quotas }} quotas=true{{ end }}{{ if include "epona.sitePartner" . }} site=true{{ end }}"
             - {{ include "epona.secretVariables" . | quote }}
             {{- if $isCluster }}
             - --cluster-node=$(POD_INDEX)
@@ -101,6 +101,13 @@ spec:
                   key: username
                   optional: true
             {{- end }}
+            {{- with include "epona.siteSecret" . }}
+            - name: EPONA_SITE_USER
+              valueFrom:
+                secretKeyRef:
+                  name: {{ . | quote }}
+                  key: username
+            {{- end }}
             {{- if not .Shard }}
             # Tells start.sh whether the release has several shards.
             - name: SECOND_SHARD
@@ -118,6 +125,10 @@ spec:
               containerPort: 7667
             - name: probes
               containerPort: 7669
+            {{- if include "epona.sitePartner" . }}
+            - name: site
+              containerPort: 7666
+            {{- end }}
             {{- range $protocol, $port := include "epona.gateways" . | fromYaml }}
             - name: {{ $protocol }}
               containerPort: {{ $port }}
@@ -138,7 +149,7 @@ spec:
             periodSeconds: 15
             timeoutSeconds: 12
             failureThreshold: 4
-          # Passes on the leader, and on a follower once it has caught up. Rolling updates and evictions wait for it.
+          # Passes on the leader, and on a follower once it has caught up, also at a standby site. Rolling updates and evictions wait for it.
           readinessProbe:
             exec:
               command:
@@ -183,6 +194,11 @@ spec:
               mountPath: /etc/epona/supervisor
               readOnly: true
             {{- end }}
+            {{- if include "epona.siteSecret" . }}
+            - name: site
+              mountPath: /etc/epona/site
+              readOnly: true
+            {{- end }}
       volumes:
         - name: tmp
           emptyDir: {}
@@ -214,6 +230,12 @@ spec:
             secretName: {{ . | quote }}
             defaultMode: 288
             optional: true
+        {{- end }}
+        {{- with include "epona.siteSecret" . }}
+        - name: site
+          secret:
+            secretName: {{ . | quote }}
+            defaultMode: 288
         {{- end }}
   volumeClaimTemplates:
     - metadata:

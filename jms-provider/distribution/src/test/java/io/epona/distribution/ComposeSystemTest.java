@@ -25,12 +25,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the services of the Compose files as {@code docker-compose config} resolves them, which needs no engine. */
 @Extended
 class ComposeSystemTest {
     private static final String CLUSTER = "compose-cluster.yaml";
+    private static final String STANDBY = "compose-standby.yaml";
 
     @TempDir
     private static Path shared;
@@ -65,11 +65,11 @@ class ComposeSystemTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"compose.yaml", CLUSTER})
-    void shouldBuildFromTheArchiveAndPublishOnLoopbackOnly(String file) throws Exception {
+    @CsvSource({"compose.yaml, 1", CLUSTER + ", 3", STANDBY + ", 2"})
+    void shouldBuildFromTheArchiveAndPublishOnLoopbackOnly(String file, int count) throws Exception {
         YamlNode services = resolve(file);
 
-        assertEquals(file.equals(CLUSTER) ? 3 : 1, services.texts().size());
+        assertEquals(count, services.texts().size());
         for (String name : services.texts().keySet()) {
             YamlNode build = services.at(name, "build");
             assertTrue(Files.exists(Path.of(build.text("context"), build.text("dockerfile"))), build::toString);
@@ -185,6 +185,31 @@ class ComposeSystemTest {
             awaitHealthy(sandbox, List.of(start(sandbox, services.get(0), 10)));
 
             assertServes(sandbox, services);
+        }
+    }
+
+    @Test
+    void shouldStartAStandbyThatTakesOverWithTheMessages() throws Exception {
+        List<ContainerSpec> services = services(STANDBY);
+        try (ContainerSandbox sandbox = new ContainerSandbox(directory, image)) {
+            Container primary = start(sandbox, services.get(0), 10);
+            Container standby = start(sandbox, services.get(1), 11);
+            awaitHealthy(sandbox, List.of(primary, standby));
+            assertServes(sandbox, services);
+            sandbox.await(
+                    () -> sandbox.exec(standby, List.of("epona", "site", "status"))
+                                    .exitCode()
+                            == 0,
+                    "standby follows");
+
+            ShellCommand switchover = sandbox.exec(standby, List.of("epona", "site", "switchover"));
+
+            assertEquals(0, switchover.exitCode(), () -> switchover.err() + sandbox.logs());
+            awaitHealthy(sandbox, List.of(primary, standby));
+            ShellCommand receive = sandbox.exec(
+                    standby, List.of("epona", "receive", "queue://orders", "--count=100", "--timeout=30000"));
+            assertEquals(0, receive.exitCode(), () -> receive.err() + sandbox.logs());
+            assertEquals(100, receive.out().size());
         }
     }
 

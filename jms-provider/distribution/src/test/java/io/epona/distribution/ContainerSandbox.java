@@ -161,7 +161,7 @@ final class ContainerSandbox implements AutoCloseable {
     /** Routes a stable address with a name of its own to a container, as a Kubernetes Service does. */
     void expose(Container container, String name, int host) throws IOException, InterruptedException {
         String address = "10.8.0." + host;
-        shell(container.network(), "ip address add " + address + "/32 dev eth0");
+        shell(container.network(), "ip address add " + address + "/32 dev eth0; ip route replace 10.8.0.0/24 dev eth0");
         shell(hub, "ip route replace " + address + " via " + container.address());
         dns.put(name, address);
         writeHosts();

@@ -27,6 +27,7 @@ class HelmChartTest {
             strings = {
                 "replicas=3",
                 "maintenance=true",
+                "site.partner={b:7666},site.standby=true,site.secret=a",
                 "updatePartition=2,arbitraryUserId=true,cluster.zoneSpread=required,users.adminSecret=a,join.podLabels.a=b",
                 "shards=2,users.adminSecret=a,image.pullSecrets={a},nodeSelector.a=b,metrics.enabled=true,metrics.podMonitor=true",
                 "replicas=1,users.enabled=false,tls.enabled=false,networkPolicy.enabled=false",
@@ -52,6 +53,10 @@ class HelmChartTest {
         "replicas=2, replicas",
         "updatePartition=-1, updatePartition",
         "cluster.zoneSpread=always, zoneSpread",
+        "site.standby=true, requires site.partner",
+        "site.partner={b:7666}, set site.secret",
+        "site.partner={epona://b}, partner",
+        "'site.partner={b:7666},site.secret=a,shards=2,users.adminSecret=a', write SHARD",
         "shards=0, shards",
         "shards=17, shards",
         "shards=2, users.adminSecret",
@@ -186,12 +191,12 @@ class HelmChartTest {
     @Test
     void shouldOpenTheGatewaysOnlyOnRequest() throws Exception {
         // As after an upgrade with --reuse-values from a chart without these values.
-        RenderedChart off = RenderedChart.of(directory, REQUIRED + ",amqp=null,stomp=null");
+        RenderedChart off = RenderedChart.of(directory, REQUIRED + ",amqp=null,stomp=null,site=null");
         RenderedChart on = RenderedChart.of(
                 directory,
                 REQUIRED + ",amqp.enabled=true,stomp.enabled=true,stomp.origins={https://a.example,https://b.example}");
 
-        assertFalse(off.manifests().toString().matches("(?is).*(amqp|stomp).*"));
+        assertFalse(off.manifests().toString().matches("(?is).*(amqp|stomp|7666).*"));
         assertEquals(RenderedChart.of(directory, REQUIRED), off);
         YamlNode variables = on.container().at("env");
         assertEquals("5672", variables.named("EPONA_AMQP_PORT").text("value"));
@@ -214,6 +219,47 @@ class HelmChartTest {
                 clients.at("ports").items().stream()
                         .map(port -> port.text("port"))
                         .toList());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"siteFrom", "clientsFrom"})
+    void shouldOpenTheSitePortOfEachPodToTheGivenPeers(String peers) throws Exception {
+        RenderedChart chart = RenderedChart.of(
+                directory,
+                REQUIRED + ",site.partner={b:7666},site.secret=a,networkPolicy." + peers
+                        + "[0].ipBlock.cidr=10.1.0.0/16");
+
+        assertEquals(
+                chart.port("site"),
+                chart.container().at("env").named("EPONA_SITE_PORT").text("value"));
+        for (YamlNode service : chart.all("Service").subList(1, 4)) {
+            assertEquals(
+                    Map.of("name", "site", "port", "7666", "targetPort", "site"),
+                    service.at("spec", "ports").named("site").texts());
+        }
+        YamlNode rule =
+                chart.all("NetworkPolicy").get(0).at("spec", "ingress").items().get(2);
+        assertEquals(List.of(Map.of("port", "site")), rule.at("ports").value());
+        assertEquals(
+                List.of(Map.of("ipBlock", Map.of("cidr", "10.1.0.0/16"))),
+                rule.at("from").value());
+    }
+
+    @Test
+    void shouldGiveEachShardItsOwnPartnerAndLeaveTheMapAlone() throws Exception {
+        RenderedChart chart = RenderedChart.of(
+                directory, REQUIRED + ",shards=2,users.adminSecret=a,site.secret=a,site.partner={b-SHARD:7666}");
+
+        assertEquals(
+                List.of("b-0:7666", "b-1:7666"),
+                chart.all("StatefulSet").stream()
+                        .map(set -> set.at("spec", "template", "spec", "containers")
+                                .items()
+                                .get(0))
+                        .map(broker ->
+                                broker.at("env").named("EPONA_SITE_PARTNER").text("value"))
+                        .toList());
+        assertEquals(List.of(), chart.all("Job"));
     }
 
     @Test

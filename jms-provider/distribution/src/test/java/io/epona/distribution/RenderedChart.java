@@ -12,7 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The manifests of the release {@code epona} in the namespace {@code messaging}, read as Kubernetes reads them. */
+/** The manifests of a release, by default {@code epona}, in the namespace {@code messaging}, read as Kubernetes reads them. */
 record RenderedChart(List<YamlNode> manifests) {
     /** The values without which the chart does not install. */
     static final String REQUIRED = "image.repository=epona,users.secret=epona-users,tls.secret=epona-tls";
@@ -25,14 +25,22 @@ record RenderedChart(List<YamlNode> manifests) {
 
     /** Runs {@code helm lint} or {@code helm template}, neither of which contacts a cluster. */
     static ShellCommand helm(Path directory, String command, String values) throws IOException {
+        return helm(directory, command, "epona", values);
+    }
+
+    private static ShellCommand helm(Path directory, String command, String release, String values) throws IOException {
         ShellCommand.assumeInstalled("helm");
-        List<String> words = new ArrayList<>(List.of("helm", command, command.equals("lint") ? "--strict" : "epona"));
+        List<String> words = new ArrayList<>(List.of("helm", command, command.equals("lint") ? "--strict" : release));
         words.addAll(List.of(CHART, "--namespace=messaging", "--kube-version=1.28.0", "--set=" + values));
         return ShellCommand.start(directory, Map.of(), words.toArray(new String[0]));
     }
 
     static RenderedChart of(Path directory, String values) throws IOException, InterruptedException {
-        try (ShellCommand helm = helm(directory, "template", values)) {
+        return of(directory, "epona", values);
+    }
+
+    static RenderedChart of(Path directory, String release, String values) throws IOException, InterruptedException {
+        try (ShellCommand helm = helm(directory, "template", release, values)) {
             assertEquals(0, helm.exitCode(), () -> helm.err().toString());
             return new RenderedChart(YamlNode.documents(helm.out()));
         }

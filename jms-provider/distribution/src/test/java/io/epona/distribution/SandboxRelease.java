@@ -19,15 +19,31 @@ final class SandboxRelease implements AutoCloseable {
     private RenderedChart chart;
     private final Path directory;
     private final Path secrets;
+    private final String name;
+    /** Added to the last byte of each address. */
+    private final int hostOffset;
+
     private final Map<Integer, Container> pods = new TreeMap<>();
 
     /** @param secrets made by {@link #createSecrets} */
     SandboxRelease(Path directory, ContainerImage image, Path secrets, String values) throws Exception {
         this.directory = directory;
         this.secrets = secrets;
+        name = "epona";
+        hostOffset = 0;
         chart = RenderedChart.of(directory, RenderedChart.REQUIRED + "," + values);
         ShellCommand.run(directory, "cp", "-R", secrets + "/epona-users", secrets + "/epona-tls", ".");
         sandbox = new ContainerSandbox(directory, image);
+    }
+
+    /** The release {@code epona-b}, in the sandbox of another one, which closes it. */
+    SandboxRelease(SandboxRelease first, String values) throws IOException, InterruptedException {
+        directory = first.directory;
+        secrets = first.secrets;
+        sandbox = first.sandbox;
+        name = "epona-b";
+        hostOffset = 100;
+        upgrade(values);
     }
 
     /** Runs the commands of the manual, and puts each Secret into a directory. */
@@ -39,7 +55,9 @@ final class SandboxRelease implements AutoCloseable {
                 echo 'correct horse' >password
                 epona users add ops --roles admin --password-file password --file epona-users/users.txt
                 epona certificate create --host '*.epona-nodes.messaging.svc.cluster.local' \\
-                    --host epona-0.messaging.svc --host epona-1.messaging.svc --host epona-2.messaging.svc
+                    --host epona-0.messaging.svc --host epona-1.messaging.svc --host epona-2.messaging.svc \\
+                    --host '*.epona-b-nodes.messaging.svc.cluster.local' \\
+                    --host epona-b-0.messaging.svc --host epona-b-1.messaging.svc --host epona-b-2.messaging.svc
                 cp certificates/broker.pem epona-tls/tls.crt
                 cp certificates/broker.pem epona-tls/tls.key
                 cp certificates/authority.pem epona-tls/ca.crt""";
@@ -57,13 +75,13 @@ final class SandboxRelease implements AutoCloseable {
 
     /** Starts a pod that DNS does not know yet, with the address that ends in {@code host}. */
     void start(int index, int host) throws Exception {
-        pods.put(index, sandbox.run(chart.spec(index, directory), host));
-        sandbox.expose(pod(index), chart.serviceName(index), index + 1);
+        pods.put(index, sandbox.run(chart.spec(index, directory), hostOffset + host));
+        sandbox.expose(pod(index), chart.serviceName(index), hostOffset + index + 1);
     }
 
     /** Changes the revision that pods are created from. */
     void upgrade(String values) throws IOException, InterruptedException {
-        chart = RenderedChart.of(directory, RenderedChart.REQUIRED + "," + values);
+        chart = RenderedChart.of(directory, name, RenderedChart.REQUIRED + "," + values);
     }
 
     /** Deletes a pod, running or not, and creates it from the latest revision. */
@@ -139,9 +157,9 @@ final class SandboxRelease implements AutoCloseable {
             return;
         }
         for (Container pod : pods.values()) {
-            Path name = Path.of("/proc", pod.process().pid(), "comm");
+            Path program = Path.of("/proc", pod.process().pid(), "comm");
             sandbox.await(
-                    () -> Files.readString(name)
+                    () -> Files.readString(program)
                             .strip()
                             .equals(pod.spec().command().get(0)),
                     "container runs");
