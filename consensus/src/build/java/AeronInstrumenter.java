@@ -24,24 +24,39 @@ import org.objectweb.asm.commons.Remapper;
 final class AeronInstrumenter extends ClassVisitor {
     private static final String AERON = "io/aeron/cluster/";
     private static final String SHADED = "io/epona/shaded/";
+    private static final String PUBLISHER = AERON + "ConsensusPublisher";
+    private static final String CLAIM = "io/aeron/logbuffer/BufferClaim";
 
     private static final Map<String, String> SUBCLASSES = Map.of(
-            AERON + "ConsensusModuleAgent", "io/epona/consensus/CorrectedAgent",
-            AERON + "Election", "io/epona/consensus/CorrectedElection",
-            AERON + "service/ClusteredServiceAgent", "io/epona/consensus/CorrectedServiceAgent");
+            AERON + "ConsensusModuleAgent",
+            "io/epona/consensus/CorrectedAgent",
+            AERON + "Election",
+            "io/epona/consensus/CorrectedElection",
+            AERON + "ConsensusAdapter",
+            "io/epona/consensus/EpochAdapter",
+            PUBLISHER,
+            "io/epona/consensus/EpochPublisher",
+            AERON + "service/ClusteredServiceAgent",
+            "io/epona/consensus/CorrectedServiceAgent");
 
     /** These lose {@code final}, and they and their members become public. */
     private static final Set<String> OPENED = Set.of(
             AERON + "ConsensusModuleAgent",
             AERON + "Election",
             AERON + "ConsensusModule$Context",
-            AERON + "ConsensusPublisher",
+            AERON + "ConsensusAdapter",
+            PUBLISHER,
+            AERON + "LogPublisher",
             AERON + "RecordingLog",
             AERON + "RecordingLog$Entry",
             AERON + "service/ClusteredServiceAgent",
             AERON + "service/ConsensusModuleProxy");
 
+    /** These fields lose {@code final}, so that the members can change. */
+    private static final Set<String> MEMBER_FIELDS = Set.of("activeMembers", "rankedPositions", "clusterMembers");
+
     private final Set<String> replaced;
+    private boolean isPublisher;
     private boolean isOpened;
 
     private AeronInstrumenter(ClassVisitor next, Set<String> replaced) {
@@ -86,6 +101,7 @@ final class AeronInstrumenter extends ClassVisitor {
     @Override
     public void visit(int version, int access, String name, String signature, String parent, String[] interfaces) {
         isOpened = OPENED.contains(name);
+        isPublisher = name.equals(PUBLISHER);
         super.visit(version, classAccess(name, access), name, signature, parent, interfaces);
     }
 
@@ -96,7 +112,8 @@ final class AeronInstrumenter extends ClassVisitor {
 
     @Override
     public FieldVisitor visitField(int access, String name, String descriptor, String signature, Object value) {
-        return super.visitField(memberAccess(access), name, descriptor, signature, value);
+        int removed = isOpened && MEMBER_FIELDS.contains(name) ? Opcodes.ACC_FINAL : 0;
+        return super.visitField(memberAccess(access) & ~removed, name, descriptor, signature, value);
     }
 
     @Override
@@ -104,7 +121,7 @@ final class AeronInstrumenter extends ClassVisitor {
         return new Substitution(super.visitMethod(memberAccess(access), name, descriptor, signature, thrown));
     }
 
-    /** Replaces each {@code new} of a corrected class with one of its subclass. */
+    /** Replaces each {@code new} of a corrected class with one of its subclass, and lets the publisher's commit the messages. */
     private final class Substitution extends MethodVisitor {
         Substitution(MethodVisitor next) {
             super(Opcodes.ASM9, next);
@@ -117,7 +134,15 @@ final class AeronInstrumenter extends ClassVisitor {
 
         @Override
         public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
-            if (opcode != Opcodes.INVOKESPECIAL || !SUBCLASSES.containsKey(owner)) {
+            if (isPublisher && owner.equals(CLAIM) && name.equals("commit")) {
+                super.visitVarInsn(Opcodes.ALOAD, 0);
+                super.visitMethodInsn(
+                        Opcodes.INVOKESTATIC,
+                        SUBCLASSES.get(PUBLISHER),
+                        name,
+                        "(L" + CLAIM + ";L" + PUBLISHER + ";)V",
+                        false);
+            } else if (opcode != Opcodes.INVOKESPECIAL || !SUBCLASSES.containsKey(owner)) {
                 super.visitMethodInsn(opcode, owner, name, descriptor, isInterface);
             } else if (name.equals("<init>")) {
                 replaced.add(owner);

@@ -3,13 +3,15 @@ package io.epona.cluster;
 import io.epona.broker.replica.Agreement;
 import io.epona.broker.replica.ClusterView;
 import io.epona.broker.replica.ClusterView.Role;
+import io.epona.broker.replica.MemberChange;
 import io.epona.broker.replica.NodeResyncRequiredException;
 import io.epona.broker.replica.PeerClocks;
 import io.epona.broker.replica.Place;
 import io.epona.broker.replica.ResyncJournalFile;
 import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.cluster.base.ClusterNodeCounters;
-import io.epona.cluster.base.MemberEndpoints;
+import io.epona.cluster.base.MemberList;
+import io.epona.cluster.base.Membership;
 import io.epona.cluster.base.NodeDiskBudget;
 import io.epona.cluster.base.NodeSettings;
 import io.epona.cluster.clock.PeerClockPoller;
@@ -20,9 +22,11 @@ import io.epona.cluster.log.RaftLogExtent;
 import io.epona.cluster.membership.ClusterJoinCoordinator;
 import io.epona.cluster.membership.ClusterMembershipRunner;
 import io.epona.cluster.membership.SeedProgress;
+import io.epona.cluster.membership.MemberChangeAgent;
 import io.epona.cluster.net.ClusterDatagramCipher;
 import io.epona.cluster.net.ClusterSocketFactory;
 import io.epona.cluster.peer.MemberListReport;
+import io.epona.cluster.peer.MembershipReport;
 import io.epona.cluster.peer.NodeFormatVersions;
 import io.epona.cluster.peer.NodeJoinState;
 import io.epona.cluster.peer.NodeJoinState.Phase;
@@ -83,6 +87,10 @@ public final class AeronAgreement implements Agreement {
     /** Null until the node joins, and during a resync. */
     private volatile ClusterMembershipRunner membership;
 
+    /** Of the last join; null before the first. */
+    private volatile MemberChangeAgent changes;
+
+    private volatile Supplier<Optional<List<ClusterMember>>> nextMembers = Optional::empty;
     private volatile Supplier<String> reloadErrors = () -> "";
     private volatile boolean isClosed;
 
@@ -185,13 +193,7 @@ public final class AeronAgreement implements Agreement {
         healthMonitor = new PeerHealthMonitor(settings, budget, opened, peers, self, commonSettings);
         directory = opened;
         server = PeerRequestServer.open(settings.own(), sockets, self);
-
-        for (int node = 0; node < settings.members().size(); node++) {
-            MemberEndpoints member = settings.members().get(node);
-            if (node != settings.node()) {
-                clocks.start(node, () -> peers.connect(member));
-            }
-        }
+        settings.membership().listen(this::onMembership);
         if (!sockets.isTlsRequired() && !settings.isOnOneMachine()) {
             LOGGER.warn(
                     "whoever reaches this node's cluster ports can read and change all messages; {}: member={}",
@@ -200,13 +202,22 @@ public final class AeronAgreement implements Agreement {
         }
     }
 
+    private void onMembership() {
+        clocks.follow(settings.memberList(), settings.node(), peers::connect);
+        healthMonitor.wake();
+        Optional.ofNullable(changes).ifPresent(MemberChangeAgent::wake);
+    }
+
     @Override
     public synchronized void join(Member member, long logPosition) {
         if (!isClosed) {
             // A new cluster should activate its effects version before clients arrive.
             membership = new ClusterMembershipRunner(
                     settings, directory, sockets, peers, errors, counters, member, logPosition, healthMonitor::wake);
+            changes = new MemberChangeAgent(
+                    settings, peers, membership, () -> view().orElseThrow(), self::membershipReport);
             membership.start();
+            changes.start();
         }
     }
 
@@ -232,6 +243,31 @@ public final class AeronAgreement implements Agreement {
     @Override
     public void stepDown() {
         self.membership().ifPresent(ClusterMembershipRunner::stepDown);
+    }
+
+    @Override
+    public boolean changeMembers(long epoch, String target) {
+        MemberList wanted = target.isEmpty() ? null : ClusterSettings.target(target);
+        return changes != null && changes.request(epoch, wanted);
+    }
+
+    @Override
+    public Optional<MemberChange> memberChange() {
+        Membership current = settings.membership().current();
+        return Optional.of(new MemberChange(
+                current.epoch(),
+                current.members().toString(),
+                current.target().toString(),
+                changes == null ? "" : changes.waitReason()));
+    }
+
+    /**
+     * Sets the source of the members with which this node would start next. A growth to seven waits until they are more than three.
+     *
+     * @param source may block; empty stands for the members of its {@link ClusterSettings}
+     */
+    public void reportConfiguredMembers(Supplier<Optional<List<ClusterMember>>> source) {
+        nextMembers = source;
     }
 
     @Override
@@ -330,6 +366,22 @@ public final class AeronAgreement implements Agreement {
             return coordinator.memberList(report(NodeStatusReport.Query.NONE));
         }
 
+        @Override
+        public MembershipReport membershipReport() {
+            // Read first, so that the state of the files is never older than the epoch.
+            Membership current = settings.membership().current();
+            NodeStatusReport own = report(NodeStatusReport.Query.NONE);
+            Optional<List<ClusterMember>> next = current.isChanging() ? nextMembers.get() : Optional.empty();
+            return new MembershipReport(
+                    settings.node(),
+                    current,
+                    own.role(),
+                    coordinator.memberList(own).raftState(),
+                    EffectsSchemaVersions.SUPPORTED,
+                    next.map(List::size)
+                            .orElse(settings.membership().configured().size()));
+        }
+
         private NodeJoinState stateWithoutAeron(Optional<ClusterMembershipRunner> joined) {
             RaftLogExtent log = joined.map(ClusterMembershipRunner::lastLog).orElseGet(coordinator::log);
             return coordinator
@@ -403,6 +455,7 @@ public final class AeronAgreement implements Agreement {
         }
         if (former != null) {
             former.close();
+            changes.close();
             membership = null;
         }
     }

@@ -1,11 +1,14 @@
 package io.epona.cluster;
 
+import io.epona.cluster.base.MemberList;
+import io.epona.cluster.base.MembershipStore;
 import io.epona.cluster.base.NodeSettings;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -30,9 +33,8 @@ public record ClusterSettings(
 
     static final int MAX_MEMBERS = 7;
 
-    private static final int MIN_MEMBERS = 3;
-
     private static final int LAST_PORT = 65_535;
+    private static final Pattern HOST = Pattern.compile("[\\w.-]{1,253}|\\[[\\w:.%-]{2,64}]");
 
     /** With {@link NetworkSettings#DEFAULT}. */
     public ClusterSettings(
@@ -54,10 +56,8 @@ public record ClusterSettings(
     /** Validates the whole. */
     public ClusterSettings {
         members = List.copyOf(members);
-        if (members.size() < MIN_MEMBERS || members.size() > MAX_MEMBERS || members.size() % 2 == 0) {
-            throw new IllegalArgumentException(
-                    "a cluster has 3, 5 or 7 members: count=" + members.size() + " members=" + text(members));
-        } else if (node < 0 || node >= members.size()) {
+        checkCount(members);
+        if (node < 0 || node >= members.size()) {
             throw new IllegalArgumentException("no such member: node=" + node + " allowed=0.." + (members.size() - 1)
                     + " members=" + text(members));
         }
@@ -65,6 +65,30 @@ public record ClusterSettings(
         if (logLength < MIN_LOG_LENGTH) {
             throw new IllegalArgumentException("log too short: logLength=" + logLength + " least=" + MIN_LOG_LENGTH);
         }
+    }
+
+    private static void checkCount(List<ClusterMember> members) {
+        if (members.size() < MemberList.MIN_SIZE || members.size() > MAX_MEMBERS || members.size() % 2 == 0) {
+            throw new IllegalArgumentException(
+                    "a cluster has 3, 5 or 7 members: count=" + members.size() + " members=" + text(members));
+        }
+    }
+
+    /** Reads and validates the target of a change. Its hosts become part of Aeron's channels, so they must have no separators. */
+    static MemberList target(String text) {
+        List<ClusterMember> members = members(text);
+        checkCount(members);
+        checkPorts(members);
+        for (ClusterMember member : members) {
+            if (!HOST.matcher(member.host()).matches()) {
+                throw unreadable(member.endpoints().text(), text);
+            }
+        }
+        return list(members);
+    }
+
+    private static MemberList list(List<ClusterMember> members) {
+        return new MemberList(members.stream().map(ClusterMember::endpoints).toList());
     }
 
     private static void checkPorts(List<ClusterMember> members) {
@@ -114,7 +138,7 @@ public record ClusterSettings(
     NodeSettings forNode() {
         return new NodeSettings(
                 node,
-                members.stream().map(ClusterMember::endpoints).toList(),
+                new MembershipStore(list(members), directory),
                 directory,
                 logLength,
                 heartbeatTimeoutMs,

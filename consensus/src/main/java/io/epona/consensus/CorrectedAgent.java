@@ -15,9 +15,10 @@ import java.util.Arrays;
 public final class CorrectedAgent extends ConsensusModuleAgent {
     private final CorrectedContext context;
     private final TermFence fence;
+    private final MemberListSwitch members;
 
     /** By member, the last term in which it has asked this node for a catch-up. */
-    private final long[] catchUpTerms;
+    private long[] catchUpTerms;
 
     private boolean hasJoinFailed;
 
@@ -26,6 +27,7 @@ public final class CorrectedAgent extends ConsensusModuleAgent {
         super(context);
         this.context = (CorrectedContext) context;
         fence = new TermFence(this, this.context);
+        members = new MemberListSwitch(this, this.context);
         catchUpTerms = new long[activeMembers.length];
         Arrays.fill(catchUpTerms, Aeron.NULL_VALUE);
     }
@@ -33,6 +35,18 @@ public final class CorrectedAgent extends ConsensusModuleAgent {
     /** The term of the leader that this node is or follows, or else of its last one. */
     long leaderTerm() {
         return election == null ? leadershipTermId : election.leadershipTermId;
+    }
+
+    @Override
+    public int doWork() {
+        members.poll();
+        return super.doWork();
+    }
+
+    /** This number is new, or has another machine. */
+    void forgetCatchUp(int member) {
+        catchUpTerms = Arrays.copyOf(catchUpTerms, activeMembers.length);
+        catchUpTerms[member] = Aeron.NULL_VALUE;
     }
 
     /** Aeron checks the quorum only while it accepts proposals. */

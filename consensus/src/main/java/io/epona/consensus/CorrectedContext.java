@@ -11,6 +11,7 @@ public final class CorrectedContext extends ConsensusModule.Context {
     private final TruncationListener truncations;
     private Set<Integer> preferredLeaders = Set.of();
     private CorrectedAgent agent;
+    private long epoch;
 
     /** @param committedPosition how far the node knows from earlier runs that its log is committed */
     public CorrectedContext(Set<Correction> corrections, long committedPosition, TruncationListener truncations) {
@@ -51,6 +52,21 @@ public final class CorrectedContext extends ConsensusModule.Context {
 
     boolean yieldsTo(int member) {
         return preferredLeaders.contains(member) && !preferredLeaders.contains(clusterMemberId());
+    }
+
+    /**
+     * Sets the members, from the module's next duty cycle on. It then hears only nodes in the same epoch.
+     *
+     * @param members in Aeron's form, with this node among them
+     */
+    public void changeMembers(long nextEpoch, String members) {
+        epoch = nextEpoch;
+        clusterMembers(members);
+    }
+
+    /** The epoch of the last {@link #changeMembers}, or 0. */
+    public long epoch() {
+        return epoch;
     }
 
     boolean has(Correction correction) {

@@ -3,10 +3,14 @@ package io.epona.cluster.base;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** A value of {@code cluster.members}: the addresses of the nodes, by their numbers. */
 public record MemberList(List<MemberEndpoints> addresses) {
+    /** The size of the smallest cluster. */
+    public static final int MIN_SIZE = 3;
+
     /** The field of {@link MemberEndpoints#describe} with the consensus endpoint. */
     private static final int CONSENSUS_FIELD = 2;
 
@@ -57,6 +61,18 @@ public record MemberList(List<MemberEndpoints> addresses) {
 
     public boolean has(int node, MemberEndpoints address) {
         return node < size() && address(node).equals(address);
+    }
+
+    /** The members with numbers below this count. */
+    public MemberList first(int count) {
+        return new MemberList(addresses.subList(0, count));
+    }
+
+    /** The form that Aeron reads. */
+    public String describe() {
+        return IntStream.range(0, size())
+                .mapToObj(node -> address(node).describe(node))
+                .collect(Collectors.joining("|"));
     }
 
     /** As it is configured. */

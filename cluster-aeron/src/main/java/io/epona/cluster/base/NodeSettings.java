@@ -7,19 +7,18 @@ import java.net.SocketException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /**
  * A node's {@code ClusterSettings} after their validation, and the values that follow from them.
  *
+ * @param membership the only part that changes while the node runs
  * @param configuredMtu 0 for the default
  * @param tls null for no encryption
  * @param isTlsRequired false without certificates
  */
 public record NodeSettings(
         int node,
-        List<MemberEndpoints> members,
+        MembershipStore membership,
         Path directory,
         long logLength,
         int heartbeatTimeoutMs,
@@ -60,7 +59,7 @@ public record NodeSettings(
             boolean isTlsRequired) {
         this(
                 node,
-                members,
+                new MembershipStore(new MemberList(members), directory),
                 directory,
                 logLength,
                 heartbeatTimeoutMs,
@@ -73,19 +72,34 @@ public record NodeSettings(
     }
 
     public MemberEndpoints own() {
-        return members.get(node);
+        return membership.configured().address(node);
     }
 
+    /** False before this node has joined by a change of the members, and after it has left by one. */
+    public boolean isVoter() {
+        return membership.current().members().has(node, own());
+    }
+
+    /** See {@link #memberList}. */
+    public List<MemberEndpoints> members() {
+        return memberList().addresses();
+    }
+
+    /** The members at this moment. It always has this node: one that is to join sees the target, and one that has left its setting. */
     public MemberList memberList() {
-        return new MemberList(members);
+        Membership current = membership.current();
+        if (current.members().has(node, own())) {
+            return current.members();
+        }
+        return current.target().has(node, own()) ? current.target() : membership.configured();
     }
 
     public int quorum() {
-        return memberList().quorum();
+        return membership.current().members().quorum();
     }
 
     public int mtu() {
-        return mtu(configuredMtu, members);
+        return mtu(configuredMtu, members());
     }
 
     /** The largest frame of a new Raft log of these members. Resolves their names. */
@@ -111,13 +125,11 @@ public record NodeSettings(
 
     /** Whether the nodes reach each other without a network. */
     public boolean isOnOneMachine() {
-        return members.stream().allMatch(MemberEndpoints::isLoopback);
+        return members().stream().allMatch(MemberEndpoints::isLoopback);
     }
 
     /** The form that Aeron reads. */
     public String describe() {
-        return IntStream.range(0, members.size())
-                .mapToObj(number -> members.get(number).describe(number))
-                .collect(Collectors.joining("|"));
+        return memberList().describe();
     }
 }

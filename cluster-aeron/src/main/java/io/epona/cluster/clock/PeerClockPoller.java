@@ -1,10 +1,14 @@
 package io.epona.cluster.clock;
 
 import io.epona.broker.replica.PeerClocks;
+import io.epona.cluster.base.ClusterNodeThreads;
+import io.epona.cluster.base.MemberEndpoints;
+import io.epona.cluster.base.MemberList;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.EpochClock;
@@ -31,7 +35,12 @@ public final class PeerClockPoller implements AutoCloseable {
     /** By node, see {@link PeerClocks}. */
     private final Map<Integer, Long> originsMs = new HashMap<>();
 
+    /** By node, the machine whose clock is measured. */
+    private final Map<Integer, Source> sources = new ConcurrentHashMap<>();
+
     private volatile PeerClocks clocks = PeerClocks.NONE;
+
+    private record Source(int node, MemberEndpoints address) {}
 
     /** A connection to a member. */
     public interface Connection extends AutoCloseable {
@@ -46,7 +55,7 @@ public final class PeerClockPoller implements AutoCloseable {
     @FunctionalInterface
     public interface Connector {
         /** Blocks for a bounded time. */
-        Connection connect() throws IOException;
+        Connection connect(MemberEndpoints member) throws IOException;
     }
 
     /** @param local this machine's wall clock */
@@ -54,24 +63,37 @@ public final class PeerClockPoller implements AutoCloseable {
         this.local = local;
     }
 
-    /** Measures a member's clock from now on. */
-    public void start(int node, Connector connector) {
-        Thread thread = new Thread(() -> run(node, connector), "epona-peer-clock");
-        thread.setDaemon(true);
-        thread.start();
+    /** Measures the clocks of these members from now on, and forgets all others. */
+    public synchronized void follow(MemberList members, int ownNode, Connector connector) {
+        sources.values().removeIf(source -> !members.has(source.node(), source.address()));
+        if (originsMs.keySet().retainAll(sources.keySet())) {
+            clocks = new PeerClocks(originsMs.values());
+        }
+        for (int node = 0; node < members.size(); node++) {
+            Source source = new Source(node, members.address(node));
+            if (node != ownNode && sources.putIfAbsent(node, source) == null) {
+                ClusterNodeThreads.daemon("epona-peer-clock", () -> run(source, connector))
+                        .start();
+            }
+        }
     }
 
-    private void run(int node, Connector connector) {
+    /** Compares identities, since a machine that has left and returned has a new thread. */
+    private boolean isFollowed(Source source) {
+        return sources.get(source.node()) == source;
+    }
+
+    private void run(Source source, Connector connector) {
         long pauseMs = 0;
-        while (pause(pauseMs)) {
-            try (Connection connection = connector.connect()) {
+        while (pause(pauseMs) && isFollowed(source)) {
+            try (Connection connection = connector.connect(source.address())) {
                 boolean isReported;
                 do {
-                    isReported = measure(node, connection);
+                    isReported = measure(source, connection);
                 } while (isReported && pause(INTERVAL_MS));
                 pauseMs = EARLIER_RELEASE_INTERVAL_MS;
             } catch (IOException e) {
-                LOGGER.trace("clock of a node is not known: node={} cause={}", node, e.getMessage());
+                LOGGER.trace("clock of a node is not known: node={} cause={}", source.node(), e.getMessage());
                 pauseMs = INTERVAL_MS;
             }
         }
@@ -87,15 +109,17 @@ public final class PeerClockPoller implements AutoCloseable {
         }
     }
 
-    private boolean measure(int node, Connection connection) throws IOException {
+    private boolean measure(Source source, Connection connection) throws IOException {
         long startMs = monotonicMs();
         OptionalLong timeMs = connection.timeMs();
         long roundTripMs = monotonicMs() - startMs;
         synchronized (this) {
-            if (timeMs.isEmpty()) {
-                originsMs.remove(node);
+            if (!isFollowed(source)) {
+                return false;
+            } else if (timeMs.isEmpty()) {
+                originsMs.remove(source.node());
             } else if (roundTripMs <= MAX_ROUND_TRIP_MS) {
-                originsMs.put(node, timeMs.getAsLong() - startMs - roundTripMs / 2);
+                originsMs.put(source.node(), timeMs.getAsLong() - startMs - roundTripMs / 2);
             }
             clocks = new PeerClocks(originsMs.values());
         }

@@ -4,6 +4,7 @@ import io.epona.broker.replica.ClusterView;
 import io.epona.broker.replica.ClusterView.Role;
 import io.epona.broker.replica.NodeResyncReason;
 import io.epona.broker.replica.NodeResyncRequiredException;
+import io.epona.cluster.base.MemberList;
 import io.epona.cluster.base.NodeDiskBudget;
 import io.epona.cluster.base.NodeSettings;
 import io.epona.cluster.files.NodeDataDirectories;
@@ -34,7 +35,8 @@ public final class NodeDiskSpaceMonitor {
     private final NodeDataDirectories directory;
     private final AtomicLong proposed = new AtomicLong();
     private final Map<Integer, LastFull> lastFull = new HashMap<>();
-    private final CompactionAllowance compaction;
+    private MemberList members;
+    private volatile CompactionAllowance compaction;
     private boolean isFull;
     private boolean isSuspended;
     private boolean isRejecting;
@@ -49,7 +51,8 @@ public final class NodeDiskSpaceMonitor {
         this.settings = settings;
         this.budget = budget;
         this.directory = directory;
-        compaction = new CompactionAllowance(settings.members().size(), System.nanoTime());
+        members = settings.memberList();
+        compaction = new CompactionAllowance(members.size(), System.nanoTime());
     }
 
     /** This node, as the leader, has proposed a batch of this many bytes. */
@@ -112,6 +115,7 @@ public final class NodeDiskSpaceMonitor {
             NodeStatusReport report,
             List<NodeStatusReport> reports,
             ClusterView view) {
+        follow(MemberList.ofDescription(report.state().members()));
         NodeDisk own = NodeDisk.of(report, report.role());
         List<NodeDisk> disks = new ArrayList<>(List.of(own));
         for (NodeStatusReport other : reports) {
@@ -120,7 +124,7 @@ public final class NodeDiskSpaceMonitor {
                 disks.add(NodeDisk.of(other, isLagging ? Role.LAGGING : other.role()));
             }
         }
-        ClusterDiskRule rule = new ClusterDiskRule(budget, settings.members().size(), disks);
+        ClusterDiskRule rule = new ClusterDiskRule(budget, members.size(), disks);
         allow(SendAllowance.of(rule, absentFull(rule), proposedAtRoundBefore, this::host), own);
         RaftLogRoom room = rule.logRoom(own, directory::journalUsage);
         membership.limitLog(room);
@@ -141,8 +145,17 @@ public final class NodeDiskSpaceMonitor {
         membership.suspend(isSuspended);
     }
 
+    /** Forgets the machines that have left. */
+    private void follow(MemberList next) {
+        if (!next.equals(members)) {
+            lastFull.keySet().removeIf(node -> !next.has(node, members.address(node)));
+            compaction = new CompactionAllowance(next.size(), System.nanoTime());
+            members = next;
+        }
+    }
+
     private String host(int node) {
-        return settings.members().get(node).host();
+        return members.address(node).host();
     }
 
     private List<NodeDisk> absentFull(ClusterDiskRule rule) {

@@ -6,6 +6,7 @@ import io.epona.broker.replica.LastCommittedJournalBatch;
 import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.cluster.base.ChangedConditionLogger;
 import io.epona.cluster.base.ClusterNodeThreads;
+import io.epona.cluster.base.Membership;
 import io.epona.cluster.base.NodeDiskBudget;
 import io.epona.cluster.base.NodeSettings;
 import io.epona.cluster.clock.ClockOffsetMonitor;
@@ -32,6 +33,7 @@ public final class PeerHealthMonitor implements AutoCloseable {
 
     private static final Logger LOGGER = LoggerFactory.getLogger(PeerHealthMonitor.class);
 
+    private final NodeSettings settings;
     private final NodeDataDirectories directory;
     private final PeerStatusPoller peers;
     private final Node node;
@@ -70,6 +72,7 @@ public final class PeerHealthMonitor implements AutoCloseable {
             PeerStatusPoller peers,
             Node node,
             Supplier<Map<String, Integer>> commonSettings) {
+        this.settings = settings;
         this.directory = directory;
         this.peers = peers;
         this.node = node;
@@ -120,6 +123,7 @@ public final class PeerHealthMonitor implements AutoCloseable {
     private void round() throws IOException {
         health = disk.measure(node.membership(), preference.advertise(commonSettings.get()), node.checkFiles());
         alarm = directory.alarm();
+        Membership members = settings.membership().current();
         Optional<ClusterMembershipRunner> current = node.membership();
         LastCommittedJournalBatch lastCommitted =
                 current.map(membership -> membership.member().head()).orElse(LastCommittedJournalBatch.START);
@@ -133,6 +137,9 @@ public final class PeerHealthMonitor implements AutoCloseable {
                 Math.max(lastTerm, lastCommitted.batchId().term()), disk.isSuspended()));
         NodeStatusReport own = node.report(NodeStatusReport.Query.NONE);
         ClusterView view = node.view().orElseThrow();
+        if (!members.equals(settings.membership().current()) || !settings.isVoter()) {
+            return;
+        }
         warnings.run(view, own, reports, peers.missing());
         if (current.isEmpty() || !current.equals(node.membership()) || isClosed) {
             return;
@@ -149,6 +156,14 @@ public final class PeerHealthMonitor implements AutoCloseable {
         disk.run(membership, own, reports, view);
         checks.run(membership, lastCommitted, reports, view);
         directory.remember(lastCommitted.clusterId());
+        if (!members.isCommitted()) {
+            checkConfiguredList(membership, own, reports);
+        }
+    }
+
+    private void checkConfiguredList(
+            ClusterMembershipRunner membership, NodeStatusReport own, List<NodeStatusReport> reports)
+            throws IOException {
         MemberListGuard.recordOnceProven(directory, own, reports);
         if (memberList.learnLaterList(reports)) {
             membership.fail(new IOException(

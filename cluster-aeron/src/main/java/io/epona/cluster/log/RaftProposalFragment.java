@@ -12,6 +12,9 @@ import org.agrona.MutableDirectBuffer;
 public final class RaftProposalFragment {
     public static final int HEADER_LENGTH = 24;
 
+    /** The sequence number of an entry that holds a membership instead of a batch. Readers of batches skip it as out of order. */
+    public static final long MEMBERSHIP = Long.MAX_VALUE;
+
     private static final int VERSION = 1;
     private static final int PART_OFFSET = 4;
     private static final int TERM_OFFSET = 8;
@@ -44,6 +47,10 @@ public final class RaftProposalFragment {
     public BatchId batchId() {
         return new BatchId(
                 buffer.getLong(offset + TERM_OFFSET, ORDER), buffer.getLong(offset + SEQUENCE_OFFSET, ORDER));
+    }
+
+    public boolean isMembership() {
+        return buffer.getLong(offset + SEQUENCE_OFFSET, ORDER) == MEMBERSHIP;
     }
 
     public int part() {

@@ -1,11 +1,14 @@
 package io.epona.cluster.membership;
 
+import io.epona.broker.replica.NodeResyncRequiredException;
 import io.epona.broker.replica.OfflineReplicationApplier;
 import io.epona.broker.replica.ResyncJournalFile;
 import io.epona.broker.replica.ResyncPinnedJournal;
 import io.epona.cluster.base.ChangedConditionLogger;
 import io.epona.cluster.base.ClusterNodeCounters;
+import io.epona.cluster.base.MemberEndpoints;
 import io.epona.cluster.base.MemberList;
+import io.epona.cluster.base.Membership;
 import io.epona.cluster.base.NodeDiskBudget;
 import io.epona.cluster.base.NodeSettings;
 import io.epona.cluster.files.NodeDataDirectories;
@@ -13,6 +16,7 @@ import io.epona.cluster.files.RecordedMembers;
 import io.epona.cluster.files.ResyncPinnedFiles;
 import io.epona.cluster.log.RaftLogExtent;
 import io.epona.cluster.peer.MemberListReport;
+import io.epona.cluster.peer.MembershipReport;
 import io.epona.cluster.peer.NodeJoinState;
 import io.epona.cluster.peer.NodeJoinState.Phase;
 import io.epona.cluster.peer.NodeStatusReport;
@@ -22,6 +26,7 @@ import io.epona.cluster.peer.SeedStatus.Stage;
 import io.epona.journal.JournalOpenException;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -50,6 +55,7 @@ public final class ClusterJoinCoordinator {
     private final BooleanSupplier isClosed;
     private final long startNs = System.nanoTime();
     private final ChangedConditionLogger waiting = new ChangedConditionLogger();
+    private Map<MemberEndpoints, MembershipReport> memberships = Map.of();
     private volatile Phase phase;
     private volatile long journalId;
     private volatile boolean isResyncing;
@@ -72,11 +78,28 @@ public final class ClusterJoinCoordinator {
         memberList = new MemberListGuard(settings, directory, peers);
         seeding = new Seeding(settings, directory.journal(), peers, counters, isClosed);
         isClaimed = directory.isMember();
+        loadMembership();
         phase = directory.isMember() ? Phase.FOLLOWS : Phase.NEW;
         // Read the journal's id before any peer can ask for this node's state. Otherwise the peers would start a new
         // cluster without this journal.
         journalId =
                 directory.isMember() ? ResyncJournalFile.NO_JOURNAL : ResyncJournalFile.journalId(directory.journal());
+    }
+
+    private void loadMembership() throws IOException {
+        try {
+            settings.membership().load();
+        } catch (NodeResyncRequiredException e) {
+            directory.requireResync(e);
+        }
+        Membership current = settings.membership().current();
+        MemberList configured = settings.membership().configured();
+        if (!configured.equals(current.members()) && !configured.equals(current.target())) {
+            LOGGER.warn(
+                    "cluster.members is out of date, and the committed list counts; update the setting: configured={} members={}",
+                    configured,
+                    current.target());
+        }
     }
 
     /**
@@ -124,11 +147,18 @@ public final class ClusterJoinCoordinator {
 
     /** Blocks until the node may start. */
     public void run() throws IOException {
-        boolean isMember = directory.isMember();
-        while (!isClosed.getAsBoolean()) {
+        for (int round = 0; !isClosed.getAsBoolean(); round++) {
+            boolean isMember = directory.isMember();
             List<NodeStatusReport> others = peers.poll(NodeStatusReport.Query.NONE);
             boolean isNewCluster = !isMember
+                    && !hasCommittedMembers()
                     && others.stream().noneMatch(other -> other.state().phase().hasPast());
+            // A node with sound files need not ask before it starts: the others do not hear it if it has missed a
+            // change.
+            boolean isSound = round == 0 && isMember && directory.resyncReason().isEmpty();
+            if ((isNewCluster ? others.stream().anyMatch(this::hasOtherList) : !isSound) && learnMembership()) {
+                continue;
+            }
             checkMembers(others, isMember);
             if (isNewCluster ? mayBootstrap(others) : mayRejoin(others, isMember)) {
                 seeding.end();
@@ -141,10 +171,45 @@ public final class ClusterJoinCoordinator {
         throw new IOException("node was stopped while it waited for the others");
     }
 
+    private boolean hasCommittedMembers() {
+        return settings.membership().current().isCommitted();
+    }
+
+    private boolean hasOtherList(NodeStatusReport other) {
+        return !other.state().members().equals(settings.describe());
+    }
+
+    /** Returns whether another node had a later epoch. */
+    private boolean learnMembership() throws IOException {
+        Membership known = settings.membership().current();
+        memberships = peers.pollMemberships();
+        Membership latest = MemberAdmission.latest(known, directory.clusterId(), memberships.values());
+        settings.membership().adopt(latest);
+        return latest.epoch() > known.epoch();
+    }
+
+    /** Whether the member list lets the node go on to start Aeron, or to resync. */
+    private boolean isAdmitted(List<NodeStatusReport> others) throws IOException {
+        if (!hasCommittedMembers()) {
+            return memberList.permitsStart(others);
+        }
+        Membership current = settings.membership().current();
+        MemberAdmission admission =
+                MemberAdmission.of(current, settings.node(), settings.own(), memberList.raftState(), memberships);
+        switch (admission) {
+            case EXIT -> throw MemberAdmission.removal(settings);
+            case LINGER -> report("node is no member of the cluster, and exits once a quorum confirms that", others);
+            case AWAIT_STEP -> report("node waits to become a member; epona cluster status says for what", others);
+            case AWAIT_LEADER -> reportLackOfLeader(others);
+            default -> {}
+        }
+        return admission == MemberAdmission.PROCEED;
+    }
+
     /** A member only logs a contradiction: its own record tells whether it is the node that is wrong. */
     private void checkMembers(List<NodeStatusReport> others, boolean isMember) throws IOException {
         Optional<String> problem = others.stream()
-                .filter(other -> !other.state().members().equals(settings.describe()))
+                .filter(other -> !hasCommittedMembers() && hasOtherList(other))
                 .findFirst()
                 .map(other -> "nodes differ in cluster.members, which must be the same on all: other=" + other.node()
                         + " there=" + MemberList.ofDescription(other.state().members()) + " here="
@@ -191,7 +256,7 @@ public final class ClusterJoinCoordinator {
         if (!strangers.isEmpty()) {
             report("node waits, since node " + strangers.get(0).node() + " has the data of another cluster", others);
             return false;
-        } else if (!memberList.permitsStart(others)) {
+        } else if (!isAdmitted(others)) {
             return false;
         } else if (isMember && directory.resyncReason().isEmpty()) {
             return true;
@@ -201,15 +266,21 @@ public final class ClusterJoinCoordinator {
             seeding.end();
         }
         if (resync.attempt(others)) {
-            return true;
+            phase = Phase.FOLLOWS;
+            isResyncing = false;
+            return settings.isVoter();
         } else if (PeerStatusPoller.leader(others).isEmpty()) {
-            report(
-                    "node waits, since it has no data of its own to trust and others have: a majority of them must serve"
-                            + " before it may join; if a majority has lost its data, recover from the"
-                            + " node that epona cluster inspect shows to have the most, with epona cluster detach",
-                    others);
+            reportLackOfLeader(others);
         }
         return false;
+    }
+
+    private void reportLackOfLeader(List<NodeStatusReport> others) {
+        report(
+                "node waits, since it has no data of its own to trust and others have: a majority of them must serve"
+                        + " before it may join; if a majority has lost its data, recover from the"
+                        + " node that epona cluster inspect shows to have the most, with epona cluster detach",
+                others);
     }
 
     private boolean mayBootstrap(List<NodeStatusReport> others) throws IOException {

@@ -10,6 +10,7 @@ import io.epona.broker.replica.Place;
 import io.epona.cluster.base.ChangedConditionLogger;
 import io.epona.cluster.base.ClusterNodeCounters;
 import io.epona.cluster.base.ClusterNodeThreads;
+import io.epona.cluster.base.Membership;
 import io.epona.cluster.base.NodeDiskBudget;
 import io.epona.cluster.base.NodeSettings;
 import io.epona.cluster.files.NodeDataDirectories;
@@ -166,6 +167,13 @@ public final class ClusterMembershipRunner implements AutoCloseable {
         }
     }
 
+    void propose(Membership next) {
+        AeronNodeLifecycle current = node;
+        if (current != null) {
+            current.propose(next);
+        }
+    }
+
     /**
      * Pins the node's files for a resync. The journal is pinned first, so that the pinned Raft log reaches at least as
      * far.
@@ -259,7 +267,7 @@ public final class ClusterMembershipRunner implements AutoCloseable {
     private void runAeron() throws IOException {
         isRestartDue = false;
         unfitLength = member.hasRoomFor(unfitLength) ? 0 : unfitLength;
-        if (isSuspended || !startAeron()) {
+        if (isSuspended || !settings.isVoter() || !startAeron()) {
             LockSupport.parkNanos(RESTART_PAUSE_NS);
             return;
         }
@@ -269,7 +277,7 @@ public final class ClusterMembershipRunner implements AutoCloseable {
                 step(current);
             }
         } finally {
-            boolean isUnexpected = current.hasEnded();
+            boolean isUnexpected = current.hasEnded() && settings.isVoter();
             lastLog = current.status().log();
             node = null;
             stopLeading();

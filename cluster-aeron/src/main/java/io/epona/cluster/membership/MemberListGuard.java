@@ -79,7 +79,7 @@ public final class MemberListGuard {
                 read != null ? read.vote() : RaftVoteFile.NONE);
     }
 
-    private RaftState raftState() {
+    RaftState raftState() {
         Optional<NodeResyncReason> reason = directory.resyncReason();
         if (!directory.isMember()) {
             return RaftState.EMPTY;

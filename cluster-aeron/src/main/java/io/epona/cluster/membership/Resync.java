@@ -265,6 +265,7 @@ final class Resync {
         RaftVoteFile.raise(directory.clusterDraft(), Math.max(leastVote, ownVote));
         keepDivergedFiles();
         directory.acceptDraft();
+        settings.membership().load();
     }
 
     /**
@@ -349,6 +350,7 @@ final class Resync {
     private RaftLogExtent verify(long expectedEnd) throws IOException {
         try {
             JournalIntegrityCheck.run(directory.journalDraft(), length -> {});
+            settings.membership().carryOverTo(directory.clusterDraft());
             RaftLogExtent copied = new RaftLogStartupRepair(directory.clusterDraft()).verify();
             if (copied.end() != expectedEnd) {
                 throw new DamagedCopyException(

@@ -94,6 +94,11 @@ public final class ClusterDatagramCipher {
                         : new Sender(new DatagramEncryptionKeys(theirs), new DatagramAntiReplayWindow(next)));
     }
 
+    /** Reads past another node's secret. */
+    public static void skipKey(DataInput in) throws IOException {
+        in.readFully(new byte[Byte.BYTES + SECRET_LENGTH + Long.BYTES]);
+    }
+
     /** How many datagrams were altered, replayed or from no member. */
     public long droppedCount() {
         return droppedCount.get();

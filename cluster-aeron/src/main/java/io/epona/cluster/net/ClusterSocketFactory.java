@@ -1,6 +1,7 @@
 package io.epona.cluster.net;
 
 import io.epona.cluster.base.MemberEndpoints;
+import io.epona.cluster.base.Membership;
 import io.epona.cluster.base.NodeSettings;
 import io.epona.protocol.tls.TlsException;
 import io.epona.protocol.tls.TlsFiles;
@@ -9,9 +10,12 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSocket;
 import org.agrona.concurrent.NanoClock;
 
 /** Opens a node's sockets, with or without encryption as configured. Thread-safe. */
@@ -34,18 +38,31 @@ public final class ClusterSocketFactory {
         this.settings = settings;
         TlsFiles files = settings.tls();
         try {
-            tls = files == null
-                    ? null
-                    : new InterNodeTls(
-                            files,
-                            settings.own().host(),
-                            settings.members().stream()
-                                    .map(MemberEndpoints::host)
-                                    .toList());
+            tls = files == null ? null : new InterNodeTls(files, settings.own().host(), this::knownHosts);
         } catch (TlsException e) {
             throw new IllegalArgumentException(e.getMessage(), e);
         }
         cipher = files == null ? null : new ClusterDatagramCipher(settings.node(), isTlsRequired());
+    }
+
+    private List<String> knownHosts() {
+        Membership current = settings.membership().current();
+        return Stream.concat(current.addresses().map(MemberEndpoints::host), current.formerHosts().stream())
+                .toList();
+    }
+
+    /** Rejects a former member, also on a connection from before it has left. */
+    public void requireMember(SSLSocket caller) throws SSLException {
+        Membership current = settings.membership().current();
+        if (!current.formerHosts().isEmpty()) {
+            InterNodeTls.requireHost(
+                    caller, current.addresses().map(MemberEndpoints::host).toList());
+        }
+    }
+
+    /** False once two machines may call under one number. A node then takes a key only from the member that it has called itself. */
+    public boolean acceptsCallersKeys() {
+        return !settings.membership().current().isCommitted();
     }
 
     /** See {@link InterNodeTls#reloadError}. */
@@ -76,8 +93,9 @@ public final class ClusterSocketFactory {
     }
 
     private int memberAt(String endpoint) {
-        return IntStream.range(0, settings.members().size())
-                .filter(node -> settings.members().get(node).hasEndpoint(endpoint))
+        List<MemberEndpoints> members = settings.members();
+        return IntStream.range(0, members.size())
+                .filter(node -> members.get(node).hasEndpoint(endpoint))
                 .findFirst()
                 .orElse(ClusterDatagramCipher.ANY_RECEIVER);
     }

@@ -13,6 +13,7 @@ import java.net.Socket;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
@@ -26,13 +27,17 @@ public final class InterNodeTls {
     private static final String[] VERSIONS = {"TLSv1.3"};
 
     private final ReloadingSslContext context;
-    private final List<String> memberHosts;
+    private final Supplier<List<String>> memberHosts;
 
     /**
      * @param host this node's, in {@code cluster.members}
      * @throws TlsException if one of the files cannot be used
      */
     public InterNodeTls(TlsFiles files, String host, List<String> memberHosts) throws TlsException {
+        this(files, host, () -> memberHosts);
+    }
+
+    InterNodeTls(TlsFiles files, String host, Supplier<List<String>> memberHosts) throws TlsException {
         context = context(files, host);
         this.memberHosts = memberHosts;
     }
@@ -115,12 +120,18 @@ public final class InterNodeTls {
         secure.setEnabledProtocols(VERSIONS);
         secure.setNeedClientAuth(true);
         secure.startHandshake();
+        requireHost(secure, memberHosts.get());
+        return secure;
+    }
+
+    /** Checks that the peer's certificate is for one of these hosts. */
+    static void requireHost(SSLSocket secure, List<String> hosts) throws SSLException {
         List<String> names = CertificateSubjectNames.hosts(
                 (X509Certificate) secure.getSession().getPeerCertificates()[0]);
-        for (String host : memberHosts) {
+        for (String host : hosts) {
             for (String name : names) {
                 if (CertificateSubjectNames.matches(name, bare(host))) {
-                    return secure;
+                    return;
                 }
             }
         }

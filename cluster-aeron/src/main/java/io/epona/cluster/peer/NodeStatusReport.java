@@ -107,7 +107,7 @@ public record NodeStatusReport(
     }
 
     /** A role of a later release counts as one that does not participate. */
-    private static Role role(String name) {
+    static Role role(String name) {
         return Stream.of(Role.values())
                 .filter(role -> role.name().equals(name))
                 .findFirst()

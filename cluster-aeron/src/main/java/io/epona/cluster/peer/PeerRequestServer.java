@@ -67,6 +67,9 @@ public final class PeerRequestServer implements AutoCloseable {
     /** The response is a {@link MemberListReport}. It exchanges no keys, since the caller may be no member any more. */
     static final int ASK_MEMBER_LIST = 9;
 
+    /** The response is a {@link MembershipReport}. A former member may ask this, and nothing else. */
+    static final int ASK_MEMBERSHIP = 10;
+
     /** The response is a {@link SeedStatus}. */
     static final int ASK_SEED = 11;
 
@@ -100,6 +103,8 @@ public final class PeerRequestServer implements AutoCloseable {
         NodeStatusReport report(NodeStatusReport.Query query) throws IOException;
 
         MemberListReport memberList();
+
+        MembershipReport membershipReport();
 
         ResyncPinnedFiles pin() throws IOException;
 
@@ -204,6 +209,8 @@ public final class PeerRequestServer implements AutoCloseable {
             // epona cluster status --data has no certificate, and learns nothing but the effects versions.
             if (sockets.isTlsRequired() && !isAuthenticated && request != ASK_FORMAT) {
                 throw new ProtocolException("it does not speak TLS, which this node requires");
+            } else if (socket instanceof SSLSocket secure && request != ASK_MEMBERSHIP) {
+                sockets.requireMember(secure);
             }
             switch (request) {
                 case ASK_REPORT -> report(in, out, isAuthenticated, hasReplication);
@@ -220,6 +227,7 @@ public final class PeerRequestServer implements AutoCloseable {
                     out.writeLong(node.timeMs());
                 }
                 case ASK_MEMBER_LIST -> node.memberList().write(out);
+                case ASK_MEMBERSHIP -> node.membershipReport().write(out);
                 case ASK_SCRUB -> node.scrub();
                 case ASK_HEALTH ->
                     node.report(NodeStatusReport.Query.NONE).health().write(out);
@@ -236,7 +244,11 @@ public final class PeerRequestServer implements AutoCloseable {
         node.report(new NodeStatusReport.Query(in.readLong(), in.readBoolean())).write(out, hasReplication);
         if (isAuthenticated) {
             ClusterDatagramCipher cipher = sockets.protection().orElseThrow();
-            cipher.readKey(in);
+            if (sockets.acceptsCallersKeys()) {
+                cipher.readKey(in);
+            } else {
+                ClusterDatagramCipher.skipKey(in);
+            }
             cipher.writeKey(out);
         }
     }

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,7 +36,7 @@ public final class PeerStatusPoller implements AutoCloseable {
 
     private final NodeSettings settings;
     private final ClusterSocketFactory sockets;
-    private final List<Peer> peers = new ArrayList<>();
+    private final Map<MemberEndpoints, Peer> byAddress = new ConcurrentHashMap<>();
     private final ExecutorService callers =
             Executors.newCachedThreadPool(work -> ClusterNodeThreads.daemon("epona-peer", work));
     private volatile List<NodeStatusReport> latest = List.of();
@@ -129,17 +130,26 @@ public final class PeerStatusPoller implements AutoCloseable {
     public PeerStatusPoller(NodeSettings settings, ClusterSocketFactory sockets) {
         this.settings = settings;
         this.sockets = sockets;
-        for (int node = 0; node < settings.members().size(); node++) {
-            if (node != settings.node()) {
-                peers.add(new Peer(settings.members().get(node)));
-            }
-        }
+    }
+
+    /** The others among these members, in their order. */
+    private List<Peer> peers(List<MemberEndpoints> members) {
+        return members.stream()
+                .filter(member -> !member.equals(settings.own()))
+                .map(member -> byAddress.computeIfAbsent(member, Peer::new))
+                .toList();
     }
 
     /** Asks all at once, and returns the reports of those that respond. Blocks for about a second if one does not. */
     public synchronized List<NodeStatusReport> poll(NodeStatusReport.Query query) {
         if (isClosed) {
             return List.of();
+        }
+        List<Peer> peers = peers(settings.members());
+        for (Peer known : byAddress.values()) {
+            if (!peers.contains(known)) {
+                byAddress.remove(known.member).disconnect();
+            }
         }
         List<CompletableFuture<Optional<NodeStatusReport>>> calls = peers.stream()
                 .map(peer -> CompletableFuture.supplyAsync(() -> peer.ask(query), callers))
@@ -154,21 +164,38 @@ public final class PeerStatusPoller implements AutoCloseable {
 
     /** Asks at any addresses, all at once, and returns the reports of those that respond. Blocks like {@link #poll}. */
     public Map<MemberEndpoints, MemberListReport> pollMemberLists(Set<MemberEndpoints> addresses) {
-        Map<MemberEndpoints, MemberListReport> reports = new ConcurrentHashMap<>();
+        return pollAt(addresses, call -> MemberListReport.read(call.request(PeerRequestServer.ASK_MEMBER_LIST)));
+    }
+
+    /** Like {@link #pollMemberLists}, at every other address that this node knows. A node of an earlier release does not respond. */
+    public Map<MemberEndpoints, MembershipReport> pollMemberships() {
+        Set<MemberEndpoints> addresses =
+                new HashSet<>(settings.membership().configured().addresses());
+        settings.membership().current().addresses().forEach(addresses::add);
+        addresses.remove(settings.own());
+        return pollAt(addresses, call -> MembershipReport.read(call.request(PeerRequestServer.ASK_MEMBERSHIP)));
+    }
+
+    private interface Request<R> {
+        R send(PeerConnection call) throws IOException;
+    }
+
+    private <R> Map<MemberEndpoints, R> pollAt(Set<MemberEndpoints> addresses, Request<R> request) {
+        Map<MemberEndpoints, R> reports = new ConcurrentHashMap<>();
         List<CompletableFuture<Void>> calls = new ArrayList<>();
         synchronized (this) {
             for (MemberEndpoints address : isClosed ? Set.<MemberEndpoints>of() : addresses) {
                 calls.add(CompletableFuture.runAsync(
-                        () -> askMemberList(address).ifPresent(report -> reports.put(address, report)), callers));
+                        () -> askAt(address, request).ifPresent(report -> reports.put(address, report)), callers));
             }
         }
         calls.forEach(CompletableFuture::join);
         return reports;
     }
 
-    private Optional<MemberListReport> askMemberList(MemberEndpoints address) {
+    private <R> Optional<R> askAt(MemberEndpoints address, Request<R> request) {
         try (PeerConnection call = connect(address)) {
-            return Optional.of(MemberListReport.read(call.request(PeerRequestServer.ASK_MEMBER_LIST)));
+            return Optional.of(request.send(call));
         } catch (IOException e) {
             LOGGER.debug("node does not answer: member={} cause={}", address.text(), e.getMessage());
             return Optional.empty();
@@ -189,7 +216,7 @@ public final class PeerStatusPoller implements AutoCloseable {
 
     /** The members that did not respond to the last poll, separated by commas. */
     public String missing() {
-        return peers.stream()
+        return peers(settings.members()).stream()
                 .filter(peer -> !peer.contact.isCurrent())
                 .map(peer -> peer.member.text())
                 .collect(Collectors.joining(","));
@@ -202,7 +229,9 @@ public final class PeerStatusPoller implements AutoCloseable {
 
     /** Whether a member runs a release that echoes full-size probes, as far as is known. */
     public boolean echoesProbes(int node) {
-        return peers.get(node < settings.node() ? node : node - 1).echoesProbes;
+        List<MemberEndpoints> members = settings.members();
+        Peer peer = node < members.size() ? byAddress.get(members.get(node)) : null;
+        return peer == null || peer.echoesProbes;
     }
 
     /**
@@ -213,20 +242,21 @@ public final class PeerStatusPoller implements AutoCloseable {
     public List<ClusterView.Member> members(NodeStatusReport own) {
         boolean isSealing =
                 sockets.protection().map(ClusterDatagramCipher::isSealing).orElse(false);
-        List<Contact> contacts =
-                new ArrayList<>(peers.stream().map(peer -> peer.contact).toList());
+        List<MemberEndpoints> members = settings.members();
+        List<Contact> contacts = new ArrayList<>(
+                peers(members).stream().map(peer -> peer.contact).toList());
         contacts.add(settings.node(), new Contact(own, true, sockets.isTlsRequired(), System.nanoTime()));
         Optional<Contact> leader = contacts.stream()
                 .filter(contact -> contact.report() != null && contact.report().role() == Role.LEADER)
                 .max(Comparator.comparing(contact -> contact.report().state().term()));
         return IntStream.range(0, contacts.size())
-                .mapToObj(node -> member(node, contacts.get(node), leader, isSealing))
+                .mapToObj(node -> member(node, members.get(node).text(), contacts.get(node), leader, isSealing))
                 .toList();
     }
 
     /** @param leader the last that is known. Only it sees acknowledgements, so its lags apply, plus the time that it is silent. */
-    private ClusterView.Member member(int node, Contact contact, Optional<Contact> leader, boolean isSealing) {
-        String address = settings.members().get(node).text();
+    private ClusterView.Member member(
+            int node, String address, Contact contact, Optional<Contact> leader, boolean isSealing) {
         boolean isSelf = node == settings.node();
         long silentMs = isSelf ? 0 : contact.silentMs();
         boolean isEncrypted = isSealing && contact.isEncrypted();
@@ -269,7 +299,7 @@ public final class PeerStatusPoller implements AutoCloseable {
         isClosed = true;
         synchronized (this) {
             callers.shutdown();
-            peers.forEach(Peer::disconnect);
+            byAddress.values().forEach(Peer::disconnect);
         }
     }
 }

@@ -4,6 +4,8 @@ import io.aeron.Aeron;
 import io.aeron.Subscription;
 import io.aeron.logbuffer.FragmentHandler;
 import io.aeron.logbuffer.Header;
+import io.epona.cluster.base.MemberEndpoints;
+import io.epona.cluster.base.MemberList;
 import io.epona.cluster.net.AeronUdpSocketSelector;
 import io.epona.shaded.io.aeron.cluster.ConsensusModule;
 import io.epona.shaded.io.aeron.cluster.codecs.AppendPositionDecoder;
@@ -12,7 +14,6 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.NanoClock;
 
@@ -25,29 +26,31 @@ public final class ReplicationMonitor {
     private static final long PROBE_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private final int node;
-    private final List<String> endpoints;
+
     private final AeronUdpSocketSelector sockets;
     private final int datagramLength;
     private final IntPredicate echoesProbes;
     private final Subscription consensus;
-    private final List<FollowerProgress> followers;
+
     private final FragmentHandler handler = this::onFragment;
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final AppendPositionDecoder ack = new AppendPositionDecoder();
     private final long unconfirmedNs;
     private final NanoClock clock;
     private long probeDueNs;
+    private long epoch;
+    private List<String> endpoints = List.of();
+    private List<FollowerProgress> followers = List.of();
 
     /**
      * Subscribes; the subscription ends with the client.
      *
-     * @param endpoints the consensus endpoint of each member
      * @param echoesProbes by member; an earlier release would count a full-size probe as a foreign datagram
      */
     public ReplicationMonitor(
             Aeron client,
             ConsensusModule.Context module,
-            List<String> endpoints,
+            MemberList members,
             AeronUdpSocketSelector sockets,
             int datagramLength,
             IntPredicate echoesProbes) {
@@ -55,14 +58,24 @@ public final class ReplicationMonitor {
         unconfirmedNs = PeerProgress.unconfirmed(clock.nanoTime());
         probeDueNs = clock.nanoTime();
         node = module.clusterMemberId();
-        this.endpoints = endpoints;
         this.sockets = sockets;
         this.datagramLength = datagramLength;
         this.echoesProbes = echoesProbes;
-        followers =
-                Stream.generate(FollowerProgress::new).limit(endpoints.size()).toList();
+        changeMembers(0, members);
         consensus = client.addSubscription(
                 module.consensusChannel() + "|endpoint=" + endpoints.get(node), module.consensusStreamId());
+    }
+
+    /** Keeps the evidence of the members that stay. */
+    public void changeMembers(long nextEpoch, MemberList members) {
+        List<String> next =
+                members.addresses().stream().map(MemberEndpoints::consensus).toList();
+        followers = next.stream()
+                .map(endpoints::indexOf)
+                .map(index -> index < 0 ? new FollowerProgress() : followers.get(index))
+                .toList();
+        endpoints = next;
+        epoch = nextEpoch;
     }
 
     /** Must be called in each duty cycle, or flow control would stall the consensus stream. */
@@ -72,7 +85,8 @@ public final class ReplicationMonitor {
 
     private void onFragment(DirectBuffer buffer, int offset, int length, Header frame) {
         header.wrap(buffer, offset);
-        if (header.schemaId() == AppendPositionDecoder.SCHEMA_ID
+        if (frame.reservedValue() == epoch
+                && header.schemaId() == AppendPositionDecoder.SCHEMA_ID
                 && header.templateId() == AppendPositionDecoder.TEMPLATE_ID) {
             int follower = ack.wrapAndApplyHeader(buffer, offset, header).followerMemberId();
             if (follower >= 0 && follower < followers.size()) {

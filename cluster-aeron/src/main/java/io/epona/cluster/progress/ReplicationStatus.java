@@ -39,7 +39,7 @@ public record ReplicationStatus(Map<Integer, Long> lagsMs, Map<Integer, Long> ec
             lagsMs.put(
                     peer.node(), Math.max(ageMs(peer.caughtUpNs(), nowNs), echoAgesMs.getOrDefault(peer.node(), 0L)));
         }
-        long quorumLagMs = lagsMs.values().stream().sorted().toList().get(peers.size() / 2 - 1);
+        long quorumLagMs = lagsMs.values().stream().sorted().toList().get((peers.size() - 1) / 2);
         lagsMs.put(node, Math.min(quorumLagMs, ageMs(electedNs, nowNs)));
         return new ReplicationStatus(lagsMs, echoAgesMs);
     }

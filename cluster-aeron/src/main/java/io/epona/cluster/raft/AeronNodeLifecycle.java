@@ -6,7 +6,7 @@ import io.epona.broker.replica.BatchId;
 import io.epona.broker.replica.ClusterView.Role;
 import io.epona.cluster.base.ClusterNodeCounters;
 import io.epona.cluster.base.ClusterNodeThreads;
-import io.epona.cluster.base.MemberEndpoints;
+import io.epona.cluster.base.Membership;
 import io.epona.cluster.base.NodeSettings;
 import io.epona.cluster.files.ResyncPinnedFiles;
 import io.epona.cluster.log.RaftLogExtent;
@@ -70,6 +70,8 @@ public final class AeronNodeLifecycle implements AutoCloseable {
     private final CorrectedContext module;
     private final RaftLogTruncations truncations;
     private Aeron client;
+    private RaftCommitReceiver receiver;
+    private boolean hasLeft;
     private ReplicationMonitor replication;
     private long electedNs;
     private RaftLogArchive archive;
@@ -180,7 +182,7 @@ public final class AeronNodeLifecycle implements AutoCloseable {
     }
 
     boolean isRunning() {
-        return !isStopping && fault == null && !agents.hasEnded();
+        return !isStopping && fault == null && !hasLeft && !agents.hasEnded();
     }
 
     void shutDown() {
@@ -202,24 +204,36 @@ public final class AeronNodeLifecycle implements AutoCloseable {
     void launch() throws IOException {
         MediaDriver.Context driver =
                 sockets.install(new MediaDriver.Context()).nameResolver(clusterSocketFactory.dnsCache());
-        agents.launch(
-                driver,
-                new RaftCommitReceiver(events, onCommitted.andThen(proposals::onCommitted), cause -> fault = cause),
-                module,
-                status.log().lastTerm() < 0);
+        receiver = new RaftCommitReceiver(
+                events, settings.membership(), onCommitted.andThen(proposals::onCommitted), cause -> fault = cause);
+        agents.launch(driver, receiver, module, status.log().lastTerm() < 0);
         client = agents.connect();
         archive = new RaftLogArchive(settings, agents, client, status.log());
-        List<String> endpoints =
-                settings.members().stream().map(MemberEndpoints::consensus).toList();
-        replication = new ReplicationMonitor(client, module, endpoints, sockets, datagramLength, echoesProbes);
+
+        replication =
+                new ReplicationMonitor(client, module, settings.memberList(), sockets, datagramLength, echoesProbes);
         IntSupplier consensus = agents.consensusCycle();
         loop.consensus.set(() -> {
-            int work = consensus.getAsInt();
+            followMembership();
+            int work = hasLeft ? 0 : consensus.getAsInt();
             if (!agents.hasEnded()) {
                 observeElection();
             }
             return work;
         });
+    }
+
+    /** Ends this run if the node is no longer a member. */
+    private void followMembership() {
+        Membership current = settings.membership().current();
+        if (current.epoch() == module.epoch()) {
+            return;
+        }
+        hasLeft |= !current.members().has(settings.node(), settings.own());
+        if (!hasLeft) {
+            module.changeMembers(current.epoch(), current.members().describe());
+            replication.changeMembers(current.epoch(), current.members());
+        }
     }
 
     /** One duty cycle. Returns how many milliseconds the next may wait for a datagram or a wake-up. */
@@ -313,6 +327,20 @@ public final class AeronNodeLifecycle implements AutoCloseable {
     public void propose(BatchId batchId, byte[] batch) {
         proposals.add(batchId, batch);
         loop.wake();
+    }
+
+    /**
+     * Proposes the next epoch. Does nothing unless this node leads and has applied all earlier terms, which may hold another
+     * proposal for that epoch.
+     */
+    public void propose(Membership next) {
+        tasks.submit(() -> {
+            if (leaderTerm != NOT_LEADER
+                    && receiver.appliedTerm() == leaderTerm
+                    && next.epoch() == settings.membership().current().epoch() + 1) {
+                proposals.add(next, leaderTerm);
+            }
+        });
     }
 
     /** Makes all nodes take a snapshot, if this one is the leader and none is in progress. */

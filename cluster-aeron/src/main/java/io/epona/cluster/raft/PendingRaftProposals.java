@@ -6,9 +6,11 @@ import io.aeron.exceptions.AeronException;
 import io.aeron.logbuffer.BufferClaim;
 import io.aeron.protocol.DataHeaderFlyweight;
 import io.epona.broker.replica.BatchId;
+import io.epona.cluster.base.Membership;
 import io.epona.cluster.base.NodeSettings;
 import io.epona.cluster.log.RaftProposalFragment;
 import io.epona.shaded.io.aeron.cluster.client.AeronCluster;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -47,6 +49,11 @@ final class PendingRaftProposals {
     private long lastOfferNs;
     private long term = AeronNodeLifecycle.NOT_LEADER;
 
+    /** The last membership of this term, or null. It is offered once on each session; nodes ignore the repetitions. */
+    private Membership membership;
+
+    private boolean isMembershipDue;
+
     private static final class Proposal {
         private final BatchId batchId;
         private final byte[] batch;
@@ -67,6 +74,14 @@ final class PendingRaftProposals {
     /** Any thread. */
     void add(BatchId batchId, byte[] batch) {
         incoming.add(new Proposal(batchId, batch));
+    }
+
+    /** Keeps the first proposal for an epoch, so that the log never has two different ones. */
+    void add(Membership next, long leaderTerm) {
+        if (leaderTerm == term && (membership == null || membership.epoch() < next.epoch())) {
+            membership = next;
+            isMembershipDue = true;
+        }
     }
 
     /** A batch is committed, and with it all earlier ones. */
@@ -92,6 +107,8 @@ final class PendingRaftProposals {
     boolean offer(Aeron aeron, long leaderTerm) {
         if (leaderTerm != term) {
             term = leaderTerm;
+            membership = null;
+            isMembershipDue = false;
             disconnect();
             waiting.clear();
             offered.clear();
@@ -110,6 +127,7 @@ final class PendingRaftProposals {
                 return true;
             }
             session.pollEgress();
+            isMembershipDue = isMembershipDue && !offerMembership();
             while (!waiting.isEmpty()) {
                 long result = offer(waiting.peekFirst());
                 if (result == Publication.CLOSED || result == Publication.NOT_CONNECTED || session.isClosed()) {
@@ -130,7 +148,15 @@ final class PendingRaftProposals {
             reconnect();
             return true;
         }
-        return false;
+        return isMembershipDue;
+    }
+
+    private boolean offerMembership() {
+        byte[] text = membership.text().getBytes(StandardCharsets.UTF_8);
+        UnsafeBuffer entry = new UnsafeBuffer(new byte[RaftProposalFragment.HEADER_LENGTH + text.length]);
+        RaftProposalFragment.writeHeader(entry, new BatchId(term, RaftProposalFragment.MEMBERSHIP), 0, true);
+        entry.putBytes(RaftProposalFragment.HEADER_LENGTH, text);
+        return session.offer(entry, 0, entry.capacity()) > 0;
     }
 
     private boolean connect(Aeron aeron) {
@@ -175,6 +201,7 @@ final class PendingRaftProposals {
 
     private void reconnect() {
         disconnect();
+        isMembershipDue = membership != null;
         while (!offered.isEmpty()) {
             waiting.addFirst(offered.removeLast());
         }

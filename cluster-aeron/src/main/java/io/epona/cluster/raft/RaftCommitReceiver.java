@@ -6,12 +6,16 @@ import io.aeron.Publication;
 import io.aeron.logbuffer.Header;
 import io.epona.broker.replica.BatchId;
 import io.epona.broker.replica.ReplicationBatchAssembler;
+import io.epona.cluster.base.Membership;
+import io.epona.cluster.base.MembershipStore;
 import io.epona.cluster.log.RaftProposalFragment;
 import io.epona.shaded.io.aeron.cluster.codecs.CloseReason;
 import io.epona.shaded.io.aeron.cluster.service.ClientSession;
 import io.epona.shaded.io.aeron.cluster.service.Cluster;
 import io.epona.shaded.io.aeron.cluster.service.ClusteredService;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
@@ -32,18 +36,30 @@ final class RaftCommitReceiver implements ClusteredService {
     private final Consumer<Throwable> onFault;
     private final ReplicationBatchAssembler assembler = new ReplicationBatchAssembler();
     private final RaftProposalFragment fragment = new RaftProposalFragment();
+    private final MembershipStore membership;
     private Cluster cluster;
+    private long appliedTerm = -1;
     private boolean isFaulty;
 
-    RaftCommitReceiver(RaftCommittedEventQueue events, Consumer<BatchId> onCommitted, Consumer<Throwable> onFault) {
+    RaftCommitReceiver(
+            RaftCommittedEventQueue events,
+            MembershipStore membership,
+            Consumer<BatchId> onCommitted,
+            Consumer<Throwable> onFault) {
         this.onCommitted = onCommitted;
         this.events = events;
+        this.membership = membership;
         this.onFault = onFault;
     }
 
     /** Without room the service must skip its turn: if it waited, the node would send no heartbeats. */
     boolean hasRoom() {
         return !events.isFull();
+    }
+
+    /** The latest term before which all entries are applied. */
+    long appliedTerm() {
+        return appliedTerm;
     }
 
     private void guard(Runnable step) {
@@ -89,7 +105,9 @@ final class RaftCommitReceiver implements ClusteredService {
             ClientSession session, long timestamp, DirectBuffer buffer, int offset, int length, Header header) {
         guard(() -> {
             fragment.wrap(buffer, offset, length);
-            if (assembler.accept(
+            if (fragment.isMembership()) {
+                adopt(buffer.getStringWithoutLengthUtf8(fragment.contentOffset(), fragment.contentLength()));
+            } else if (assembler.accept(
                     fragment.batchId(),
                     fragment.part(),
                     fragment.isLast(),
@@ -100,6 +118,15 @@ final class RaftCommitReceiver implements ClusteredService {
                 events.add(new RaftCommittedEventQueue.Batch(fragment.batchId(), assembler.take(), header.position()));
             }
         });
+    }
+
+    /** No snapshot holds the membership, so it must be durable before the next entry is applied. */
+    private void adopt(String text) {
+        try {
+            membership.adopt(Membership.parse(text));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     @Override
@@ -114,6 +141,7 @@ final class RaftCommitReceiver implements ClusteredService {
             int appVersion) {
         guard(() -> {
             assembler.onTerm(term);
+            appliedTerm = term;
             events.add(new RaftCommittedEventQueue.Term(term));
         });
     }

@@ -7,6 +7,7 @@ import io.aeron.archive.status.RecordingPos;
 import io.aeron.exceptions.AeronException;
 import io.epona.broker.replica.NodeResyncRequiredException;
 import io.epona.cluster.base.ChangedConditionLogger;
+import io.epona.cluster.base.MembershipStore;
 import io.epona.cluster.base.NodeSettings;
 import io.epona.cluster.files.ResyncPinnedFiles;
 import io.epona.cluster.files.ResyncedNodeFile;
@@ -177,6 +178,10 @@ final class RaftLogArchive {
         List<ResyncedNodeFile> files = new ArrayList<>();
         for (Path file : RaftLogStartupRepair.indexFiles(settings.directory())) {
             files.add(ResyncedNodeFile.copy(file.getParent().getFileName().toString(), file));
+        }
+        Path membership = MembershipStore.file(settings.directory());
+        if (Files.exists(membership)) {
+            files.add(ResyncedNodeFile.copy(membership.getParent().getFileName().toString(), membership));
         }
         Map<Long, Long> snapshotLengths = RaftLogStartupRepair.closedLengths(settings.directory());
         try (DirectoryStream<Path> list =

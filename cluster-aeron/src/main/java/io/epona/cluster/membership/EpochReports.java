@@ -1,0 +1,43 @@
+package io.epona.cluster.membership;
+
+import io.epona.broker.replica.ClusterView.Role;
+import io.epona.cluster.base.MemberEndpoints;
+import io.epona.cluster.base.MemberList;
+import io.epona.cluster.base.Membership;
+import io.epona.cluster.peer.MemberListReport;
+import io.epona.cluster.peer.MembershipReport;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * The reports of the nodes that are in one epoch.
+ *
+ * @param all by address, of any epoch
+ */
+record EpochReports(Membership membership, Map<MemberEndpoints, MembershipReport> all) {
+    /** Empty unless that member responds under its number, and is in the epoch. */
+    Optional<MembershipReport> of(MemberList list, int node) {
+        return Optional.ofNullable(all.get(list.address(node)))
+                .filter(report -> report.node() == node && report.membership().equals(membership));
+    }
+
+    /** Whether a quorum of the members has the epoch on disk, and so never returns to an earlier one. */
+    boolean hasQuorum() {
+        return members()
+                        .filter(report -> report.raftState() == MemberListReport.RaftState.INTACT)
+                        .count()
+                >= membership.members().quorum();
+    }
+
+    boolean hasLeader() {
+        return members().anyMatch(report -> report.role() == Role.LEADER);
+    }
+
+    private Stream<MembershipReport> members() {
+        return IntStream.range(0, membership.members().size())
+                .mapToObj(node -> of(membership.members(), node))
+                .flatMap(Optional::stream);
+    }
+}

@@ -1,0 +1,65 @@
+package io.epona.cluster.membership;
+
+import io.epona.cluster.base.MemberEndpoints;
+import io.epona.cluster.base.Membership;
+import io.epona.cluster.base.NodeSettings;
+import io.epona.cluster.peer.MemberListReport.RaftState;
+import io.epona.cluster.peer.MembershipReport;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.Map;
+
+/** What a node may do under a committed {@link Membership}. The decisions have no effects. */
+public enum MemberAdmission {
+    /** It resyncs if its files need that, and then votes if it is a member. */
+    PROCEED,
+    /** It is in the target, and waits for the leader to make it a member. */
+    AWAIT_STEP,
+    /** It needs a copy, but an earlier epoch may still commit entries that the copy would lack. */
+    AWAIT_LEADER,
+    /** It is no member, but may be the only node that knows, and stays for the others to ask. */
+    LINGER,
+    /** It is no member, and a quorum knows. */
+    EXIT;
+
+    /** @param others the reports of the other nodes, by address */
+    public static MemberAdmission of(
+            Membership current,
+            int node,
+            MemberEndpoints own,
+            RaftState state,
+            Map<MemberEndpoints, MembershipReport> others) {
+        EpochReports known = new EpochReports(current, others);
+        boolean isVoter = current.members().has(node, own);
+        if (!isVoter && !current.target().has(node, own)) {
+            return known.hasQuorum() ? EXIT : LINGER;
+        } else if (!isVoter && (node < current.members().size() || state == RaftState.INTACT)) {
+            return AWAIT_STEP;
+        }
+        boolean needsLeader = state == RaftState.EMPTY || state == RaftState.LOST;
+        return !needsLeader || known.hasQuorum() && known.hasLeader() ? PROCEED : AWAIT_LEADER;
+    }
+
+    /**
+     * The latest membership of a node's cluster, which may be its own.
+     *
+     * @param clusterId of its journal, or 0
+     */
+    public static Membership latest(Membership own, long clusterId, Collection<MembershipReport> reports) {
+        long ownId = own.isCommitted() ? own.clusterId() : clusterId;
+        return reports.stream()
+                .map(MembershipReport::membership)
+                .filter(other -> other.epoch() > own.epoch() && MemberListRule.isSameCluster(ownId, other.clusterId()))
+                .max(Comparator.comparing(Membership::epoch))
+                .orElse(own);
+    }
+
+    /** The error with which a node ends after {@link #EXIT}. */
+    static IOException removal(NodeSettings settings) {
+        return new IOException(
+                "node is no member of the cluster; retire it, or add it with epona cluster replace or resize: cluster.node="
+                        + settings.node() + " address=" + settings.own().text() + " members="
+                        + settings.membership().current().members());
+    }
+}

@@ -1,0 +1,200 @@
+package io.epona.cluster.membership;
+
+import io.epona.broker.replica.ClusterView;
+import io.epona.broker.replica.ClusterView.Role;
+import io.epona.cluster.base.ChangedConditionLogger;
+import io.epona.cluster.base.ClusterNodeThreads;
+import io.epona.cluster.base.MemberEndpoints;
+import io.epona.cluster.base.MemberList;
+import io.epona.cluster.base.Membership;
+import io.epona.cluster.base.NodeSettings;
+import io.epona.cluster.peer.MembershipReport;
+import io.epona.cluster.peer.PeerStatusPoller;
+import io.epona.cluster.raft.RaftStatus;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A participating node's part in changes of the members, on a thread of its own. The leader takes the steps of the {@link
+ * MemberChangeRule}. A node without a leader asks the others whether it has missed one. Thread-safe.
+ */
+public final class MemberChangeAgent implements AutoCloseable {
+    private static final Logger LOGGER = LoggerFactory.getLogger(MemberChangeAgent.class);
+
+    /** Releases with an earlier effects version ignore memberships, and cannot join once this one is active. */
+    private static final int MIN_EFFECTS_VERSION = 21;
+
+    private static final long INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    private final NodeSettings settings;
+    private final PeerStatusPoller peers;
+    private final ClusterMembershipRunner runner;
+    private final Supplier<ClusterView> views;
+    private final Supplier<MembershipReport> ownReports;
+    private final Thread thread = ClusterNodeThreads.daemon("epona-members", this::run);
+    private final ChangedConditionLogger conditions = new ChangedConditionLogger();
+    private long polledEpoch;
+
+    /** The epoch that an operator has asked this leader for, or null. */
+    private Membership requested;
+
+    private volatile String waitReason = "";
+    private volatile boolean isClosed;
+
+    public MemberChangeAgent(
+            NodeSettings settings,
+            PeerStatusPoller peers,
+            ClusterMembershipRunner runner,
+            Supplier<ClusterView> views,
+            Supplier<MembershipReport> ownReports) {
+        this.settings = settings;
+        this.peers = peers;
+        this.runner = runner;
+        this.views = views;
+        this.ownReports = ownReports;
+    }
+
+    public void start() {
+        thread.start();
+    }
+
+    /** Starts the next round at once. */
+    public void wake() {
+        LockSupport.unpark(thread);
+    }
+
+    /** What the leader waits for before the next step; empty if for nothing. */
+    public String waitReason() {
+        return waitReason;
+    }
+
+    /**
+     * See {@code Agreement.changeMembers}.
+     *
+     * @param target null to cancel
+     */
+    public synchronized boolean request(long epoch, MemberList target) {
+        Membership current = settings.membership().current();
+        ClusterView view = views.get();
+        MemberChangeRule rule = rule(current, view);
+        MemberList wanted = target == null ? rule.cancellation() : target;
+        if (epoch > current.epoch()) {
+            throw new IllegalStateException("epoch has not begun: epoch=" + epoch + " current=" + current.epoch());
+        } else if (epoch < current.epoch() || wanted.equals(current.target()) || pendingRequest(current) != null) {
+            return false;
+        }
+        Optional<String> rejection =
+                target == null ? Optional.empty() : olderRelease(view).or(() -> rule.rejection(target));
+        if (rejection.isPresent()) {
+            throw new IllegalStateException(rejection.get());
+        }
+        requested = current.withTarget(wanted, runner.member().head().clusterId());
+        wake();
+        return true;
+    }
+
+    private static Optional<String> olderRelease(ClusterView view) {
+        int active = view.self().activeEffectsVersion();
+        int needed = Math.max(active, MIN_EFFECTS_VERSION);
+        List<Integer> older = view.members().stream()
+                .filter(member ->
+                        member.role() == Role.UNREACHABLE ? active < needed : member.supportedEffectsVersion() < needed)
+                .map(ClusterView.Member::node)
+                .toList();
+        return active == needed && older.isEmpty()
+                ? Optional.empty()
+                : Optional.of("members cannot change while a node may run an older release; upgrade or start it: nodes="
+                        + older + " effectsVersion=" + active + " needed=" + needed);
+    }
+
+    /** A request ends with its epoch, or with this node's leadership. */
+    private synchronized Membership pendingRequest(Membership current) {
+        if (requested != null && (requested.epoch() <= current.epoch() || role() != Role.LEADER)) {
+            requested = null;
+        }
+        return requested;
+    }
+
+    private Role role() {
+        return runner.status().map(RaftStatus::role).orElse(Role.STARTING);
+    }
+
+    private static MemberChangeRule rule(Membership current, ClusterView view) {
+        Set<Integer> healthy = view.members().stream()
+                .filter(member -> member.role().isHealthy())
+                .map(ClusterView.Member::node)
+                .collect(Collectors.toSet());
+        return new MemberChangeRule(current, healthy, view.self().activeEffectsVersion());
+    }
+
+    private void run() {
+        while (!isClosed) {
+            try {
+                round();
+            } catch (IOException | RuntimeException e) {
+                if (conditions.isDue(e.toString())) {
+                    LOGGER.warn("membership cannot be updated, which is tried again: cause={}", e.toString());
+                }
+            }
+            if (!isClosed) {
+                LockSupport.parkNanos(INTERVAL_NS);
+            }
+        }
+    }
+
+    private void round() throws IOException {
+        Membership current = settings.membership().current();
+        boolean isDriving = pendingRequest(current) != null || role() == Role.LEADER && current.isChanging();
+        if (!isDriving) {
+            waitReason = "";
+        }
+        // One poll in each epoch also resolves the new members' names, before Aeron needs them.
+        if (!isDriving && role().isHealthy() && polledEpoch == current.epoch()) {
+            return;
+        }
+        polledEpoch = current.epoch();
+        Map<MemberEndpoints, MembershipReport> reports = new HashMap<>(peers.pollMemberships());
+        settings.membership()
+                .adopt(MemberAdmission.latest(current, runner.member().head().clusterId(), reports.values()));
+        MembershipReport own = ownReports.get();
+        if (MemberAdmission.of(own.membership(), own.node(), settings.own(), own.raftState(), reports)
+                == MemberAdmission.EXIT) {
+            runner.fail(MemberAdmission.removal(settings));
+        } else if (isDriving && own.membership().equals(current)) {
+            reports.put(settings.own(), own);
+            drive(current, reports);
+        }
+    }
+
+    private void drive(Membership current, Map<MemberEndpoints, MembershipReport> reports) {
+        Membership request = pendingRequest(current);
+        if (request == null && !current.isChanging()) {
+            return;
+        }
+        MemberChangeRule.Step step = rule(current, views.get()).next(request, reports);
+        waitReason = step instanceof MemberChangeRule.Wait wait ? wait.reason() : "";
+        if (step instanceof MemberChangeRule.Propose propose) {
+            runner.propose(propose.next());
+        } else if (conditions.isDue(waitReason)) {
+            LOGGER.info("change of the members waits: {}", waitReason);
+        }
+    }
+
+    /** Blocks until its thread has ended. */
+    @Override
+    public void close() {
+        isClosed = true;
+        wake();
+        ClusterNodeThreads.join(thread);
+    }
+}

@@ -1,0 +1,162 @@
+package io.epona.cluster.membership;
+
+import io.epona.cluster.base.MemberEndpoints;
+import io.epona.cluster.base.MemberList;
+import io.epona.cluster.base.Membership;
+import io.epona.cluster.peer.MemberListReport.RaftState;
+import io.epona.cluster.peer.MembershipReport;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
+
+/**
+ * The leader's decisions in a change of the members: which targets it accepts, and the next step towards one. A step adds, removes or
+ * replaces one member, so that quorums of consecutive epochs overlap. It waits until a quorum is in the current epoch, which leaves
+ * no quorum to the one before. The cluster serves in every epoch, so a change that waits is no outage.
+ *
+ * <p>Immutable, and without effects.
+ */
+public final class MemberChangeRule {
+    private final Membership current;
+    private final MemberList members;
+    private final Set<Integer> healthy;
+    private final int effectsVersion;
+
+    /** What the leader does next. */
+    public sealed interface Step {}
+
+    /** The leader proposes this epoch. */
+    public record Propose(Membership next) implements Step {}
+
+    /** @param reason what the change waits for, and what an operator can do */
+    public record Wait(String reason) implements Step {}
+
+    /**
+     * @param healthy the members that keep up with the leader, and the leader
+     * @param effectsVersion the active one
+     */
+    public MemberChangeRule(Membership current, Set<Integer> healthy, int effectsVersion) {
+        this.current = current;
+        this.healthy = healthy;
+        this.effectsVersion = effectsVersion;
+        members = current.members();
+    }
+
+    /** Why a change to this list must not begin, if it must not. */
+    public Optional<String> rejection(MemberList target) {
+        long moved = IntStream.range(0, Math.min(members.size(), target.size()))
+                .filter(node -> !stays(node, target))
+                .count();
+        if (current.isChanging()) {
+            return Optional.of(
+                    "another change of the members is under way; complete or cancel it: target=" + current.target());
+        } else if (moved > (target.size() == members.size() ? 1 : 0)) {
+            return Optional.of(
+                    "a change replaces one member, or adds or removes members at the end of the list: members="
+                            + members + " target=" + target);
+        }
+        return lackOfQuorum(target, healthy::contains);
+    }
+
+    /** The target that cancels the change. An even number of members drops its last, which needs no machine that may be gone. */
+    public MemberList cancellation() {
+        return members.size() % 2 == 0 ? members.first(members.size() - 1) : members;
+    }
+
+    /**
+     * For a leader that has a request, or whose members are changing.
+     *
+     * @param requested the next epoch with the target that an operator has asked for; null if there is none
+     * @param reports by address, with the leader's own
+     */
+    public Step next(Membership requested, Map<MemberEndpoints, MembershipReport> reports) {
+        EpochReports known = new EpochReports(current, reports);
+        if (!known.hasQuorum()) {
+            return new Wait("no quorum has confirmed the last step yet: epoch=" + current.epoch());
+        } else if (requested != null) {
+            return new Propose(requested);
+        }
+        MemberList target = current.target();
+        IntPredicate isHealthy = node -> healthy.contains(node)
+                && known.of(members, node)
+                        .filter(report -> report.role().isHealthy())
+                        .isPresent();
+        return IntStream.range(0, target.size())
+                .filter(node -> !stays(node, target))
+                .mapToObj(node -> unreadiness(known.of(target, node))
+                        .map(reason -> reason + ": node=" + node + " address="
+                                + target.address(node).text()))
+                .flatMap(Optional::stream)
+                .findFirst()
+                .or(() -> staleSetting(known))
+                .or(() -> lackOfQuorum(target, isHealthy))
+                .<Step>map(Wait::new)
+                .orElseGet(() -> new Propose(current.withMembers(stepTowards(target))));
+    }
+
+    private MemberList stepTowards(MemberList target) {
+        return target.size() < members.size()
+                ? members.first(members.size() - 1)
+                : target.first(Math.min(target.size(), members.size() + 1));
+    }
+
+    private boolean stays(int node, MemberList next) {
+        return members.has(node, next.address(node));
+    }
+
+    /** The present members must carry the next step by themselves, and in a shrink also the last. */
+    private Optional<String> lackOfQuorum(MemberList target, IntPredicate isHealthy) {
+        for (MemberList next :
+                target.size() < members.size() ? List.of(target, stepTowards(target)) : List.of(stepTowards(target))) {
+            List<Integer> staying = IntStream.range(0, next.size())
+                    .filter(node -> stays(node, next))
+                    .filter(isHealthy)
+                    .boxed()
+                    .toList();
+            if (staying.size() < next.quorum()) {
+                return Optional.of("too few of the members that stay are healthy; start or replace the others: healthy="
+                        + staying + " needed=" + next.quorum());
+            }
+        }
+        return Optional.empty();
+    }
+
+    /**
+     * An added node has its copy first: an empty one cannot vote, so one more failure would leave no leader for it to copy from. A
+     * replacement has none, since it must get all that its predecessor has acknowledged.
+     */
+    private Optional<String> unreadiness(Optional<MembershipReport> report) {
+        if (report.isEmpty()) {
+            return Optional.of(
+                    "new node does not respond; start it with this release, the new cluster.members and an empty directory");
+        } else if (report.get().effectsVersion() < effectsVersion) {
+            return Optional.of("new node runs an older release; upgrade it");
+        } else if (current.target().size() == members.size()) {
+            return report.filter(node -> node.raftState() != RaftState.EMPTY)
+                    .map(node -> "new node has data; start it with an empty directory");
+        }
+        return report.filter(node -> node.raftState() != RaftState.INTACT).map(node -> "new node is copying the data");
+    }
+
+    /**
+     * Empty nodes that are all of their {@code cluster.members} start a new cluster. If they are a minority, as three are of seven, the
+     * others would serve beside them. One node with a longer list prevents that.
+     */
+    private Optional<String> staleSetting(EpochReports known) {
+        int minority = current.target().size() - current.target().quorum();
+        boolean isStale = current.target().size() > members.size()
+                && minority >= MemberList.MIN_SIZE
+                && IntStream.range(0, minority)
+                        .mapToObj(node -> known.of(members, node))
+                        .flatMap(Optional::stream)
+                        .allMatch(report -> report.configuredSize() <= minority);
+        return isStale
+                ? Optional.of(
+                        "nodes would start a second cluster if they lost their data; put the new cluster.members into"
+                                + " their configuration files, or restart one with it: nodes=0.." + (minority - 1))
+                : Optional.empty();
+    }
+}

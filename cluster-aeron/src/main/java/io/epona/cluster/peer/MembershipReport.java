@@ -1,0 +1,47 @@
+package io.epona.cluster.peer;
+
+import io.epona.broker.replica.ClusterView.Role;
+import io.epona.cluster.base.Membership;
+import io.epona.cluster.peer.MemberListReport.RaftState;
+import java.io.DataInput;
+import java.io.DataOutput;
+import java.io.IOException;
+
+/**
+ * A node's report on a change of the members while the cluster serves.
+ *
+ * @param effectsVersion the highest that it supports
+ * @param configuredSize how many members the {@code cluster.members} of its next start has
+ */
+public record MembershipReport(
+        int node, Membership membership, Role role, RaftState raftState, int effectsVersion, int configuredSize) {
+    /** Starts the response. It tells this format from that of an earlier release, which starts with a node number. */
+    private static final int MARK = 0x45504F43;
+
+    void write(DataOutput out) throws IOException {
+        out.writeInt(MARK);
+        out.writeInt(node);
+        out.writeUTF(membership.text());
+        out.writeUTF(role.name());
+        out.writeUTF(raftState.name());
+        out.writeInt(effectsVersion);
+        out.writeInt(configuredSize);
+    }
+
+    static MembershipReport read(DataInput in) throws IOException {
+        if (in.readInt() != MARK) {
+            throw new IOException("node runs an earlier release");
+        }
+        try {
+            return new MembershipReport(
+                    in.readInt(),
+                    Membership.parse(in.readUTF()),
+                    NodeStatusReport.role(in.readUTF()),
+                    RaftState.valueOf(in.readUTF()),
+                    in.readInt(),
+                    in.readInt());
+        } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
+            throw new IOException("node reports an unreadable membership: cause=" + e.getMessage(), e);
+        }
+    }
+}
