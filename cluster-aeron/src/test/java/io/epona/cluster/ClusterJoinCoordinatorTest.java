@@ -5,7 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.epona.broker.replica.ClusterView;
+import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.cluster.base.ClusterNodeCounters;
+import io.epona.cluster.base.Membership;
 import io.epona.cluster.base.NodeDiskBudget;
 import io.epona.cluster.base.NodeSettings;
 import io.epona.cluster.files.NodeDataDirectories;
@@ -14,6 +17,7 @@ import io.epona.cluster.membership.ClusterJoinCoordinator;
 import io.epona.cluster.net.ClusterSocketFactory;
 import io.epona.cluster.peer.ClusterNodeHealth;
 import io.epona.cluster.peer.MemberListReport;
+import io.epona.cluster.peer.MembershipReport;
 import io.epona.cluster.peer.NodeFormatVersions;
 import io.epona.cluster.peer.NodeJoinState;
 import io.epona.cluster.peer.NodeJoinState.Phase;
@@ -88,6 +92,18 @@ class ClusterJoinCoordinatorTest {
     private void open(int node, NodeJoinState state) throws IOException {
         opened.add(PeerRequestServer.open(
                 settings(node).own(), new ClusterSocketFactory(settings(node)), new PeerRequestServer.Node() {
+                    @Override
+                    public MembershipReport membershipReport() {
+                        Membership membership = settings(node).membership().current();
+                        return new MembershipReport(
+                                node,
+                                membership,
+                                ClusterView.Role.STARTING,
+                                MemberListReport.RaftState.EMPTY,
+                                EffectsSchemaVersions.SUPPORTED,
+                                membership.members().size());
+                    }
+
                     @Override
                     public NodeStatusReport report(NodeStatusReport.Query query) {
                         return NodeStatusReport.ofEarlierRelease(

@@ -61,6 +61,9 @@ final class RaftFaults {
     private SimulatedResync resync;
     private SimulatedNode doomed;
 
+    /** Null unless the members change. */
+    private SimulatedMembers members;
+
     /** @param coverage is given each fault, and each state of an election in which one has begun */
     RaftFaults(SimulatedCluster cluster, Random random, Set<String> coverage) {
         this.cluster = cluster;
@@ -74,6 +77,11 @@ final class RaftFaults {
             enabledTriggers.add(pick(TRIGGERS));
         }
         cluster.listen(this::onElectionState, this::onBlocked);
+    }
+
+    /** Leaves the starts and resyncs to these members. */
+    void superviseBy(SimulatedMembers changing) {
+        members = changing;
     }
 
     static List<String> allCoverage() {
@@ -122,6 +130,12 @@ final class RaftFaults {
         inject(pick(enabled), target);
     }
 
+    /** Injects a fault within about the time that a commit takes. */
+    void injectSoon() throws Exception {
+        cluster.run(random.nextInt(1 << random.nextInt(19, 24)), () -> false);
+        inject(pick(enabled), pickNode());
+    }
+
     private SimulatedNode pickNode() {
         List<SimulatedNode> leaders =
                 nodes.stream().filter(SimulatedNode::isServing).toList();
@@ -163,7 +177,11 @@ final class RaftFaults {
             case SHUTDOWN -> node.shutDown();
             case LOST_DISK -> {
                 node.kill();
-                resync = resync == null ? new SimulatedResync(cluster, node) : resync;
+                if (members != null) {
+                    members.loseDisk(node);
+                } else if (resync == null) {
+                    resync = new SimulatedResync(cluster, node, nodes.size() / 2 + 1);
+                }
             }
             default -> kill(node);
         }
@@ -222,7 +240,10 @@ final class RaftFaults {
 
     /** As a supervisor does. */
     void restartNodes() throws Exception {
-        if (resync != null && resync.poll()) {
+        if (members != null) {
+            members.poll(node -> cluster.nowNs() >= restartNs[node]);
+            return;
+        } else if (resync != null && resync.poll()) {
             resync = null;
         }
         for (SimulatedNode node : nodes) {

@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 
 /** Raft's safety rules. A batch counts as confirmed as soon as any node has applied it. A violation is an {@link AssertionError}. */
 final class RaftInvariants {
@@ -19,6 +20,11 @@ final class RaftInvariants {
 
     /** By node, how many of the confirmed batches its log holds. */
     private final int[] heldCounts;
+
+    /** The members that can vote, and how many of them elect a leader. */
+    private List<Integer> voters;
+
+    private int quorum;
 
     /** @param position where the log continues */
     record Batch(BatchId batchId, long position, int checksum, byte[] stamp) {
@@ -40,6 +46,12 @@ final class RaftInvariants {
 
     RaftInvariants(int nodeCount) {
         heldCounts = new int[nodeCount];
+        setVoters(IntStream.range(0, nodeCount).boxed().toList(), nodeCount / 2 + 1);
+    }
+
+    void setVoters(List<Integer> nodes, int votes) {
+        voters = nodes;
+        quorum = votes;
     }
 
     int confirmedCount() {
@@ -103,13 +115,13 @@ final class RaftInvariants {
         return Arrays.equals(log.stampBefore(confirmed.get(index).position), confirmed.get(index).stamp);
     }
 
-    /** A quorum's logs hold every confirmed batch. */
+    /** Every quorum has a log that holds all confirmed batches. */
     void checkQuorum() {
-        int holders = 0;
-        for (int count : heldCounts) {
-            holders += count == confirmed.size() ? 1 : 0;
+        int lacking = 0;
+        for (int node : voters) {
+            lacking += heldCounts[node] == confirmed.size() ? 0 : 1;
         }
-        if (holders <= heldCounts.length / 2) {
+        if (lacking >= quorum) {
             throw new AssertionError("no quorum holds a confirmed batch: batch=" + confirmed.get(confirmed.size() - 1)
                     + " confirmed=" + confirmed.size() + " held=" + Arrays.toString(heldCounts));
         }

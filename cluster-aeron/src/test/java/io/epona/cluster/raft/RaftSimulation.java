@@ -19,7 +19,7 @@ final class RaftSimulation {
     private static final int RESTART_COUNT = 8;
 
     /** No socket is real, but the ports name the nodes' shared memory, so they must differ between JVMs. */
-    private static final List<MemberEndpoints> MEMBERS = LoopbackMembers.create(5).stream()
+    private static final List<MemberEndpoints> MEMBERS = LoopbackMembers.create(SimulatedMembers.MACHINES).stream()
             .map(member -> new MemberEndpoints(member.host(), member.port()))
             .toList();
 
@@ -66,6 +66,28 @@ final class RaftSimulation {
                 faults.end();
             }
             return cluster.awaitRecovery(faults::restartNodes);
+        });
+    }
+
+    /** An operator changes the members during overlapping faults. Then one machine may fail for good, and no change may be stuck. */
+    Result runMemberChanges() throws Exception {
+        return run(SimulatedMembers.MACHINES, random.nextBoolean() ? 500 : 1_000, cluster -> {
+            SimulatedMembers members = new SimulatedMembers(cluster, random, coverage);
+            RaftFaults faults = new RaftFaults(cluster, random, coverage);
+            faults.superviseBy(members);
+            cluster.awaitService(faults::restartNodes);
+            for (int count = 0; count < FAULT_COUNT; count++) {
+                if (random.nextInt(3) == 0) {
+                    faults.end();
+                    if (members.runUntilProposal()) {
+                        faults.injectSoon();
+                    }
+                }
+                faults.next();
+            }
+            faults.end();
+            members.settle();
+            return cluster.awaitService(faults::restartNodes);
         });
     }
 

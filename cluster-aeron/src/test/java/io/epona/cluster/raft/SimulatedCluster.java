@@ -2,6 +2,8 @@ package io.epona.cluster.raft;
 
 import io.epona.cluster.ClusterSettings;
 import io.epona.cluster.base.MemberEndpoints;
+import io.epona.cluster.base.MemberList;
+import io.epona.cluster.base.MembershipStore;
 import io.epona.cluster.base.NodeSettings;
 import io.epona.cluster.clock.SteadyClock;
 import io.epona.cluster.simulation.SimulatedDisk;
@@ -11,7 +13,9 @@ import io.epona.consensus.Correction;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -32,6 +36,7 @@ final class SimulatedCluster {
     private static final long EPOCH_MS = 1_800_000_000_000L;
 
     private final List<MemberEndpoints> members;
+    private final Map<Integer, List<MemberEndpoints>> configured = new HashMap<>();
     private final Random random;
     private final SimulatedNetwork network;
     private final RaftInvariants invariants;
@@ -67,10 +72,20 @@ final class SimulatedCluster {
         }
     }
 
-    NodeSettings settings(int node, Path directory) {
+    MemberEndpoints address(int machine) {
+        return members.get(machine);
+    }
+
+    /** Gives a machine other members than all machines, from its next start. Its number is its place among them. */
+    void configure(int machine, MemberList list) {
+        configured.put(machine, list.addresses());
+    }
+
+    NodeSettings settings(int machine, Path directory) {
+        List<MemberEndpoints> list = configured.getOrDefault(machine, members);
         return new NodeSettings(
-                node,
-                members,
+                list.indexOf(address(machine)),
+                new MembershipStore(new MemberList(list), directory),
                 directory,
                 ClusterSettings.MIN_LOG_LENGTH,
                 electionTimeoutMs,
@@ -140,7 +155,7 @@ final class SimulatedCluster {
         while (failure == null && nowNs < deadlineNs && !isDone.getAsBoolean()) {
             step(deadlineNs);
             for (SimulatedNode node : nodes) {
-                if (node.isKilled()) {
+                if (node.isKilled() || node.hasLeft()) {
                     node.shutDown();
                 }
             }

@@ -1,6 +1,7 @@
 package io.epona.cluster.raft;
 
 import io.epona.broker.replica.BatchId;
+import io.epona.cluster.base.Membership;
 import io.epona.cluster.base.NodeSettings;
 import io.epona.cluster.log.RaftVoteFile;
 import io.epona.cluster.simulation.SimulatedDisk;
@@ -29,6 +30,7 @@ final class SimulatedNode {
     private SimulatedProcess process;
 
     private ElectionState election = ElectionState.INIT;
+    private NodeSettings settings;
     private boolean isElected;
     private long recording = -1;
     private long committed;
@@ -56,13 +58,32 @@ final class SimulatedNode {
 
     void start() throws Exception {
         cluster.trace(id, "starts");
-        NodeSettings settings = cluster.settings(id, disk.directory());
+        settings = readSettings();
         BatchId last = journalCount == 0
                 ? BatchId.START
                 : invariants.batch(journalCount - 1).batchId();
         process = new SimulatedProcess(cluster, id);
         isElected = false;
         process.start(settings, cluster.platform(corrections), last, journalEnd);
+    }
+
+    private NodeSettings readSettings() throws IOException {
+        NodeSettings read = cluster.settings(id, disk.directory());
+        read.membership().load();
+        return read;
+    }
+
+    /** Those of its process, or else from its disk. */
+    NodeSettings settings() throws IOException {
+        return isUp() ? settings : readSettings();
+    }
+
+    /** Whether Aeron has stopped because the node is no longer a member. */
+    boolean hasLeft() {
+        return process != null
+                && !process.isRunning()
+                && !settings.isVoter()
+                && process.lifecycle().fault() == null;
     }
 
     boolean isUp() {
@@ -100,7 +121,7 @@ final class SimulatedNode {
 
     void turn() throws Exception {
         process.turn();
-        if (process.isKilled()) {
+        if (process.isKilled() || hasLeft()) {
             return;
         } else if (!process.isRunning()) {
             checkLog();
@@ -174,6 +195,10 @@ final class SimulatedNode {
         random.nextBytes(batch);
         lastProposed = new BatchId(lastProposed.term(), lastProposed.sequence() + 1);
         process.lifecycle().propose(lastProposed, batch);
+    }
+
+    void propose(Membership next) {
+        process.lifecycle().propose(next);
     }
 
     /** Whether it leads, and has proposed batches, and all of them are confirmed. */

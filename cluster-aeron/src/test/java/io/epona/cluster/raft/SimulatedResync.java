@@ -11,12 +11,14 @@ import java.util.Optional;
 final class SimulatedResync {
     private final SimulatedCluster cluster;
     private final SimulatedNode node;
+    private final int quorum;
     private long dueNs;
     private SimulatedNode leader;
     private long term;
     private SimulatedNode.Copy copy;
 
-    SimulatedResync(SimulatedCluster cluster, SimulatedNode node) {
+    SimulatedResync(SimulatedCluster cluster, SimulatedNode node, int quorum) {
+        this.quorum = quorum;
         this.cluster = cluster;
         this.node = node;
         dueNs = cluster.nowNs() + cluster.electionTimeoutNs();
@@ -32,8 +34,7 @@ final class SimulatedResync {
             return false;
         } else if (copy != null
                 && isInTerm(leader)
-                && cluster.nodes().stream().filter(this::isInTerm).count()
-                        > cluster.nodes().size() / 2) {
+                && cluster.nodes().stream().filter(this::isInTerm).count() >= quorum) {
             node.accept(copy, term);
             return true;
         }

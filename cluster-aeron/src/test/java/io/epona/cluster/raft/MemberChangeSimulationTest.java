@@ -1,0 +1,61 @@
+package io.epona.cluster.raft;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.epona.consensus.Correction;
+import io.epona.testing.SeedTests;
+import io.epona.testing.Seeds;
+import java.nio.file.Files;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.TestFactory;
+
+/**
+ * Changes the members of Aeron's real agents during overlapping faults, and checks Raft's safety rules at each step.
+ *
+ * <p>{@code -Depona.seed=n} runs one seed, {@code -Depona.minutes=n} fresh ones for so long.
+ */
+@Tag("slow")
+class MemberChangeSimulationTest {
+    private static final int SEED_COUNT = 12;
+    private static final List<String> EXPECTED = List.of(
+            "replace",
+            "3 to 4",
+            "4 to 5",
+            "5 to 6",
+            "6 to 7",
+            "7 to 6",
+            "6 to 5",
+            "5 to 4",
+            "4 to 3",
+            "cancel",
+            "cancel halfway",
+            "lost machine",
+            "LINGER",
+            "EXIT");
+
+    private final Set<String> coverage = new TreeSet<>();
+
+    @TestFactory
+    Stream<DynamicTest> shouldKeepEveryConfirmedBatchAndEndEveryChange() {
+        LongStream seeds = Seeds.soakOr(Seeds.each(LongStream.rangeClosed(1, SEED_COUNT)));
+        return SeedTests.withCoverage(
+                SeedTests.of(seeds, this::run),
+                () -> assertTrue(coverage.containsAll(EXPECTED), "covered=" + coverage));
+    }
+
+    private void run(long seed) throws Exception {
+        RaftSimulation simulation = new RaftSimulation(seed, EnumSet.allOf(Correction.class));
+        RaftSimulation.Result result = simulation.runMemberChanges();
+        if (Seeds.isReplay()) {
+            Files.write(simulation.traceFile(), result.trace());
+        }
+        coverage.addAll(result.coverage());
+    }
+}
