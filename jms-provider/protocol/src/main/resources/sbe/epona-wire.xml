@@ -716,6 +716,13 @@
         <field name="term" id="2" type="int64" />
     </sbe:message>
 
+    <sbe:message name="ChangeMembers" id="105" sinceVersion="27">
+        <field name="request" id="1" type="uint32" />
+        <field name="epoch" id="2" type="int64" />
+        <!-- as in cluster.members; empty to cancel -->
+        <data name="target" id="3" type="shortText" />
+    </sbe:message>
+
     <!-- Backup: a snapshot is the log from start to end, which the broker keeps while the client reads it -->
     <sbe:message name="BeginBackup" id="150" sinceVersion="15">
         <field name="request" id="1" type="uint32" />

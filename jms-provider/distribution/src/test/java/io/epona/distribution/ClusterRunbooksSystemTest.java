@@ -24,8 +24,13 @@ import org.junit.jupiter.api.io.TempDir;
 class ClusterRunbooksSystemTest {
     private static final String PAGE = "cluster-runbooks.md#";
     private static final String RESTART = "Restart a node";
-    private static final String MEMBERS = "Change the members";
-    private static final String SHRINK = "Shrink from five nodes to three";
+    private static final String MEMBERS = "Change the members offline";
+    private static final String MOVE = "Move a node";
+    private static final String GROW = "Grow the cluster";
+    private static final String SETTING = "Update the member setting";
+    private static final String RETIRE = "Retire a machine";
+    private static final String CANCEL = "Follow or cancel a change";
+    private static final String SHRINK = "Shrink the cluster";
     private static final String ENCRYPT = "Turn on encryption";
     private static final String ROTATE = "Rotate the CA";
     private static final String SEED = "Grow a single broker into a cluster";
@@ -180,8 +185,44 @@ class ClusterRunbooksSystemTest {
 
     @Test
     @Tag("soak")
-    @Follows({PAGE + MEMBERS, PAGE + SHRINK})
-    void shouldGrowShrinkAndMoveANode() throws Exception {
+    @Follows({PAGE + MOVE, PAGE + GROW, PAGE + SHRINK, PAGE + SETTING, PAGE + RETIRE, PAGE + CANCEL})
+    void shouldGrowShrinkAndMoveANodeWhileServing() throws Exception {
+        cluster.prepare(3);
+        cluster.prepare(4);
+        cluster.node(0).await("epona cluster can-stop $node --url \"$url\"");
+        cluster.node(0).run(manual.block(GROW, 1));
+        cluster.node(0).run(manual.block(CANCEL, 1));
+        addMachines(cluster.node(0), GROW);
+
+        List<DebianMachine> leaving = cluster.nodes().subList(2, 5);
+        cluster.node(0).run("members=${members%,*,*}\n" + manual.block(SHRINK, 1));
+        cluster.keep(3);
+        cluster.awaitHealthy();
+
+        cluster.prepare(2);
+        cluster.node(2).set("address", "10.7.0.6:7670");
+        cluster.node(2).set("url", "epona://10.7.0.1,10.7.0.2,10.7.0.3,10.7.0.6?connectTimeoutMs=60000");
+        addMachines(cluster.node(2), MOVE);
+        for (DebianMachine machine : leaving) {
+            machine.run(manual.block(RETIRE, 1));
+        }
+
+        cluster.node(1).run("sudo systemctl stop epona");
+        cluster.assertHasOrdersAnd();
+    }
+
+    private void addMachines(DebianMachine operator, String section) throws Exception {
+        operator.run(manual.block(section, 1));
+        cluster.runOnAll(manual.block(SETTING, 1));
+        operator.run(manual.block(section, 2));
+        cluster.awaitHealthy();
+        cluster.send();
+    }
+
+    @Test
+    @Tag("soak")
+    @Follows(PAGE + MEMBERS)
+    void shouldGrowShrinkAndMoveANodeOffline() throws Exception {
         String id = HTTP + "/api/cluster | grep -o '\"clusterId\":\"[0-9a-f]\\+'";
         cluster.node(0).await(id);
         List<String> clusterId = cluster.node(0).run(id);
@@ -189,17 +230,9 @@ class ClusterRunbooksSystemTest {
         cluster.prepare(4);
         changeMembers();
 
-        List<DebianMachine> leaving = List.of(cluster.node(4), cluster.node(3));
-        for (DebianMachine node : leaving) {
-            node.await("epona cluster can-stop $node --url \"$url\"");
-            node.run(manual.block(SHRINK, 1));
-        }
-        cluster.node(0).run(manual.block(SHRINK, 2));
+        cluster.runOnAll(manual.block(MEMBERS, 1));
         cluster.keep(3);
         changeMembers();
-        for (DebianMachine node : leaving) {
-            node.run(manual.block(SHRINK, 3));
-        }
 
         cluster.node(2).run(manual.block(MEMBERS, 1));
         cluster.prepare(2);

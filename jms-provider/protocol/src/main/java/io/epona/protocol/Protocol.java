@@ -108,6 +108,9 @@ public final class Protocol {
     /** The first version whose clients learn of a site's epoch, and of a forced promotion. */
     public static final int SITE_EPOCH_VERSION = 27;
 
+    /** The first version with {@code ChangeMembers}. */
+    public static final int CHANGE_MEMBERS_VERSION = 27;
+
     /** The maximum number of connections that share a socket. */
     public static final int MAX_LINKS = 1_000;
     /** Length of the length field in front of each frame. */

@@ -47,6 +47,23 @@ public final class BrokerControlHandler {
                 }));
     }
 
+    /** Begins a change of the cluster's members, or cancels it if the target is empty. */
+    public void changeMembers(AdminRequest request, long epoch, String target) throws RequestRejectedException {
+        request.check(() -> {
+            request.authorizer().require(Permission.ADMINISTER, PermissionScope.BROKER);
+            if (leadership.changeMembers(epoch, target)) {
+                request.authorizer()
+                        .audit(
+                                "member change requested",
+                                "epoch",
+                                epoch,
+                                "target",
+                                target.isEmpty() ? "cancel" : target);
+            }
+            request.done();
+        });
+    }
+
     /** Makes the leader of this term step down. A failure affects only this request. */
     public void stepDown(AdminRequest request, long term) throws RequestRejectedException {
         request.check(() -> {

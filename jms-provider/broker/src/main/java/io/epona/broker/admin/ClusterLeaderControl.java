@@ -4,6 +4,7 @@ import io.epona.broker.replica.Agreement;
 import io.epona.broker.replica.ClusterView;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.report.MembershipRow;
 import java.util.Optional;
 
 /** The broker's access to the cluster that it leads. Event loop only. */
@@ -38,6 +39,26 @@ public final class ClusterLeaderControl {
                     + " healthyFollowers=" + view.remainingWithout(view.node()) + " quorum=" + view.quorum());
         }
         return true;
+    }
+
+    /** Empty for a single broker. */
+    public Optional<MembershipRow> membership() {
+        return Optional.ofNullable(agreement)
+                .flatMap(Agreement::memberChange)
+                .map(change ->
+                        new MembershipRow(change.epoch(), change.members(), change.target(), change.waitReason()));
+    }
+
+    /** See {@link Agreement#changeMembers}. */
+    boolean changeMembers(long epoch, String target) throws RequestRejectedException {
+        if (agreement == null) {
+            throw rejection("broker is not part of a cluster");
+        }
+        try {
+            return agreement.changeMembers(epoch, target);
+        } catch (IllegalArgumentException | IllegalStateException e) {
+            throw rejection(e.getMessage());
+        }
     }
 
     private static RequestRejectedException rejection(String reason) {

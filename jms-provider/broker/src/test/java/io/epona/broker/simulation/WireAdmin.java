@@ -3,6 +3,7 @@ package io.epona.broker.simulation;
 import io.epona.broker.settings.Route;
 import io.epona.protocol.wire.BrowseResponseDecoder;
 import io.epona.protocol.wire.BrowseSubscriptionEncoder;
+import io.epona.protocol.wire.ChangeMembersEncoder;
 import io.epona.protocol.wire.CreateDestinationEncoder;
 import io.epona.protocol.wire.CreateScheduleEncoder;
 import io.epona.protocol.wire.DeleteDestinationEncoder;
@@ -434,6 +435,20 @@ final class WireAdmin implements AdminDriver {
                         .limit())
                 .accepted();
         stepDown();
+        changeMembers();
+    }
+
+    private void changeMembers() {
+        String rejection = wire.ask(request -> new ChangeMembersEncoder()
+                        .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
+                        .request(request)
+                        .epoch(0)
+                        .target("")
+                        .limit())
+                .error();
+        if (rejection == null || !rejection.contains("not part of a cluster")) {
+            throw new AssertionError("a single broker must reject a change of members: response=" + rejection);
+        }
     }
 
     private void stepDown() {

@@ -7,6 +7,7 @@ import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.ShardTask;
+import io.epona.protocol.wire.ChangeMembersEncoder;
 import io.epona.protocol.wire.CloseConnectionEncoder;
 import io.epona.protocol.wire.ReconcileShardEncoder;
 import io.epona.protocol.wire.ReloadEncoder;
@@ -43,6 +44,21 @@ final class BrokerRequests {
                 (request, buffer, offset, header) -> new ReloadEncoder()
                         .wrapAndApplyHeader(buffer, offset, header)
                         .request(request)
+                        .encodedLength());
+    }
+
+    static AdminRequest<Void> changeMembers(long epoch, String target) {
+        return new AdminRequest<>(
+                MinVersion.of(Protocol.CHANGE_MEMBERS_VERSION),
+                ShardRouting.ENTRY,
+                Void.class,
+                "change members epoch=" + epoch,
+                List.of(target),
+                (request, buffer, offset, header) -> new ChangeMembersEncoder()
+                        .wrapAndApplyHeader(buffer, offset, header)
+                        .request(request)
+                        .epoch(epoch)
+                        .target(target)
                         .encodedLength());
     }
 

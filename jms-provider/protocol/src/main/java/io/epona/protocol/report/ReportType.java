@@ -17,6 +17,8 @@ public record ReportType<R extends Row>(String name, Class<R> rowClass, Sharding
     public static final ReportType<ClusterMemberRow> CLUSTER =
             new ReportType<>("cluster", ClusterMemberRow.class, Sharding.ONE_BROKER);
     public static final ReportType<SiteRow> SITE = new ReportType<>("site", SiteRow.class, Sharding.ONE_BROKER);
+    public static final ReportType<MembershipRow> MEMBERSHIP =
+            new ReportType<>("membership", MembershipRow.class, Sharding.ONE_BROKER);
     public static final ReportType<LatencyBucketRow> SYNCS =
             new ReportType<>("syncs", LatencyBucketRow.class, Sharding.ONE_BROKER);
     public static final ReportType<StageLatencyRow> STAGES =
@@ -70,6 +72,7 @@ public record ReportType<R extends Row>(String name, Class<R> rowClass, Sharding
             STATUS,
             CLUSTER,
             SITE,
+            MEMBERSHIP,
             SYNCS,
             STAGES,
             METRICS_HISTORY,

@@ -11,6 +11,9 @@ import picocli.CommandLine.Command;
             ClusterCanStopCommand.class,
             ClusterStepDownCommand.class,
             ClusterSeedCommand.class,
+            ClusterReplaceCommand.class,
+            ClusterResizeCommand.class,
+            ClusterCancelCommand.class,
             ClusterInspectCommand.class,
             ClusterDetachCommand.class
         })

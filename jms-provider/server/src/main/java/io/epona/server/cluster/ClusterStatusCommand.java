@@ -2,6 +2,8 @@ package io.epona.server.cluster;
 
 import io.epona.broker.replica.ClusterView;
 import io.epona.cluster.ClusterStatus;
+import io.epona.jms.admin.EponaAdmin;
+import io.epona.protocol.report.MembershipRow;
 import io.epona.server.monitor.ClusterStatusRow;
 import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.BrokerLoginOptions;
@@ -14,6 +16,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -66,12 +69,22 @@ final class ClusterStatusCommand implements Callable<Integer> {
         } else if (given.hasMatchedOption("--data")) {
             throw new CommandFailedException(CliExitCode.USAGE, "--data cannot be combined with --url or --user", null);
         }
-        ClusterView view = site.isGiven() ? site.read(options.broker()) : ClusterStatusQuery.read(options);
+        ClusterView view;
+        Optional<MembershipRow> change = Optional.empty();
+        if (site.isGiven()) {
+            view = site.read(options.broker());
+        } else {
+            try (EponaAdmin admin = options.connectWithoutRouting()) {
+                view = ClusterStatusQuery.read(admin);
+                change = ClusterStatusQuery.membership(admin).filter(MembershipRow::isChanging);
+            }
+        }
         PrintWriter out = spec.commandLine().getOut();
         if (options.isJson()) {
             out.println(JsonWriter.of(ClusterStatusRow.of(view)));
         } else {
             ClusterStatusTable.print(view, out);
+            change.map(MemberChangeSession::describe).ifPresent(out::println);
         }
         out.flush();
         return view.hasQuorum() ? CliExitCode.OK : CliExitCode.FAILED;

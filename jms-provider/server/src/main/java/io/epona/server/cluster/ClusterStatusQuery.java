@@ -2,21 +2,29 @@ package io.epona.server.cluster;
 
 import io.epona.broker.replica.ClusterView;
 import io.epona.jms.admin.EponaAdmin;
+import io.epona.protocol.ErrorCode;
+import io.epona.protocol.report.MembershipRow;
+import io.epona.protocol.report.ReportType;
 import io.epona.server.monitor.ClusterReportReader;
-import io.epona.server.shell.AdminCommandOptions;
+import io.epona.server.shell.BrokerReports;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandFailedException;
 import jakarta.jms.JMSException;
-import java.io.IOException;
+import java.util.Optional;
 
 /** Gets the leader's view of its cluster for a command. */
 final class ClusterStatusQuery {
     private ClusterStatusQuery() {}
 
-    /** Opens a connection for this request only. */
-    static ClusterView read(AdminCommandOptions options) throws CommandFailedException, JMSException, IOException {
-        try (EponaAdmin admin = options.connectWithoutRouting()) {
-            return read(admin);
+    /** Empty for a single broker, and for a release that has no such report. */
+    static Optional<MembershipRow> membership(EponaAdmin admin) throws JMSException {
+        try {
+            return BrokerReports.list(admin, ReportType.MEMBERSHIP, "").stream().findFirst();
+        } catch (JMSException e) {
+            if (ErrorCode.NOT_SUPPORTED.label().equals(e.getErrorCode())) {
+                return Optional.empty();
+            }
+            throw e;
         }
     }
 

@@ -54,6 +54,7 @@ public final class ClusterNodeConfigurer {
             ServerConfiguration configuration, BrokerBuilder builder, Consumer<EponaBroker> onServing) {
         ClusterSettings cluster = settings(configuration);
         AeronAgreement agreement = new AeronAgreement(cluster, new ClusterSettingHashes(configuration));
+        agreement.reportConfiguredMembers(() -> membersInFile(configuration));
         // A pipe, such as standard input, cannot be read again.
         configuration
                 .file()
@@ -88,6 +89,20 @@ public final class ClusterNodeConfigurer {
                 PreferredLeaders.parse(
                         configuration.text(ConfigKey.CLUSTER_PREFERRED_LEADERS),
                         configuration.integer(ConfigKey.CLUSTER_HANDOVER_DELAY_MS)));
+    }
+
+    /** Reads the configuration file again. Empty if the next start would not take valid members from it. */
+    private static Optional<List<ClusterMember>> membersInFile(ServerConfiguration configuration) {
+        Optional<Path> file = configuration.file().filter(Files::isRegularFile);
+        if (file.isEmpty() || configuration.isFromCommandLine(ConfigKey.CLUSTER_MEMBERS)) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(
+                    ClusterSettings.members(ServerConfiguration.read(file.get()).text(ConfigKey.CLUSTER_MEMBERS)));
+        } catch (ConfigException | IllegalArgumentException e) {
+            return Optional.empty();
+        }
     }
 
     /**

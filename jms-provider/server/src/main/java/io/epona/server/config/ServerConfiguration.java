@@ -26,6 +26,7 @@ import java.util.stream.Stream;
 public final class ServerConfiguration {
     private static final String DESTINATIONS = "destinations.";
     private static final String DEFAULT = "default";
+    private static final String COMMAND_LINE = "command line";
 
     private final Map<ConfigKey, Value> values = new EnumMap<>(ConfigKey.class);
     /** Destination settings by pattern, in the order in which they are matched. */
@@ -163,7 +164,7 @@ public final class ServerConfiguration {
         if (value != null) {
             String text = key.rule().isPath() ? SettingText.expandHome(value.toString()) : value.toString();
             Value checked = checked(key.key(), text, key.rule(), "from=commandLine");
-            values.put(key, new Value(checked.text(), "command line"));
+            values.put(key, new Value(checked.text(), COMMAND_LINE));
         }
         return this;
     }
@@ -209,6 +210,10 @@ public final class ServerConfiguration {
     /** Whether nothing sets a key. */
     public boolean isDefault(ConfigKey key) {
         return values.get(key).origin().equals(DEFAULT);
+    }
+
+    boolean isFromCommandLine(ConfigKey key) {
+        return values.get(key).origin().equals(COMMAND_LINE);
     }
 
     /** Whether a key has a value. */

@@ -94,6 +94,7 @@ class AdminRequestDefinitionsTest extends JmsTest {
                 repeatable(BackupRequests.read(new BackupRange(snapshot.id(), snapshot.start(), 1, false))),
                 // This broker holds no clients, and has neither a cluster nor a users file.
                 new Sample(BackupRequests.endHold(snapshot.id()), ILLEGAL_STATE, ILLEGAL_STATE),
+                new Sample(BrokerRequests.changeMembers(0, ""), ILLEGAL_STATE, ILLEGAL_STATE),
                 new Sample(BrokerRequests.stepDown(1), ILLEGAL_STATE, ILLEGAL_STATE),
                 new Sample(BrokerRequests.reload(), ILLEGAL_STATE, ILLEGAL_STATE),
                 repeatable(BackupRequests.end(snapshot.id())),

@@ -177,7 +177,7 @@ class ClusterCommandsTest {
     @Test
     void shouldRejectTheCommandsOnASingleBroker() throws Exception {
         try (EponaBroker broker = EponaBroker.builder().inMemory().port(0).start()) {
-            for (String command : List.of("status", "can-stop 0", "step-down")) {
+            for (String command : List.of("status", "can-stop 0", "step-down", "replace 0 127.0.0.1:7670", "cancel")) {
                 assertRun(cluster(broker.uri(), command), 1, "not part of a cluster");
             }
         }

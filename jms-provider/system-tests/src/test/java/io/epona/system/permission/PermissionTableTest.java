@@ -49,11 +49,14 @@ class PermissionTableTest {
             "EndBackupHold");
 
     /**
-     * These need a cluster, a second site, a lost shard or 30 seconds. Their requests have probes: {@code admin stepDown}, the other shard commands, and
-     * the reports {@code cluster}, {@code site} and {@code consumers}.
+     * These need a cluster, a second site, a lost shard or 30 seconds. Their requests have probes: {@code admin stepDown},
+     * {@code admin changeMembers}, the other shard commands, and the reports {@code cluster}, {@code site} and {@code consumers}.
      */
     private static final Set<String> WITHOUT_PROBE = Set.of(
             "epona cluster step-down",
+            "epona cluster replace",
+            "epona cluster resize",
+            "epona cluster cancel",
             "POST /api/cluster/step-down",
             "GET /api/cluster",
             "GET /api/site",

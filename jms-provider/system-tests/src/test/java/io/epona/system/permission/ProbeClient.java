@@ -174,6 +174,7 @@ record ProbeClient(Deployment deployment, String user) {
                     admin.forEachRow(words[1], about.replace("\\n", "\n"), rows::add);
                 }
                 case "subscriptions" -> rows.addAll(admin.subscriptions(words[1]));
+                case "changeMembers" -> admin.changeMembers(0, "");
                 case "stepDown" -> admin.stepDown(1);
                 default -> throw new IllegalArgumentException("unknown call: name=" + words[0]);
             }

@@ -70,6 +70,9 @@ public final class ReportRequestHandler {
                 ReportType.STATUS,
                 new BrokerStatusReport(state, deliveries, flow, connections, journal, settings, access, clock));
         with(ReportType.CLUSTER, new ClusterReport(leadership::view));
+        with(
+                ReportType.MEMBERSHIP,
+                (page, about, after) -> leadership.membership().ifPresent(page::add));
         with(ReportType.SYNCS, new FsyncLatencyReport(journal.journal()));
         with(ReportType.STAGES, new MessageStageLatencyReport(deliveries.stages()));
         with(ReportType.USERS, new UserListReport(access));

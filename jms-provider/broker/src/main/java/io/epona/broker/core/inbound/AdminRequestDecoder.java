@@ -25,6 +25,7 @@ import io.epona.protocol.ErrorCode;
 import io.epona.protocol.backup.BackupRange;
 import io.epona.protocol.wire.BackupCompletedDecoder;
 import io.epona.protocol.wire.BeginBackupDecoder;
+import io.epona.protocol.wire.ChangeMembersDecoder;
 import io.epona.protocol.wire.CloseConnectionDecoder;
 import io.epona.protocol.wire.CreateDestinationDecoder;
 import io.epona.protocol.wire.CreateScheduleDecoder;
@@ -146,6 +147,8 @@ public final class AdminRequestDecoder {
                 decode(connection, new CloseConnectionDecoder().wrapAndApplyHeader(buffer, offset, header));
             case ReloadDecoder.TEMPLATE_ID ->
                 decode(connection, new ReloadDecoder().wrapAndApplyHeader(buffer, offset, header));
+            case ChangeMembersDecoder.TEMPLATE_ID ->
+                decode(connection, new ChangeMembersDecoder().wrapAndApplyHeader(buffer, offset, header));
             case StepDownDecoder.TEMPLATE_ID ->
                 decode(connection, new StepDownDecoder().wrapAndApplyHeader(buffer, offset, header));
             case BeginBackupDecoder.TEMPLATE_ID ->
@@ -348,6 +351,10 @@ public final class AdminRequestDecoder {
 
     private void decode(BrokerConnection connection, ReloadDecoder frame) {
         run(connection, frame.request(), control::reload);
+    }
+
+    private void decode(BrokerConnection connection, ChangeMembersDecoder frame) {
+        run(connection, frame.request(), request -> control.changeMembers(request, frame.epoch(), frame.target()));
     }
 
     private void decode(BrokerConnection connection, StepDownDecoder frame) {

@@ -1,0 +1,156 @@
+package io.epona.server.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.epona.broker.replica.ClusterView;
+import io.epona.cluster.AeronAgreement;
+import io.epona.cluster.ClusterMember;
+import io.epona.cluster.base.MemberEndpoints;
+import io.epona.cluster.base.MemberList;
+import io.epona.cluster.files.NodeDataDirectories;
+import io.epona.harness.Ports;
+import io.epona.jms.admin.EponaAdmin;
+import io.epona.server.cli.CliProcess;
+import io.epona.server.cli.CliRun;
+import io.epona.server.cli.EponaCli;
+import io.epona.server.http.HttpBrokerFixture;
+import io.epona.server.monitor.ClusterReportReader;
+import io.epona.system.jvm.QuickJvm;
+import jakarta.jms.JMSException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+
+/** Node processes with users and TLS between them. Each machine has a loopback address, a certificate and a file of its own. */
+final class SecuredMachines implements AutoCloseable {
+    private final Path directory;
+    private final List<Integer> clientPorts = new ArrayList<>();
+    private final List<String> addresses = new ArrayList<>();
+    private final Map<Integer, CliProcess> processes = new HashMap<>();
+
+    SecuredMachines(Path directory, int count) throws IOException {
+        this.directory = directory;
+        HttpBrokerFixture.addUser(directory.resolve("users"), "ops", "admin");
+        HttpBrokerFixture.addUser(directory.resolve("users"), "watch", "monitor");
+        Files.writeString(directory.resolve("password"), HttpBrokerFixture.PASSWORD);
+        StringBuilder authorities = new StringBuilder();
+        for (int machine = 0; machine < count; machine++) {
+            String host = "127.0.0." + (2 + machine);
+            clientPorts.add(Ports.next());
+            addresses.add(host + ":" + Ports.nextRange(ClusterMember.PORTS));
+            assertEquals(
+                    0,
+                    CliRun.exitCodeOf(
+                            "certificate",
+                            "create",
+                            "--host",
+                            host,
+                            "--directory",
+                            home(machine).toString()));
+            authorities.append(Files.readString(home(machine).resolve("authority.pem")));
+        }
+        Files.writeString(directory.resolve("authorities.pem"), authorities);
+    }
+
+    Path home(int machine) {
+        return directory.resolve("machine" + machine);
+    }
+
+    String members(List<Integer> machines) {
+        return machines.stream().map(addresses::get).collect(Collectors.joining(","));
+    }
+
+    String url() {
+        return clientPorts.stream()
+                .map(port -> "127.0.0.1:" + port)
+                .collect(Collectors.joining(",", "epona://", "?connectTimeoutMs=60000"));
+    }
+
+    /** Gives these machines their list, and starts those that have never run. */
+    void configureAndStart(List<Integer> machines) throws IOException {
+        for (int machine : machines) {
+            Path draft = Files.write(
+                    home(machine).resolve("draft"),
+                    List.of(
+                            "port=" + clientPorts.get(machine),
+                            "data=" + home(machine).resolve("data"),
+                            "audit=" + home(machine).resolve("audit"),
+                            "users=" + directory.resolve("users"),
+                            "journal.segmentLength=4MB",
+                            "cluster.logLength=64MB",
+                            "cluster.heartbeatTimeoutMs=2s",
+                            "cluster.tls.certificate=" + home(machine).resolve("broker.pem"),
+                            "cluster.tls.trust=" + directory.resolve("authorities.pem"),
+                            "cluster.node=" + machines.indexOf(machine),
+                            "cluster.members=" + members(machines)));
+            Files.move(draft, home(machine).resolve("epona.conf"), StandardCopyOption.ATOMIC_MOVE);
+            if (!processes.containsKey(machine)) {
+                start(machine);
+            }
+        }
+    }
+
+    void start(int machine) throws IOException {
+        List<String> options = new ArrayList<>(QuickJvm.options());
+        options.addAll(AeronAgreement.JVM_FLAGS);
+        options.add("-Xmx256m");
+        processes.put(
+                machine,
+                CliProcess.startJvm(
+                        options,
+                        EponaCli.class.getName(),
+                        "run",
+                        "--http-port",
+                        "0",
+                        "--config",
+                        home(machine).resolve("epona.conf").toString()));
+    }
+
+    CliProcess process(int machine) {
+        return processes.get(machine);
+    }
+
+    /** Runs a command line that begins with {@code epona}. */
+    CliRun run(String user, String line) {
+        List<String> words =
+                new ArrayList<>(List.of(line.replace("\"$url\"", url()).split(" ")));
+        words.addAll(List.of(
+                "--user", user, "--password-file", directory.resolve("password").toString()));
+        return CliRun.run("", words.stream().skip(1).toArray(String[]::new));
+    }
+
+    /** Waits until all members are healthy and have the effects version of this release; returns the leader's number. */
+    int awaitHealthy() throws JMSException {
+        long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(90);
+        try (EponaAdmin admin = EponaAdmin.connect(url(), "ops", HttpBrokerFixture.PASSWORD)) {
+            while (true) {
+                ClusterView view = ClusterReportReader.read(admin).orElseThrow();
+                if (view.members().stream()
+                        .allMatch(member -> member.role().isHealthy()
+                                && member.activeEffectsVersion() == member.supportedEffectsVersion())) {
+                    return view.node();
+                }
+                assertTrue(System.nanoTime() - deadlineNs < 0, view::toString);
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
+            }
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        processes.values().forEach(CliProcess::close);
+        for (MemberEndpoints member :
+                MemberList.parse(String.join(",", addresses)).addresses()) {
+            NodeDataDirectories.delete(Path.of(member.aeronDirectory()));
+        }
+    }
+}
