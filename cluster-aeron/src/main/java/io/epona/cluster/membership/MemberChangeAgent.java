@@ -13,7 +13,6 @@ import io.epona.cluster.peer.PeerStatusPoller;
 import io.epona.cluster.raft.RaftStatus;
 import java.io.IOException;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -30,9 +29,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class MemberChangeAgent implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(MemberChangeAgent.class);
-
-    /** Releases with an earlier effects version ignore memberships, and cannot join once this one is active. */
-    private static final int MIN_EFFECTS_VERSION = 21;
 
     private static final long INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
@@ -93,28 +89,15 @@ public final class MemberChangeAgent implements AutoCloseable {
         } else if (epoch < current.epoch() || wanted.equals(current.target()) || pendingRequest(current) != null) {
             return false;
         }
-        Optional<String> rejection =
-                target == null ? Optional.empty() : olderRelease(view).or(() -> rule.rejection(target));
+        Optional<String> rejection = target == null
+                ? Optional.empty()
+                : MemberChangeRule.olderRelease(view).or(() -> rule.rejection(target));
         if (rejection.isPresent()) {
             throw new IllegalStateException(rejection.get());
         }
         requested = current.withTarget(wanted, runner.member().head().clusterId());
         wake();
         return true;
-    }
-
-    private static Optional<String> olderRelease(ClusterView view) {
-        int active = view.self().activeEffectsVersion();
-        int needed = Math.max(active, MIN_EFFECTS_VERSION);
-        List<Integer> older = view.members().stream()
-                .filter(member ->
-                        member.role() == Role.UNREACHABLE ? active < needed : member.supportedEffectsVersion() < needed)
-                .map(ClusterView.Member::node)
-                .toList();
-        return active == needed && older.isEmpty()
-                ? Optional.empty()
-                : Optional.of("members cannot change while a node may run an older release; upgrade or start it: nodes="
-                        + older + " effectsVersion=" + active + " needed=" + needed);
     }
 
     /** A request ends with its epoch, or with this node's leadership. */

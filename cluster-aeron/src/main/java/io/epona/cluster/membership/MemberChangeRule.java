@@ -1,5 +1,7 @@
 package io.epona.cluster.membership;
 
+import io.epona.broker.replica.ClusterView;
+import io.epona.broker.replica.ClusterView.Role;
 import io.epona.cluster.base.MemberEndpoints;
 import io.epona.cluster.base.MemberList;
 import io.epona.cluster.base.Membership;
@@ -20,6 +22,9 @@ import java.util.stream.IntStream;
  * <p>Immutable, and without effects.
  */
 public final class MemberChangeRule {
+    /** Releases with an earlier effects version ignore memberships, and cannot join once this one is active. */
+    private static final int MIN_EFFECTS_VERSION = 21;
+
     private final Membership current;
     private final MemberList members;
     private final Set<Integer> healthy;
@@ -59,6 +64,21 @@ public final class MemberChangeRule {
                             + members + " target=" + target);
         }
         return lackOfQuorum(target, healthy::contains);
+    }
+
+    /** Why the members' releases allow no change, if they do not. */
+    static Optional<String> olderRelease(ClusterView view) {
+        int active = view.self().activeEffectsVersion();
+        int needed = Math.max(active, MIN_EFFECTS_VERSION);
+        List<Integer> older = view.members().stream()
+                .filter(member ->
+                        member.role() == Role.UNREACHABLE ? active < needed : member.supportedEffectsVersion() < needed)
+                .map(ClusterView.Member::node)
+                .toList();
+        return active == needed && older.isEmpty()
+                ? Optional.empty()
+                : Optional.of("members cannot change while a node may run an older release; upgrade or start it: nodes="
+                        + older + " effectsVersion=" + active + " needed=" + needed);
     }
 
     /** The target that cancels the change. An even number of members drops its last, which needs no machine that may be gone. */

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -27,15 +28,23 @@ class MemberChangeSystemTest {
     private static final String MOVE = "Move a node";
     private static final String GROW = "Grow the cluster";
 
+    @TempDir
+    private static Path secrets;
+
     /** The machine of each node. */
     private final List<Integer> nodes = new ArrayList<>(List.of(0, 1, 2));
 
     private SecuredMachines machines;
     private OrderedLoad load;
 
+    @BeforeAll
+    static void createSecrets() throws Exception {
+        SecuredMachines.createSecrets(secrets);
+    }
+
     @BeforeEach
     void startCluster(@TempDir Path directory) throws Exception {
-        machines = new SecuredMachines(directory, 5);
+        machines = new SecuredMachines(directory, secrets);
         machines.configureAndStart(nodes);
         machines.awaitHealthy();
         load = new OrderedLoad(machines.url(), "ops", HttpBrokerFixture.PASSWORD);

@@ -1,6 +1,5 @@
 package io.epona.server.cluster;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.replica.ClusterView;
@@ -9,6 +8,8 @@ import io.epona.cluster.ClusterMember;
 import io.epona.cluster.base.MemberEndpoints;
 import io.epona.cluster.base.MemberList;
 import io.epona.cluster.files.NodeDataDirectories;
+import io.epona.harness.CommandResult;
+import io.epona.harness.Jdk;
 import io.epona.harness.Ports;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.cli.CliProcess;
@@ -22,7 +23,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.security.KeyStore;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,33 +35,53 @@ import java.util.stream.Collectors;
 
 /** Node processes with users and TLS between them. Each machine has a loopback address, a certificate and a file of its own. */
 final class SecuredMachines implements AutoCloseable {
+    private static final int COUNT = 5;
+
     private final Path directory;
+    private final Path secrets;
     private final List<Integer> clientPorts = new ArrayList<>();
     private final List<String> addresses = new ArrayList<>();
     private final Map<Integer, CliProcess> processes = new HashMap<>();
 
-    SecuredMachines(Path directory, int count) throws IOException {
+    /** @param secrets the directory of {@link #createSecrets} */
+    SecuredMachines(Path directory, Path secrets) throws IOException {
         this.directory = directory;
-        HttpBrokerFixture.addUser(directory.resolve("users"), "ops", "admin");
-        HttpBrokerFixture.addUser(directory.resolve("users"), "watch", "monitor");
-        Files.writeString(directory.resolve("password"), HttpBrokerFixture.PASSWORD);
-        StringBuilder authorities = new StringBuilder();
-        for (int machine = 0; machine < count; machine++) {
-            String host = "127.0.0." + (2 + machine);
+        this.secrets = secrets;
+        for (int machine = 0; machine < COUNT; machine++) {
             clientPorts.add(Ports.next());
-            addresses.add(host + ":" + Ports.nextRange(ClusterMember.PORTS));
-            assertEquals(
-                    0,
-                    CliRun.exitCodeOf(
-                            "certificate",
-                            "create",
-                            "--host",
-                            host,
-                            "--directory",
-                            home(machine).toString()));
-            authorities.append(Files.readString(home(machine).resolve("authority.pem")));
+            addresses.add(host(machine) + ":" + Ports.nextRange(ClusterMember.PORTS));
+            Files.createDirectories(home(machine));
         }
-        Files.writeString(directory.resolve("authorities.pem"), authorities);
+    }
+
+    private static String host(int machine) {
+        return "127.0.0." + (2 + machine);
+    }
+
+    /** Creates the users, a self-signed certificate for each machine, and a truststore with all of those. */
+    static void createSecrets(Path secrets) throws Exception {
+        HttpBrokerFixture.addUser(secrets.resolve("users"), "ops", "admin");
+        HttpBrokerFixture.addUser(secrets.resolve("users"), "watch", "monitor");
+        String password = HttpBrokerFixture.PASSWORD;
+        Files.writeString(secrets.resolve("password"), password);
+        StringBuilder trusted = new StringBuilder();
+        for (int machine = 0; machine < COUNT; machine++) {
+            Path store = secrets.resolve(machine + ".p12");
+            List<String> command = new ArrayList<>(
+                    List.of(Jdk.tool("keytool"), "-keystore", store.toString(), "-storepass", password));
+            command.addAll(List.of(
+                    "-J-XX:TieredStopAtLevel=1 -genkeypair -keyalg EC -alias node -dname CN=%1$s -ext san=ip:%1$s"
+                            .formatted(host(machine))
+                            .split(" ")));
+            CommandResult.run(new ProcessBuilder(command)).requireSuccess();
+            byte[] certificate = KeyStore.getInstance(store.toFile(), password.toCharArray())
+                    .getCertificate("node")
+                    .getEncoded();
+            trusted.append("-----BEGIN CERTIFICATE-----\n")
+                    .append(Base64.getMimeEncoder().encodeToString(certificate))
+                    .append("\n-----END CERTIFICATE-----\n");
+        }
+        Files.writeString(secrets.resolve("trusted.pem"), trusted);
     }
 
     Path home(int machine) {
@@ -84,12 +107,13 @@ final class SecuredMachines implements AutoCloseable {
                             "port=" + clientPorts.get(machine),
                             "data=" + home(machine).resolve("data"),
                             "audit=" + home(machine).resolve("audit"),
-                            "users=" + directory.resolve("users"),
+                            "users=" + secrets.resolve("users"),
                             "journal.segmentLength=4MB",
                             "cluster.logLength=64MB",
                             "cluster.heartbeatTimeoutMs=2s",
-                            "cluster.tls.certificate=" + home(machine).resolve("broker.pem"),
-                            "cluster.tls.trust=" + directory.resolve("authorities.pem"),
+                            "cluster.tls.certificate=" + secrets.resolve(machine + ".p12"),
+                            "cluster.tls.passwordFile=" + secrets.resolve("password"),
+                            "cluster.tls.trust=" + secrets.resolve("trusted.pem"),
                             "cluster.node=" + machines.indexOf(machine),
                             "cluster.members=" + members(machines)));
             Files.move(draft, home(machine).resolve("epona.conf"), StandardCopyOption.ATOMIC_MOVE);
@@ -124,7 +148,7 @@ final class SecuredMachines implements AutoCloseable {
         List<String> words =
                 new ArrayList<>(List.of(line.replace("\"$url\"", url()).split(" ")));
         words.addAll(List.of(
-                "--user", user, "--password-file", directory.resolve("password").toString()));
+                "--user", user, "--password-file", secrets.resolve("password").toString()));
         return CliRun.run("", words.stream().skip(1).toArray(String[]::new));
     }
 

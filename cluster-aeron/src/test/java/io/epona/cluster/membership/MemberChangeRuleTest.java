@@ -1,0 +1,202 @@
+package io.epona.cluster.membership;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.epona.broker.replica.ClusterView;
+import io.epona.broker.replica.ClusterView.Role;
+import io.epona.cluster.base.MemberEndpoints;
+import io.epona.cluster.base.MemberList;
+import io.epona.cluster.base.Membership;
+import io.epona.cluster.peer.MemberListReport.RaftState;
+import io.epona.cluster.peer.MembershipReport;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The decisions of the {@link MemberChangeRule} and of {@link MemberAdmission}. Each letter of a list is a machine. */
+class MemberChangeRuleTest {
+    private static final int VERSION = 21;
+    private static final long CLUSTER_ID = 7;
+
+    private final Map<MemberEndpoints, MembershipReport> reports = new HashMap<>();
+    private Membership current;
+
+    private static MemberList list(String machines) {
+        return new MemberList(
+                machines.chars().mapToObj(MemberChangeRuleTest::address).toList());
+    }
+
+    private static MemberEndpoints address(int machine) {
+        return new MemberEndpoints(Character.toString(machine), 7670);
+    }
+
+    /** The members are healthy, and the first leads. */
+    private void begin(String members, String target) {
+        current = Membership.configured(list(members)).withTarget(list(target), CLUSTER_ID);
+        for (int node = 0; node < members.length(); node++) {
+            report(members.charAt(node), node, node == 0 ? Role.LEADER : Role.FOLLOWER, RaftState.INTACT);
+        }
+    }
+
+    private void report(char machine, int node, Role role, RaftState state) {
+        reports.put(
+                address(machine),
+                new MembershipReport(
+                        node, current, role, state, VERSION, current.members().size()));
+    }
+
+    private MemberChangeRule rule() {
+        return new MemberChangeRule(
+                current,
+                reports.values().stream()
+                        .filter(report -> report.role().isHealthy())
+                        .map(MembershipReport::node)
+                        .collect(Collectors.toSet()),
+                VERSION);
+    }
+
+    private void assertWaits(String reason) {
+        String found = assertInstanceOf(MemberChangeRule.Wait.class, rule().next(null, reports))
+                .reason();
+        assertTrue(found.contains(reason), found);
+    }
+
+    private void assertStepsTo(String members) {
+        assertEquals(new MemberChangeRule.Propose(current.withMembers(list(members))), rule().next(null, reports));
+    }
+
+    private MemberAdmission admission(char machine, int node, RaftState state) {
+        return MemberAdmission.of(current, node, address(machine), state, reports);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "abc,c,abx,",
+        "abc,b,abx,too few",
+        "abc,-,axy,replaces one",
+        "abc,-,acb,replaces one",
+        "abc,-,abxde,replaces one",
+        "abc,-,abcdefg,",
+        "abc,c,abcde,too few",
+        "abcde,de,abc,",
+        "abcde,de,abcdx,",
+        "abcde,c,abc,",
+        "abcde,cd,abc,too few",
+        "abcdefg,bc,abc,too few"
+    })
+    void shouldRejectExactlyTheUnsafeTargets(String members, String down, String target, String reason) {
+        begin(members, members);
+        down.chars().forEach(machine -> reports.remove(address(machine)));
+
+        Optional<String> rejection = rule().rejection(list(target));
+
+        assertTrue(reason == null ? rejection.isEmpty() : rejection.orElse("").contains(reason), rejection::toString);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "20,FOLLOWER,20,true",
+        "20,UNREACHABLE,21,true",
+        "21,STARTING,20,true",
+        "21,UNREACHABLE,0,false",
+        "21,FOLLOWER,21,false"
+    })
+    void shouldRejectAChangeWhileANodeMayRunAnOlderRelease(int active, Role role, int supported, boolean isRejected) {
+        List<ClusterView.Member> members = IntStream.range(0, 3)
+                .mapToObj(node -> new ClusterView.Member(
+                        node,
+                        "",
+                        node == 2 ? role : Role.FOLLOWER,
+                        0,
+                        0,
+                        0,
+                        node == 2 ? supported : VERSION,
+                        active,
+                        false,
+                        "",
+                        0,
+                        Map.of(),
+                        ""))
+                .toList();
+
+        Optional<String> rejection =
+                MemberChangeRule.olderRelease(new ClusterView(0, CLUSTER_ID, members, null, Map.of()));
+
+        assertEquals(
+                isRejected ? Optional.of(true) : Optional.empty(), rejection.map(text -> text.contains("nodes=[2]")));
+    }
+
+    @Test
+    void shouldAddANodeOnlyWhenAllNewOnesHaveTheirCopies() {
+        begin("abc", "abcde");
+        report('d', 3, Role.STARTING, RaftState.INTACT);
+        assertWaits("does not respond");
+        report('e', 4, Role.RESYNCING, RaftState.EMPTY);
+        assertWaits("is copying");
+        report('e', 4, Role.STARTING, RaftState.INTACT);
+        assertStepsTo("abcd");
+    }
+
+    @Test
+    void shouldReplaceAMemberOnlyByAnEmptyNodeOfThisRelease() {
+        begin("abc", "abx");
+        report('x', 2, Role.STARTING, RaftState.INTACT);
+        assertWaits("has data");
+        reports.put(address('x'), new MembershipReport(2, current, Role.STARTING, RaftState.EMPTY, VERSION - 1, 3));
+        assertWaits("older release");
+        report('x', 2, Role.STARTING, RaftState.EMPTY);
+        assertStepsTo("abx");
+    }
+
+    @Test
+    void shouldNotGrowToSevenWhileThreeEmptiedNodesWouldStartAnotherCluster() {
+        begin("abc", "abcdefg");
+        for (int node = 3; node < 7; node++) {
+            report((char) ('a' + node), node, Role.STARTING, RaftState.INTACT);
+        }
+        assertWaits("second cluster");
+        reports.put(address('b'), new MembershipReport(1, current, Role.FOLLOWER, RaftState.INTACT, VERSION, 7));
+        assertStepsTo("abcd");
+    }
+
+    @Test
+    void shouldNeitherStepNorLetARemovedNodeExitBeforeAQuorumHasTheEpoch() {
+        begin("abcde", "abc");
+        current = current.withMembers(list("abcd"));
+        report('a', 0, Role.LEADER, RaftState.INTACT);
+        report('b', 1, Role.FOLLOWER, RaftState.INTACT);
+        assertWaits("no quorum has confirmed");
+        assertEquals(MemberAdmission.LINGER, admission('e', 4, RaftState.INTACT));
+        report('d', 3, Role.FOLLOWER, RaftState.INTACT);
+        assertStepsTo("abc");
+        assertEquals(MemberAdmission.EXIT, admission('e', 4, RaftState.INTACT));
+    }
+
+    @Test
+    void shouldLetAReplacementCopyOnlyWhenItsPredecessorHasNoQuorum() {
+        begin("abc", "abx");
+        assertEquals(MemberAdmission.AWAIT_STEP, admission('x', 2, RaftState.EMPTY));
+        current = current.withMembers(list("abx"));
+        report('a', 0, Role.LEADER, RaftState.INTACT);
+        assertEquals(MemberAdmission.AWAIT_LEADER, admission('x', 2, RaftState.EMPTY));
+        report('b', 1, Role.FOLLOWER, RaftState.INTACT);
+        assertEquals(MemberAdmission.PROCEED, admission('x', 2, RaftState.EMPTY));
+    }
+
+    @Test
+    void shouldIgnoreTheMembershipOfAnotherCluster() {
+        begin("abc", "abx");
+        Membership own = Membership.configured(list("abc"));
+
+        assertEquals(own, MemberAdmission.latest(own, CLUSTER_ID + 1, reports.values()));
+        assertEquals(current, MemberAdmission.latest(own, CLUSTER_ID, reports.values()));
+    }
+}
