@@ -198,11 +198,11 @@ class ArchitectureTest {
     @Test
     void shouldKeepTheClustersSubsystemsInTheirLayers() {
         checkCluster("base");
-        checkCluster("clock");
+        checkCluster("clock", "base");
         checkCluster("log");
         checkCluster("files", "base", "log");
         checkCluster("net", "base");
-        checkCluster("progress", "net");
+        checkCluster("progress", "base", "net");
         checkCluster("peer", "base", "clock", "log", "files", "net", "progress");
         checkCluster("raft", "base", "clock", "log", "files", "net", "progress");
         checkCluster("membership", "base", "log", "files", "net", "progress", "peer", "raft");
