@@ -2,7 +2,6 @@ package io.epona.broker.site;
 
 import io.epona.broker.storage.effect.EffectType;
 import io.epona.broker.storage.site.MarkId;
-import io.epona.broker.storage.site.SiteMark;
 import io.epona.broker.storage.site.SiteRole;
 import io.epona.broker.storage.site.SiteState;
 import io.epona.broker.storage.site.SiteStore;
@@ -64,9 +63,7 @@ final class LogReceiver {
         if (neededLength > 0 && !isSeeding()) {
             retention.dropUnneeded();
         }
-        return neededLength > journal.freeLength()
-                ? Optional.empty()
-                : Optional.of(new SiteRequest.Fetch(appliedMark(), received));
+        return lacksRoom() ? Optional.empty() : Optional.of(new SiteRequest.Fetch(appliedMark(), received));
     }
 
     private MarkId appliedMark() {
@@ -138,6 +135,8 @@ final class LogReceiver {
                 apply(applied, end);
                 applied = end;
                 onApplied(primary);
+            } else if (!isSeeding() && pending.mark().id().equals(appliedMark())) {
+                applied = pending.end();
             }
         }
         if (pending.end() != pending.length()) {
@@ -158,7 +157,7 @@ final class LogReceiver {
 
     /**
      * An earlier mark is a repetition: the stream starts with the mark that it follows, and a cluster node that crashes within a batch appends all
-     * of it again. Effects are idempotent, but the state is consistent again only at the next new mark.
+     * of it again. What lies between two copies of a mark has been applied, or follows again, and is skipped.
      */
     private boolean isNextMark() throws SiteProblemException {
         long sequence = pending.mark().sequence();
@@ -185,20 +184,27 @@ final class LogReceiver {
 
     private void requireRoom(long length) throws SiteProblemException {
         neededLength = length + journal.segmentLength() / MARGIN_DIVISOR;
-        if (neededLength > journal.freeLength()) {
-            throw new SiteProblemException(SiteProblem.Kind.DISK_FULL, journal.describeSpace());
+        if (lacksRoom()) {
+            // The wait for the removal of dropped segments is no reason for an alarm.
+            boolean isRemovalDue = neededLength <= journal.capacity() - journal.logLength();
+            throw isRemovalDue
+                    ? new SiteProblemException(SiteProblem.Kind.NONE, "")
+                    : new SiteProblemException(SiteProblem.Kind.DISK_FULL, journal.describeSpace());
         }
         neededLength = 0;
+    }
+
+    /** The journal watches the free space only while it is full, and a long interval may lack room before that. */
+    private boolean lacksRoom() {
+        return neededLength > journal.freeLength()
+                && (neededLength <= journal.segmentLength() || !journal.hasRoomFor(neededLength));
     }
 
     private void apply(int start, int end) {
         pending.seek(start);
         while (pending.end() < end && pending.next()) {
-            if (pending.type() != SiteMark.TYPE
-                    || pending.mark().sequence() > store.lastMark().sequence()) {
-                journal.read(pending.appendTo(journal), view);
-                memory.onRecord(view);
-            }
+            journal.read(pending.appendTo(journal), view);
+            memory.onRecord(view);
         }
     }
 

@@ -112,6 +112,7 @@ public final class SiteAgent {
         partner = new PartnerSite(nanoTime);
         progress = new StandbyProgress(journal, siteJournal, store, settings.maxLagBytes(), clock);
         marks = new MarkWriter(journal, store, state.effects(), progress, clock, nanoTime, runId);
+        store.setMarkWriter(marks::write);
         shipper = new LogShipper(journal, siteJournal, store, marks, progress, nanoTime, runId);
         receiver = new LogReceiver(
                 journal,

@@ -77,6 +77,9 @@ final class SiteJournal {
 
     /** Whether log that is not live should give way to new records. Queries the file system. */
     boolean isFillingUp() {
-        return !journal.hasRoomFor((long) FREE_SEGMENTS * journal.segmentLength());
+        long wanted = (long) FREE_SEGMENTS * journal.segmentLength();
+        // The capacity includes the dropped segments whose files are about to be removed.
+        return journal.capacity() - journal.logLength() - journal.reserveLength() < wanted
+                && !journal.hasRoomFor(wanted);
     }
 }

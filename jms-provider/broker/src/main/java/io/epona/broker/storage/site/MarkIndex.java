@@ -21,13 +21,20 @@ public final class MarkIndex {
         public static final Entry NONE = new Entry(SiteMark.NONE, 0);
     }
 
-    /** Ignores a repetition: a cluster node that crashes within a batch appends all of it again. */
+    /**
+     * A cluster node that crashes within a batch appends all of it again. A repeated mark moves, like the live records before it. Otherwise it could be
+     * reported as dropped before they were copied, and the other site would drop its only copy.
+     */
     void add(SiteMark mark, long position) {
         if (mark.sequence() > last.mark().sequence()) {
             last = new Entry(mark, position);
             if (mark.isIndexed() || entries.isEmpty()) {
                 entries.put(mark.sequence(), last);
             }
+        } else {
+            Entry moved = new Entry(mark, position);
+            entries.replace(mark.sequence(), moved);
+            last = mark.sequence() == last.mark().sequence() ? moved : last;
         }
     }
 

@@ -25,6 +25,7 @@ public final class SiteStore implements JournaledState {
     private final MarkIndex marks = new MarkIndex();
     private SiteState state = SiteState.NONE;
     private long recordedAt;
+    private Runnable markWriter = () -> {};
     private long pinnedPosition = Long.MAX_VALUE;
 
     /** Whether records of this type are shipped. The others describe one site, or one node's files. */
@@ -57,6 +58,11 @@ public final class SiteStore implements JournaledState {
     /** From where compaction must keep the log for the standby; {@link Long#MAX_VALUE} for nowhere. */
     public long pinnedPosition() {
         return pinnedPosition;
+    }
+
+    /** Sets what appends a mark before compaction drops the last one. */
+    public void setMarkWriter(Runnable writer) {
+        markWriter = writer;
     }
 
     public void pin(long position) {
@@ -117,6 +123,10 @@ public final class SiteStore implements JournaledState {
     public void rewriteBefore(long position, JournalEffectWriter effects, RewriteBudget budget) {
         if (state.role() != SiteRole.NONE && recordedAt < position && budget.admits(this::rewrite)) {
             recordedAt = rewrite(effects);
+        }
+        // A log without marks would start their sequence again. A mark takes about as much room as the state.
+        if (state.role() == SiteRole.PRIMARY && marks.last().position() < position && budget.admits(this::rewrite)) {
+            markWriter.run();
         }
     }
 
