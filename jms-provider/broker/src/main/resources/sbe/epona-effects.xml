@@ -502,5 +502,20 @@
         <field name="acknowledgedSequence" id="5" type="int64" />
         <field name="position" id="6" type="int64" />
         <field name="indexed" id="7" type="uint8" />
+        <!-- The writer's number if it is one of several shards; otherwise -1 -->
+        <field name="shard" id="8" type="int8" />
+    </sbe:message>
+    <!-- On a shard's standby: a fragment of the shipped records up to a mark. Only a checkpoint sets the position. -->
+    <sbe:message name="LogSpooled" id="112" sinceVersion="21">
+        <field name="sequence" id="1" type="int64" />
+        <field name="runId" id="2" type="int64" />
+        <field name="position" id="3" type="int64" />
+        <field name="shard" id="4" type="int8" />
+        <data name="records" id="5" type="data" />
+    </sbe:message>
+    <!-- The cut up to which this site applies a shard's log, and the unfinished change of all shards' roles. -->
+    <sbe:message name="ShardCutSet" id="113" sinceVersion="21">
+        <field name="change" id="1" type="uint8" />
+        <data name="cut" id="2" type="shortText" />
     </sbe:message>
 </sbe:messageSchema>

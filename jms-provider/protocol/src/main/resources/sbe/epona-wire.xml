@@ -141,6 +141,12 @@
             <choice name="grouped">1</choice>
             <choice name="firstInGroup">2</choice>
         </set>
+        <enum name="CutStep" encodingType="uint8">
+            <validValue name="POLL">1</validValue>
+            <validValue name="BEGIN">2</validValue>
+            <validValue name="END">3</validValue>
+            <validValue name="RELEASE">4</validValue>
+        </enum>
     </types>
 
     <!-- Connection -->
@@ -762,6 +768,22 @@
     <sbe:message name="EndBackupHold" id="156" sinceVersion="17">
         <field name="request" id="1" type="uint32" />
         <field name="snapshot" id="2" type="int64" />
+    </sbe:message>
+
+    <!-- Cuts: the marks up to which the standbys of all shards form a consistent state -->
+    <sbe:message name="TakeCut" id="280" sinceVersion="27">
+        <field name="request" id="1" type="uint32" />
+        <field name="step" id="2" type="CutStep" />
+        <data name="cut" id="3" type="shortText" />
+    </sbe:message>
+    <sbe:message name="CutTaken" id="281" sinceVersion="27">
+        <field name="request" id="1" type="uint32" />
+        <field name="runId" id="2" type="int64" />
+        <field name="lastSequence" id="3" type="int64" />
+        <field name="spooledSequence" id="4" type="int64" />
+        <field name="ready" id="5" type="uint8" />
+        <field name="needed" id="6" type="uint8" />
+        <data name="cut" id="7" type="data" />
     </sbe:message>
 
     <!-- Reports: each row has one cell per column -->

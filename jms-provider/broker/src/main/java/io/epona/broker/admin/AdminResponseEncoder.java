@@ -5,8 +5,10 @@ import io.epona.broker.session.outbound.ClientSocket;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.backup.BackupChunk;
 import io.epona.protocol.backup.BackupSnapshot;
+import io.epona.protocol.shard.CutProgress;
 import io.epona.protocol.wire.BackupBegunEncoder;
 import io.epona.protocol.wire.BackupReadEncoder;
+import io.epona.protocol.wire.CutTakenEncoder;
 import io.epona.protocol.wire.DestinationsListedEncoder;
 import io.epona.protocol.wire.InspectedEncoder;
 import io.epona.protocol.wire.MessageHeaderEncoder;
@@ -128,6 +130,22 @@ public final class AdminResponseEncoder {
         BackupBegunEncoder frame =
                 new BackupBegunEncoder().wrapAndApplyHeader(buffer, socket.offset(), new MessageHeaderEncoder());
         socket.end(HEADER + snapshot.encode(frame.request(request)).encodedLength());
+    }
+
+    public static void cutTaken(ClientSocket socket, long request, CutProgress progress) {
+        byte[] text = progress.contribution().toString().getBytes(StandardCharsets.UTF_8);
+        MutableDirectBuffer buffer =
+                socket.begin(HEADER + CutTakenEncoder.BLOCK_LENGTH + CutTakenEncoder.cutHeaderLength() + text.length);
+        CutTakenEncoder frame = new CutTakenEncoder()
+                .wrapAndApplyHeader(buffer, socket.offset(), new MessageHeaderEncoder())
+                .request(request)
+                .runId(progress.runId())
+                .lastSequence(progress.lastSequence())
+                .spooledSequence(progress.spooledSequence())
+                .ready((short) (progress.isReady() ? 1 : 0))
+                .needed((short) (progress.isNeeded() ? 1 : 0))
+                .putCut(text, 0, text.length);
+        socket.end(HEADER + frame.encodedLength());
     }
 
     public static void backupRead(ClientSocket socket, long request, BackupChunk chunk) {

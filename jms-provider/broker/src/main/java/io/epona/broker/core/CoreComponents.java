@@ -83,6 +83,8 @@ import io.epona.broker.session.TemporaryDestinationHandler;
 import io.epona.broker.session.XaRequestExecutor;
 import io.epona.broker.session.outbound.BrokerFrameEncoder;
 import io.epona.broker.session.outbound.ResponsesAwaitingDurability;
+import io.epona.broker.site.PrimaryCuts;
+import io.epona.broker.site.SiteAgent;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournaledState;
 import io.epona.broker.storage.index.IndexedJournal;
@@ -103,6 +105,7 @@ import io.epona.journal.JournalOpenException;
 import io.epona.protocol.report.ReportType;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.agrona.concurrent.EpochClock;
 
@@ -139,6 +142,7 @@ final class CoreComponents {
     private final ResponsesAwaitingDurability awaitingDurability;
     private final XaBranchAssociations branches;
     private final CrossShardKeyHolds keyHolds;
+    private final Optional<PrimaryCuts> cuts;
     private final LargeTransactionCommitter largeCommitter;
     private final SiteReport siteReport;
     private final BrokerFrameEncoder frames = new BrokerFrameEncoder();
@@ -150,6 +154,7 @@ final class CoreComponents {
         this.state = recovered.state;
         this.journal = recovered.journal;
         this.siteReport = new SiteReport(recovered.site());
+        this.cuts = recovered.site().map(SiteAgent::cuts);
         recovered.finish();
         BrokerRecovery recovery = recovered.handler;
         DestinationPolicyResolver policies = state.destinations().policies();
@@ -380,8 +385,7 @@ final class CoreComponents {
                 new ScheduleRequestHandler(state, scheduler),
                 reports,
                 new BrokerControlHandler(access, connections, leadership, loop),
-                new BackupRequestHandler(
-                        indexedJournal, policies.shards(), effects, branches.backupFence(), isDurable, loop, clock),
+                backups(),
                 shardMaps,
                 new HandoverRequestDecoder(handover, handoverTarget()));
     }
@@ -402,6 +406,12 @@ final class CoreComponents {
                         clock)
                 .with(ReportType.SITE, siteReport)
                 .with(ReportType.METRICS_HISTORY, new MetricsHistoryReport(metrics));
+    }
+
+    private BackupRequestHandler backups() {
+        BackupFence fence = branches.backupFence();
+        return new BackupRequestHandler(
+                indexedJournal, state.shards(), effects, fence, cuts, settings.isDurable(), loop, clock);
     }
 
     private HandoverSource handoverSource() {

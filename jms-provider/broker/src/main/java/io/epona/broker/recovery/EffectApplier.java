@@ -19,6 +19,7 @@ import io.epona.broker.effects.FormatActivatedDecoder;
 import io.epona.broker.effects.HandoverReceivedDecoder;
 import io.epona.broker.effects.HandoverTakenDecoder;
 import io.epona.broker.effects.Kind;
+import io.epona.broker.effects.LogSpooledDecoder;
 import io.epona.broker.effects.MessagesIndexedDecoder;
 import io.epona.broker.effects.MessagesRemovedDecoder;
 import io.epona.broker.effects.MessagesReturnedDecoder;
@@ -30,6 +31,7 @@ import io.epona.broker.effects.ScheduleCreatedDecoder;
 import io.epona.broker.effects.ScheduleDeletedDecoder;
 import io.epona.broker.effects.SegmentsDroppedDecoder;
 import io.epona.broker.effects.SequenceRejectedDecoder;
+import io.epona.broker.effects.ShardCutSetDecoder;
 import io.epona.broker.effects.ShardMapSetDecoder;
 import io.epona.broker.effects.ShardTaskSetDecoder;
 import io.epona.broker.effects.SiteMarkedDecoder;
@@ -209,6 +211,16 @@ final class EffectApplier implements EffectHandler {
 
     @Override
     public void onSiteMarked(SiteMarkedDecoder effect, long position) {
+        site.restore(effect, position);
+    }
+
+    @Override
+    public void onLogSpooled(LogSpooledDecoder effect, long position) {
+        site.restore(effect, position);
+    }
+
+    @Override
+    public void onShardCutSet(ShardCutSetDecoder effect, long position) {
         site.restore(effect, position);
     }
 

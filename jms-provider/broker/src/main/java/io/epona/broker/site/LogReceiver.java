@@ -2,6 +2,7 @@ package io.epona.broker.site;
 
 import io.epona.broker.storage.effect.EffectType;
 import io.epona.broker.storage.site.MarkId;
+import io.epona.broker.storage.site.SiteMark;
 import io.epona.broker.storage.site.SiteRole;
 import io.epona.broker.storage.site.SiteState;
 import io.epona.broker.storage.site.SiteStore;
@@ -15,7 +16,8 @@ import java.util.Optional;
  * On the standby: applies shipped records to the journal, and to the memory of a core whose recovery has not finished. A promotion only has to
  * finish it, whatever the size of the backlog.
  *
- * <p>The records up to a mark are applied together, so the state is always the primary's at some mark. A seed is applied group by group.
+ * <p>The records up to a mark are applied together, so the state is always the primary's at some mark. A seed is applied group by group. One of several shards
+ * spools the records instead, and applies them up to each cut.
  * Confined to the journal's owner.
  */
 final class LogReceiver {
@@ -27,16 +29,24 @@ final class LogReceiver {
     /** This fraction of a segment stays free for the records of a drop or a promotion. */
     private static final int MARGIN_DIVISOR = 16;
 
+    /** The agent takes no call while it applies this much of the spool. */
+    private static final int APPLY_STEP_LENGTH = 4 * 1024 * 1024;
+
     private final Journal journal;
     private final SiteJournal siteJournal;
     private final SiteStore store;
     private final RecoveredRecordHandler memory;
     private final StandbyRetention retention;
     private final ShippedRecords pending = new ShippedRecords();
+    private final ShippedRecords spooled = new ShippedRecords();
+    private final StandbyCuts cuts;
     private final JournalRecordView view = new JournalRecordView();
     private LogOffset received = LogOffset.NONE;
     private long seedSequence;
     private boolean hasPartialSeed;
+
+    /** The spooled mark that was last found to have effects beyond the cut. */
+    private long withheldSequence;
 
     /** The disk space that the next records have not found; 0 if they have. */
     private long neededLength;
@@ -52,6 +62,7 @@ final class LogReceiver {
         this.store = store;
         this.memory = memory;
         this.retention = retention;
+        this.cuts = new StandbyCuts(store, siteJournal);
     }
 
     private boolean isSeeding() {
@@ -61,13 +72,13 @@ final class LogReceiver {
     /** Empty while the disk has no room for the records that would come. */
     Optional<SiteRequest.Fetch> nextFetch() {
         if (neededLength > 0 && !isSeeding()) {
-            retention.dropUnneeded();
+            retention.dropUnneeded(lacksRoom());
         }
-        return lacksRoom() ? Optional.empty() : Optional.of(new SiteRequest.Fetch(appliedMark(), received));
+        return lacksRoom() ? Optional.empty() : Optional.of(new SiteRequest.Fetch(storedMark(), received));
     }
 
-    private MarkId appliedMark() {
-        return isSeeding() ? MarkId.NONE : store.lastMark().id();
+    private MarkId storedMark() {
+        return isSeeding() ? MarkId.NONE : store.storedMark();
     }
 
     /** Whether a chunk begins the seed again, which cannot be applied on top of the part that the journal has. */
@@ -84,7 +95,7 @@ final class LogReceiver {
     boolean accept(LogChunk chunk, SiteState primary, int maxVersion) throws SiteProblemException {
         boolean isFirst = chunk.start().received().equals(LogOffset.NONE);
         if (isFirst
-                ? !chunk.start().after().equals(appliedMark())
+                ? !chunk.start().after().equals(storedMark())
                 : !chunk.start().received().equals(received)) {
             return false;
         }
@@ -129,13 +140,10 @@ final class LogReceiver {
             check(maxVersion);
             if (isSeeding() ? pending.endsGroup() : isNextMark()) {
                 int end = pending.end();
-                if (!isSeeding()) {
-                    requireRoom(journalLength(applied, end));
-                }
-                apply(applied, end);
+                store(applied, end);
                 applied = end;
                 onApplied(primary);
-            } else if (!isSeeding() && pending.mark().id().equals(appliedMark())) {
+            } else if (!isSeeding() && pending.mark().id().equals(storedMark())) {
                 applied = pending.end();
             }
         }
@@ -143,6 +151,60 @@ final class LogReceiver {
             throw new SiteProblemException(SiteProblem.Kind.DAMAGED_STREAM, "recordOffset=" + pending.end());
         }
         pending.removeBefore(applied);
+    }
+
+    private void store(int start, int end) throws SiteProblemException {
+        SiteMark mark = pending.mark();
+        if (isSeeding()) {
+            apply(pending, start, end);
+        } else if (cuts.mustSpool(mark)) {
+            // Each spooled record is written again, and a promotion must find room for that.
+            long spoolLength =
+                    Math.max(0, journal.appendPosition() - store.spool().startPosition());
+            requireRoom(2 * (spoolLength + journalLength(pending, start, end)));
+            cuts.beforeSpooling(mark);
+            pending.spoolFrom(start, store.spool(), journal);
+            cuts.onSpooled(mark);
+        } else {
+            requireRoom(journalLength(pending, start, end));
+            apply(pending, start, end);
+        }
+    }
+
+    /** Applies the next part of the spool that the cut allows. */
+    void applySpooled() throws SiteProblemException {
+        long start = journal.appendPosition();
+        try {
+            while (journal.appendPosition() - start < APPLY_STEP_LENGTH && readSpooled()) {
+                requireRoom(journalLength(spooled, 0, spooled.length()));
+                apply(spooled, 0, spooled.length());
+                retention.dropUnneeded(false);
+            }
+        } finally {
+            spooled.clear();
+            if (journal.appendPosition() > start) {
+                siteJournal.sync();
+            }
+        }
+    }
+
+    /** Marks without effects may follow a cut, as the one that ends it does. An idle shard then has no lag, and needs no further cut. */
+    private boolean readSpooled() {
+        long next = store.lastMark().sequence() + 1;
+        boolean isReleased = next <= cuts.limit();
+        if (store.spool().isEmpty()
+                || cuts.limit() == 0
+                || !isReleased && next == withheldSequence
+                || journal.isSaturated()) {
+            return false;
+        }
+        spooled.clear();
+        store.spool().read(next, journal, spooled::addAll);
+        if (!isReleased && spooled.hasEffects()) {
+            withheldSequence = next;
+            return false;
+        }
+        return true;
     }
 
     /** Checked before a record is stored, so that this release can still open the journal. */
@@ -161,7 +223,7 @@ final class LogReceiver {
      */
     private boolean isNextMark() throws SiteProblemException {
         long sequence = pending.mark().sequence();
-        long expected = store.lastMark().sequence() + 1;
+        long expected = store.storedMark().sequence() + 1;
         if (sequence > expected) {
             throw new SiteProblemException(
                     SiteProblem.Kind.CUT_OFF, "expectedMark=" + expected + " nextMark=" + sequence);
@@ -170,12 +232,12 @@ final class LogReceiver {
     }
 
     /** An upper bound: a record that does not fit into the rest of a segment wastes that rest. */
-    private long journalLength(int start, int end) {
+    private long journalLength(ShippedRecords records, int start, int end) {
         long length = 0;
         int longest = 0;
-        pending.seek(start);
-        while (pending.end() < end && pending.next()) {
-            int recordLength = JournalRecordFormat.recordLength(pending.bodyLength());
+        records.seek(start);
+        while (records.end() < end && records.next()) {
+            int recordLength = JournalRecordFormat.recordLength(records.bodyLength());
             length += recordLength;
             longest = Math.max(longest, recordLength);
         }
@@ -200,10 +262,10 @@ final class LogReceiver {
                 && (neededLength <= journal.segmentLength() || !journal.hasRoomFor(neededLength));
     }
 
-    private void apply(int start, int end) {
-        pending.seek(start);
-        while (pending.end() < end && pending.next()) {
-            journal.read(pending.appendTo(journal), view);
+    private void apply(ShippedRecords records, int start, int end) {
+        records.seek(start);
+        while (records.end() < end && records.next()) {
+            journal.read(records.appendTo(journal), view);
             memory.onRecord(view);
         }
     }
@@ -211,7 +273,7 @@ final class LogReceiver {
     private void onApplied(SiteState primary) {
         long sequence = store.lastMark().sequence();
         if (!isSeeding()) {
-            retention.dropUnneeded();
+            retention.dropUnneeded(false);
         } else if (sequence >= seedSequence) {
             siteJournal.write(new SiteState(
                     primary.deploymentId(), store.state().siteId(), SiteRole.STANDBY, primary.epoch(), sequence));

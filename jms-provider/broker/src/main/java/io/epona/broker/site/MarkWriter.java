@@ -1,5 +1,6 @@
 package io.epona.broker.site;
 
+import io.epona.broker.destination.policy.ShardMembership;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.site.MarkId;
 import io.epona.broker.storage.site.MarkIndex;
@@ -24,6 +25,7 @@ final class MarkWriter {
     private final Journal journal;
     private final SiteStore store;
     private final JournalEffectWriter effects;
+    private final ShardMembership membership;
     private final StandbyProgress progress;
     private final EpochClock clock;
     private final LongSupplier nanoTime;
@@ -38,6 +40,7 @@ final class MarkWriter {
             Journal journal,
             SiteStore store,
             JournalEffectWriter effects,
+            ShardMembership membership,
             StandbyProgress progress,
             EpochClock clock,
             LongSupplier nanoTime,
@@ -45,6 +48,7 @@ final class MarkWriter {
         this.journal = journal;
         this.store = store;
         this.effects = effects;
+        this.membership = membership;
         this.progress = progress;
         this.clock = clock;
         this.nanoTime = nanoTime;
@@ -64,9 +68,13 @@ final class MarkWriter {
                 && (markedLength == DUE
                         || unmarked >= Math.min(MAX_INTERVAL_LENGTH, indexSpacing())
                         || nanoTime.getAsLong() - markedNs >= INTERVAL_NS);
-        if (isDue && effects.reserve().hasRoomToCopy(MARK_LENGTH)) {
+        if (isDue && hasRoom()) {
             write();
         }
+    }
+
+    boolean hasRoom() {
+        return effects.reserve().hasRoomToCopy(MARK_LENGTH);
     }
 
     private int indexSpacing() {
@@ -85,7 +93,8 @@ final class MarkWriter {
                         clock.time(),
                         dropped,
                         progress.keptSequence(dropped),
-                        isIndexed),
+                        isIndexed,
+                        ShardSite.numberOf(membership)),
                 journal);
         markedLength = effects.writtenLength();
         markedNs = nanoTime.getAsLong();

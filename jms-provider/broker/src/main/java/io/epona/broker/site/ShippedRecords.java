@@ -1,5 +1,6 @@
 package io.epona.broker.site;
 
+import io.epona.broker.storage.site.LogSpool;
 import io.epona.broker.storage.site.SiteMark;
 import io.epona.buffer.NioBuffer;
 import io.epona.journal.Journal;
@@ -127,6 +128,22 @@ final class ShippedRecords {
     /** The current record, or {@link SiteMark#NONE} if it is not a mark. */
     SiteMark mark() {
         return type() == SiteMark.TYPE ? SiteMark.decode(buffer, bodyOffset()) : SiteMark.NONE;
+    }
+
+    /** Whether it has any record but marks. Moves the cursor. */
+    boolean hasEffects() {
+        seek(0);
+        while (next()) {
+            if (type() != SiteMark.TYPE) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Spools the records from an offset up to the current one, which is a mark. */
+    void spoolFrom(int start, LogSpool spool, Journal journal) {
+        spool.append(mark(), bytes, start, end(), journal);
     }
 
     /** Appends the current record, and returns its position. */

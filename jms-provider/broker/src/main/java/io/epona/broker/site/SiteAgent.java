@@ -13,11 +13,11 @@ import io.epona.broker.storage.site.SiteMark;
 import io.epona.broker.storage.site.SiteRole;
 import io.epona.broker.storage.site.SiteState;
 import io.epona.broker.storage.site.SiteStore;
-import io.epona.broker.transaction.xa.XaBranchStore;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalOpenException;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.shard.ShardCut;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -48,7 +48,6 @@ public final class SiteAgent {
     private final JournalEffectWriter effects;
     private final EffectsSchemaVersions versions;
     private final MessageHistoryMetadata history;
-    private final XaBranchStore branches;
     private final IntSupplier commonVersion;
     private final EpochClock clock;
     private final LongSupplier nanoTime;
@@ -60,6 +59,7 @@ public final class SiteAgent {
     private final MarkWriter marks;
     private final LogShipper shipper;
     private final LogReceiver receiver;
+    private final ShardSite shard;
     private SitePhase phase = SitePhase.STARTING;
     private long phaseNs;
     private long checkedNs;
@@ -95,7 +95,6 @@ public final class SiteAgent {
         this.effects = state.effects();
         this.versions = state.versions();
         this.history = state.history();
-        this.branches = state.branches();
         this.commonVersion = commonVersion;
         this.clock = clock;
         this.nanoTime = nanoTime;
@@ -111,7 +110,7 @@ public final class SiteAgent {
         siteJournal = new SiteJournal(journal, store);
         partner = new PartnerSite(nanoTime);
         progress = new StandbyProgress(journal, siteJournal, store, settings.maxLagBytes(), clock);
-        marks = new MarkWriter(journal, store, state.effects(), progress, clock, nanoTime, runId);
+        marks = new MarkWriter(journal, store, state.effects(), state.shards(), progress, clock, nanoTime, runId);
         store.setMarkWriter(marks::write);
         shipper = new LogShipper(journal, siteJournal, store, marks, progress, nanoTime, runId);
         receiver = new LogReceiver(
@@ -120,6 +119,8 @@ public final class SiteAgent {
                 store,
                 recovery,
                 new StandbyRetention(journal, siteJournal, store, settings.historyMs()));
+        shard = new ShardSite(
+                state, journal, siteJournal, recovery, new PrimaryCuts(state, marks, partner, runId), nanoTime);
         checkedNs = nanoTime.getAsLong();
         if (!role().isWritable()) {
             transitionTo(role() == SiteRole.SEEDING ? SitePhase.DISCARD : SitePhase.PASSIVE);
@@ -130,6 +131,15 @@ public final class SiteAgent {
         return phase;
     }
 
+    /** For the core, which takes part in the cuts of all shards. */
+    public PrimaryCuts cuts() {
+        return shard.primary();
+    }
+
+    ShardSite shard() {
+        return shard;
+    }
+
     private void transitionTo(SitePhase next) {
         if (!phase.permits(next)) {
             throw new IllegalStateException("site phase: from=" + phase + " to=" + next);
@@ -138,6 +148,7 @@ public final class SiteAgent {
         phaseNs = nanoTime.getAsLong();
         if (next == SitePhase.SERVING) {
             streamProblem = SiteProblem.NONE;
+            shard.beforeServing(clock.time());
             progress.recover();
         }
     }
@@ -167,6 +178,8 @@ public final class SiteAgent {
             start();
         } else if (phase == SitePhase.PASSIVE && role() == SiteRole.PRIMARY && siteJournal.isSettled()) {
             transitionTo(SitePhase.SERVING);
+        } else if (phase == SitePhase.PASSIVE) {
+            applySpooled();
         } else if (phase == SitePhase.SEALED) {
             handOver(elapsedNs);
         } else if (phase == SitePhase.DEMOTED
@@ -174,6 +187,15 @@ public final class SiteAgent {
             transitionTo(SitePhase.RESTART);
         }
         logProblem();
+    }
+
+    private void applySpooled() {
+        shard.follow(partner.is(SiteRole.PRIMARY) ? partner.status().shard().cut() : ShardCut.NONE);
+        try {
+            receiver.applySpooled();
+        } catch (SiteProblemException e) {
+            streamProblem = e.problem();
+        }
     }
 
     private void start() throws JournalOpenException {
@@ -218,13 +240,15 @@ public final class SiteAgent {
     public void onCoreStopped() {
         if (role() == SiteRole.PRIMARY) {
             marks.write();
+            shard.onSealed();
             siteJournal.sync();
         }
         transitionTo(role() == SiteRole.PRIMARY ? SitePhase.SEALED : SitePhase.DEMOTED);
     }
 
     private void handOver(long elapsedNs) {
-        if (partner.is(SiteRole.STANDBY)
+        if (shard.mayHandOver()
+                && partner.is(SiteRole.STANDBY)
                 && partner.status().mark().equals(store.lastMark().id())) {
             SiteEpoch next = new SiteEpoch(
                     epoch().number() + 1, partner.status().state().siteId(), clock.time(), epoch().forced());
@@ -234,7 +258,7 @@ public final class SiteAgent {
             transitionTo(SitePhase.DEMOTED);
         } else if (elapsedNs >= SEAL_TIMEOUT_NS) {
             LOGGER.warn(
-                    "switchover is cancelled, the standby has not caught up: waitedMs={} lagBytes={}",
+                    "switchover is cancelled, the standby or another shard has not caught up: waitedMs={} lagBytes={}",
                     TimeUnit.NANOSECONDS.toMillis(elapsedNs),
                     progress.lag().bytes());
             transitionTo(SitePhase.RESTART);
@@ -257,7 +281,9 @@ public final class SiteAgent {
     }
 
     private boolean isFollowing() {
-        return phase == SitePhase.PASSIVE && (role() == SiteRole.STANDBY || role() == SiteRole.SEEDING);
+        return phase == SitePhase.PASSIVE
+                && !shard.isFrozen()
+                && (role() == SiteRole.STANDBY || role() == SiteRole.SEEDING);
     }
 
     private boolean isShipping() {
@@ -357,7 +383,7 @@ public final class SiteAgent {
             fence(theirs);
         } else if (role() == SiteRole.PRIMARY && heard.role() == SiteRole.FENCED) {
             progress.forget();
-        } else if (phase == SitePhase.PASSIVE && role() == SiteRole.STANDBY && grantsEpoch(heard)) {
+        } else if (isFollowing() && role() == SiteRole.STANDBY && grantsEpoch(heard)) {
             siteJournal.write(store.state().as(SiteRole.PRIMARY, theirs));
         }
         return SiteProblem.NONE;
@@ -389,6 +415,12 @@ public final class SiteAgent {
 
     /** Starts a switchover, on the primary. It has succeeded once the epoch rises, and was cancelled if this site serves again. */
     public void switchOver() throws RequestRejectedException {
+        shard.requireAlone();
+        checkSwitchover();
+        seal();
+    }
+
+    void checkSwitchover() throws RequestRejectedException {
         SiteStatus status = status();
         if (phase != SitePhase.SERVING || role() != SiteRole.PRIMARY) {
             throw rejection("a switchover starts at the serving primary");
@@ -399,20 +431,38 @@ public final class SiteAgent {
             throw rejection("cannot switch over, the standby is too far behind: lagMs="
                     + status.lag().ms() + " limitMs=" + MAX_SWITCHOVER_LAG_MS);
         }
+    }
+
+    void seal() {
         transitionTo(SitePhase.STOPPING);
+    }
+
+    void unseal() {
+        if (phase == SitePhase.SEALED) {
+            transitionTo(SitePhase.RESTART);
+        }
     }
 
     /** Makes this site the primary without the other one, whose records after this site's last mark are lost. */
     public void promote() throws RequestRejectedException {
+        checkPromotion(false);
+        shard.requireAlone();
+        forcePromotion();
+    }
+
+    void checkPromotion(boolean mayPrimaryRespond) throws RequestRejectedException {
         if (role().isWritable()) {
             throw rejection("site is already the primary");
         } else if (role() == SiteRole.SEEDING) {
             throw rejection("cannot promote a standby whose seed is incomplete");
-        } else if (partner.is(SiteRole.PRIMARY)) {
+        } else if (partner.is(SiteRole.PRIMARY) && !mayPrimaryRespond) {
             throw rejection("cannot force a promotion while the primary responds; switch over, or stop it first");
         } else if (phase != SitePhase.PASSIVE) {
             throw rejection("site is changing its role, try again");
         }
+    }
+
+    void forcePromotion() {
         long number =
                 Math.max(epoch().number(), partner.status().state().epoch().number()) + 1;
         long nowMs = Math.max(clock.time(), epoch().forced().timeMs() + 1);
@@ -429,7 +479,7 @@ public final class SiteAgent {
 
     /** The XIDs of the prepared branches, which are all that a site has while it does not serve. */
     public List<String> preparedBranches() {
-        return branches.all().stream().map(branch -> branch.xid().toString()).toList();
+        return shard.branchesInDoubt();
     }
 
     /** Has the journal of a fenced site, or of a standby that cannot follow, set aside for a new seed. */
@@ -462,17 +512,24 @@ public final class SiteAgent {
                 isPrimary ? versions.active() : storableVersion(),
                 isShipping() ? progress.lag() : partner.status().lag(),
                 partner.silentMs(),
-                problem());
+                problem(),
+                shard.status());
     }
 
     private SiteProblem problem() {
         if (role() == SiteRole.FENCED || partner.is(SiteRole.FENCED)) {
             return SiteProblem.Kind.FENCED.with("epoch=" + epoch().number());
+        } else if (shard.unfinishedChange(phase).exists()) {
+            return shard.unfinishedChange(phase);
+        } else if (partner.is(SiteRole.STANDBY) && partner.ownProblem().kind() == SiteProblem.Kind.NO_CUTS) {
+            // The standby has spooled the log that may no longer be kept for it.
+            return partner.ownProblem();
         } else if (role().isWritable()) {
             return progress.problem().or(partner.problem()).or(streamProblem).or(partner.ownProblem());
         }
         boolean hasPrimary = partner.is(SiteRole.PRIMARY) || phase == SitePhase.DEMOTED;
-        return partner.problem().or(hasPrimary ? streamProblem : SiteProblem.Kind.NO_PRIMARY.with(""));
+        return partner.problem()
+                .or(hasPrimary ? streamProblem.or(shard.lackOfCuts()) : SiteProblem.Kind.NO_PRIMARY.with(""));
     }
 
     private void logProblem() {

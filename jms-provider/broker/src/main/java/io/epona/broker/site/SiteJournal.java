@@ -1,5 +1,7 @@
 package io.epona.broker.site;
 
+import io.epona.broker.storage.site.CutState;
+import io.epona.broker.storage.site.MarkId;
 import io.epona.broker.storage.site.SiteMark;
 import io.epona.broker.storage.site.SiteState;
 import io.epona.broker.storage.site.SiteStore;
@@ -21,13 +23,13 @@ final class SiteJournal {
     private final Queue<Flushed> pending = new ArrayDeque<>();
     private Flushed durable;
 
-    private record Flushed(SiteState state, SiteMark mark, long end) {}
+    private record Flushed(SiteState state, SiteMark mark, MarkId storedMark, CutState cutState, long end) {}
 
     /** Called after recovery, which syncs all that it has read. */
     SiteJournal(Journal journal, SiteStore store) {
         this.journal = journal;
         this.store = store;
-        durable = new Flushed(store.state(), store.lastMark(), 0);
+        durable = new Flushed(store.state(), store.lastMark(), store.storedMark(), store.cutState(), 0);
     }
 
     /** The records before this position survive a power loss, and a failover. */
@@ -49,9 +51,15 @@ final class SiteJournal {
         sync();
     }
 
+    void write(CutState next) {
+        store.append(next, journal);
+        sync();
+    }
+
     /** Requests an fsync of all that was appended. */
     void sync() {
-        pending.add(new Flushed(store.state(), store.lastMark(), journal.appendPosition()));
+        pending.add(new Flushed(
+                store.state(), store.lastMark(), store.storedMark(), store.cutState(), journal.appendPosition()));
         journal.flush(DurabilityLevel.FSYNC);
     }
 
@@ -73,6 +81,14 @@ final class SiteJournal {
     /** The last mark that a completed {@link #sync} covers. */
     SiteMark durableMark() {
         return durable.mark();
+    }
+
+    MarkId durableStoredMark() {
+        return durable.storedMark();
+    }
+
+    CutState durableCutState() {
+        return durable.cutState();
     }
 
     /** Whether log that is not live should give way to new records. Queries the file system. */

@@ -29,7 +29,11 @@ public record SiteProblem(Kind kind, String detail) {
         DAMAGED_STREAM("the standby has received damaged records, and requests them again"),
         DISK_FULL("the standby's disk is full; free space"),
         INTERVAL_TOO_LONG(
-                "the records between two marks do not fit into the standby's heap; enlarge it, or reseed the standby");
+                "the records between two marks do not fit into the standby's heap; enlarge it, or reseed the standby"),
+        NO_CUTS(
+                "no cut of all shards is released; each must serve and have a standby that follows, and shard 0 needs a supervisor"),
+        SWITCHOVER_UNFINISHED("a switchover of all shards was interrupted; repeat it"),
+        PROMOTION_UNFINISHED("a forced promotion of all shards was interrupted; repeat or cancel it");
 
         private final String text;
 

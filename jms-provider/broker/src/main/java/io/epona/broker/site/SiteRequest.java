@@ -11,7 +11,7 @@ public record SiteRequest(SiteStatus status, Optional<Fetch> fetch) {
     /**
      * A standby's request for records.
      *
-     * @param after the last mark that it has applied; {@link MarkId#NONE} for a seed
+     * @param after the last mark that it has applied or spooled; {@link MarkId#NONE} for a seed
      * @param received the end of the last chunk that it has accepted, if it can continue there
      */
     public record Fetch(MarkId after, LogOffset received) {}

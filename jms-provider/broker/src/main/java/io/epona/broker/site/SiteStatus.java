@@ -4,12 +4,13 @@ import io.epona.broker.storage.site.MarkId;
 import io.epona.broker.storage.site.SiteRole;
 import io.epona.broker.storage.site.SiteState;
 import io.epona.protocol.report.SiteRow;
+import io.epona.protocol.shard.ShardCut;
 
 /**
  * What a site reports to the other site and to operators.
  *
  * @param state always durable, since the other site acts on it
- * @param mark the last one; on a standby the last durable one, which this acknowledges
+ * @param mark the last one; on a standby the last that it has durably applied, which this acknowledges
  * @param markTimeMs when the primary wrote that
  * @param effectsVersion of a primary the active version, otherwise the highest that the site can store
  * @param lag as the primary has last measured it
@@ -23,10 +24,11 @@ public record SiteStatus(
         int effectsVersion,
         Lag lag,
         long silentMs,
-        SiteProblem problem) {
+        SiteProblem problem,
+        ShardSiteStatus shard) {
     /** The status of a cluster's follower, and of a broker in recovery. They cannot speak for their site. */
-    public static final SiteStatus UNKNOWN =
-            new SiteStatus(SiteState.NONE, SitePhase.STARTING, MarkId.NONE, 0, 0, Lag.NONE, 0, SiteProblem.NONE);
+    public static final SiteStatus UNKNOWN = new SiteStatus(
+            SiteState.NONE, SitePhase.STARTING, MarkId.NONE, 0, 0, Lag.NONE, 0, SiteProblem.NONE, ShardSiteStatus.NONE);
 
     /**
      * How far the standby is behind.
@@ -48,6 +50,12 @@ public record SiteStatus(
                 silentMs,
                 problem.exists() ? problem.kind().label() : "",
                 problem.message());
+    }
+
+    /** Whether this standby of a shard can have the state of a cut. */
+    public boolean canReach(ShardCut cut) {
+        long id = state.deploymentId();
+        return StandbyCuts.canReach(cut.sequenceOf(id), shard.cut().sequenceOf(id), mark, shard.stored());
     }
 
     public SiteRole role() {

@@ -86,7 +86,8 @@ final class StandbyProgress {
                     .orElseGet(() -> store.marks().floor(mark.sequence()))
                     .position();
             advanceTo(new MarkIndex.Entry(
-                    new SiteMark(mark, timeMs, 0, 0, false), Math.max(position, journal.oldestPosition())));
+                    new SiteMark(mark, timeMs, 0, 0, false, SiteMark.NO_SHARD),
+                    Math.max(position, journal.oldestPosition())));
         }
     }
 

@@ -2,6 +2,7 @@ package io.epona.broker.site;
 
 import io.epona.broker.storage.effect.ExpectedJournalStart;
 import io.epona.broker.storage.effect.JournalEffectSink;
+import io.epona.broker.storage.site.CutState;
 import io.epona.broker.storage.site.MarkIndex;
 import io.epona.broker.storage.site.SiteMark;
 import io.epona.broker.storage.site.SiteStore;
@@ -28,8 +29,8 @@ final class StandbyRetention {
         this.historyMs = historyMs;
     }
 
-    /** Called at a mark. */
-    void dropUnneeded() {
+    /** Called at a mark. History also gives way to records that have found no room. */
+    void dropUnneeded(boolean lacksRoom) {
         MarkIndex index = store.marks();
         for (Optional<MarkIndex.Entry> next = index.after(followedSequence);
                 next.isPresent();
@@ -38,8 +39,12 @@ final class StandbyRetention {
             long position = index.floor(mark.droppedSequence()).position();
             if (journal.oldestEndPosition() > journal.oldestPosition() && position >= journal.oldestEndPosition()) {
                 if (historyMs > 0
+                        && !lacksRoom
                         && store.lastMark().timeMs() - mark.timeMs() < historyMs
                         && !siteJournal.isFillingUp()) {
+                    return;
+                }
+                if (position > store.spool().startPosition()) {
                     return;
                 }
                 drop(position, mark);
@@ -52,6 +57,9 @@ final class StandbyRetention {
         ExpectedJournalStart.write(new JournalEffectSink(journal), SiteStore.SINCE_VERSION, position);
         // The state's only record may lie in a dropped segment.
         store.append(store.state().restorableFrom(since.sequence()), journal);
+        if (!store.cutState().equals(CutState.NONE)) {
+            store.append(store.cutState(), journal);
+        }
         journal.dropBefore(position);
         store.forgetBefore(journal.oldestPosition());
         siteJournal.sync();

@@ -74,6 +74,8 @@ class CoreSimulationTest {
             "SetShardMap",
             "SetShardTask",
             "ReconcileShard",
+            "TakeCut",
+            "CutTaken",
             "ResolveBranch",
             "TakeBacklog",
             "BacklogTaken",

@@ -109,6 +109,11 @@ public final class ShardSupervisor implements AutoCloseable {
         logState();
     }
 
+    /** Creates the part of the supervisor that serves standby sites, for another thread. */
+    public ShardCutter newCutter() {
+        return new ShardCutter(local, address -> logIn(address, "&shardRouting=0"));
+    }
+
     private void connect(ShardMap map) {
         attemptedVersion = map.version();
         try {

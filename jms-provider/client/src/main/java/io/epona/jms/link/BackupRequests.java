@@ -6,11 +6,15 @@ import io.epona.protocol.Protocol;
 import io.epona.protocol.backup.BackupChunk;
 import io.epona.protocol.backup.BackupRange;
 import io.epona.protocol.backup.BackupSnapshot;
+import io.epona.protocol.shard.CutProgress;
+import io.epona.protocol.shard.ShardCut;
 import io.epona.protocol.wire.BackupCompletedEncoder;
 import io.epona.protocol.wire.BeginBackupEncoder;
+import io.epona.protocol.wire.CutStep;
 import io.epona.protocol.wire.EndBackupEncoder;
 import io.epona.protocol.wire.EndBackupHoldEncoder;
 import io.epona.protocol.wire.ReadBackupEncoder;
+import io.epona.protocol.wire.TakeCutEncoder;
 import java.util.List;
 
 /** Defines the requests of a backup, which has a connection of its own to each shard. */
@@ -44,6 +48,23 @@ public final class BackupRequests {
                         .wrapAndApplyHeader(buffer, offset, header)
                         .request(request)
                         .snapshot(snapshot)
+                        .encodedLength());
+    }
+
+    /** A step of a cut for the shards' standbys, which holds their output as a backup does. */
+    public static AdminRequest<CutProgress> takeCut(CutStep step, ShardCut cut) {
+        String text = cut.toString();
+        return new AdminRequest<>(
+                MinVersion.of(27),
+                ShardRouting.ADDRESSED,
+                CutProgress.class,
+                "take cut step=" + step,
+                List.of(text),
+                (request, buffer, offset, header) -> new TakeCutEncoder()
+                        .wrapAndApplyHeader(buffer, offset, header)
+                        .request(request)
+                        .step(step)
+                        .cut(text)
                         .encodedLength());
     }
 

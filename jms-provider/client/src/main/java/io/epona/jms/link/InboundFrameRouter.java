@@ -14,6 +14,7 @@ import io.epona.protocol.backup.BackupSnapshot;
 import io.epona.protocol.shard.BacklogOffer;
 import io.epona.protocol.shard.BacklogReceipt;
 import io.epona.protocol.shard.BranchResolution;
+import io.epona.protocol.shard.CutProgress;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.wire.AcknowledgeConfirmedDecoder;
 import io.epona.protocol.wire.BacklogPutDecoder;
@@ -26,6 +27,7 @@ import io.epona.protocol.wire.BrowseResponseDecoder;
 import io.epona.protocol.wire.BrowsedDecoder;
 import io.epona.protocol.wire.CheckAckTimeoutDecoder;
 import io.epona.protocol.wire.ConsumerOpenedDecoder;
+import io.epona.protocol.wire.CutTakenDecoder;
 import io.epona.protocol.wire.DeliveryBatchDecoder;
 import io.epona.protocol.wire.DeliveryDecoder;
 import io.epona.protocol.wire.DestinationsListedDecoder;
@@ -122,6 +124,8 @@ final class InboundFrameRouter {
                 onHandled(new MessagesHandledDecoder().wrapAndApplyHeader(buffer, offset, header));
             case BackupBegunDecoder.TEMPLATE_ID ->
                 onBackupBegun(new BackupBegunDecoder().wrapAndApplyHeader(buffer, offset, header));
+            case CutTakenDecoder.TEMPLATE_ID ->
+                onCutTaken(new CutTakenDecoder().wrapAndApplyHeader(buffer, offset, header));
             case BackupReadDecoder.TEMPLATE_ID ->
                 onBackupRead(new BackupReadDecoder().wrapAndApplyHeader(buffer, offset, header));
             case ResponseDecoder.TEMPLATE_ID ->
@@ -356,6 +360,10 @@ final class InboundFrameRouter {
 
     private void onBackupBegun(BackupBegunDecoder frame) {
         onAdminResponse(frame.request(), BackupSnapshot.decode(frame));
+    }
+
+    private void onCutTaken(CutTakenDecoder frame) {
+        onAdminResponse(frame.request(), CutProgress.decode(frame));
     }
 
     private void onBackupRead(BackupReadDecoder frame) {

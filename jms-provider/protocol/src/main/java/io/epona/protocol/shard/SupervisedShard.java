@@ -23,6 +23,7 @@ public final class SupervisedShard {
     private volatile Runnable listener = () -> {};
     private volatile boolean isRestored;
     private volatile boolean isStopped;
+    private volatile boolean hasSite;
 
     /**
      * A request that the supervisor log in at an address.
@@ -56,6 +57,16 @@ public final class SupervisedShard {
     /** Called by the broker. */
     public void setRestored(boolean isNowRestored) {
         isRestored = isNowRestored;
+    }
+
+    /** Whether the broker has a second site, whose standbys need {@linkplain ShardCut cuts}. */
+    public boolean hasSite() {
+        return hasSite;
+    }
+
+    /** Called by the broker before it serves. */
+    public void onSiteOpened() {
+        hasSite = true;
     }
 
     /** Whether the broker has stopped, or lost the leadership. */

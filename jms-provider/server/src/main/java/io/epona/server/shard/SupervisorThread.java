@@ -1,10 +1,12 @@
 package io.epona.server.shard;
 
 import io.epona.broker.EponaBroker;
+import io.epona.jms.admin.ShardCutter;
 import io.epona.jms.admin.ShardSupervisor;
 import io.epona.protocol.shard.SupervisedShard;
 import io.epona.server.config.ServerConfiguration;
 import io.epona.server.config.SupervisorConfigurer;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -20,6 +22,8 @@ public final class SupervisorThread implements AutoCloseable {
     private final ShardSupervisor supervisor;
     private final Semaphore changes = new Semaphore(0);
     private final Thread thread = new Thread(this::run, "epona-shard-supervisor");
+    private final Thread cutterThread = new Thread(this::takeCuts, "epona-shard-cutter");
+    private final CountDownLatch stopped = new CountDownLatch(1);
 
     private SupervisorThread(EponaBroker broker, ServerConfiguration configuration) {
         local = broker.supervisedShard();
@@ -32,12 +36,18 @@ public final class SupervisorThread implements AutoCloseable {
         started.local.onChange(started::onChange);
         started.thread.setDaemon(true);
         started.thread.start();
+        if (started.local.hasSite()) {
+            started.cutterThread.setDaemon(true);
+            started.cutterThread.start();
+        }
         return started;
     }
 
     private void onChange() {
         if (local.isStopped()) {
             thread.interrupt();
+            stopped.countDown();
+            cutterThread.interrupt();
         }
         changes.release();
     }
@@ -63,12 +73,33 @@ public final class SupervisorThread implements AutoCloseable {
         }
     }
 
+    private void takeCuts() {
+        try (ShardCutter cutter = supervisor.newCutter()) {
+            while (!local.isStopped()) {
+                stopped.await(step(cutter), TimeUnit.MILLISECONDS);
+            }
+        } catch (InterruptedException e) {
+            LOGGER.debug("supervisor has stopped taking cuts");
+        }
+    }
+
+    private long step(ShardCutter cutter) {
+        try {
+            return cutter.step();
+        } catch (RuntimeException e) {
+            LOGGER.error("request failed: thread={}", cutterThread.getName(), e);
+            cutter.close();
+            return STEP_INTERVAL_MS;
+        }
+    }
+
     /** Lets the supervisor disconnect before its broker stops. Blocks briefly: a frozen shard must not delay the shutdown. */
     @Override
     public void close() {
         local.stop();
         try {
             thread.join(CLOSE_TIMEOUT_MS);
+            cutterThread.join(CLOSE_TIMEOUT_MS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -10,6 +10,7 @@ import picocli.CommandLine.Command;
             SiteStatusCommand.class,
             SiteSwitchoverCommand.class,
             SitePromoteCommand.class,
+            SiteCancelCommand.class,
             SiteReseedCommand.class
         })
 public final class SiteCommand {}

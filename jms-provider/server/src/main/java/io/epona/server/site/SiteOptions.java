@@ -3,6 +3,7 @@ package io.epona.server.site;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.settings.SiteEndpoint;
 import io.epona.broker.site.link.RoleChange;
+import io.epona.broker.site.link.ShardedSiteAdmin;
 import io.epona.broker.site.link.SiteAdmin;
 import io.epona.protocol.EponaUri;
 import io.epona.server.shell.BrokerLoginOptions;
@@ -24,7 +25,7 @@ final class SiteOptions {
             description = {
                 "The site ports of one site's nodes (default: the host of --url, port " + SiteEndpoint.DEFAULT_PORT
                         + ").",
-                "The TLS options of --url apply."
+                "Repeat it for each shard. The TLS options of --url apply."
             })
     private List<String> sites = new ArrayList<>();
 
@@ -81,6 +82,15 @@ final class SiteOptions {
             throw new CommandFailedException(CliExitCode.USAGE, "this command takes one --site", null);
         }
         return all(login).get(0);
+    }
+
+    /** Whether these are shards, which change their roles together. */
+    static boolean areShards(List<SiteAdmin> named) throws CommandFailedException {
+        return named.size() > 1 || send(named.get(0)::status).shard().exists();
+    }
+
+    ShardedSiteAdmin together(List<SiteAdmin> shards) {
+        return new ShardedSiteAdmin(shards.stream().map(SiteAdmin::endpoint).toList(), Duration.ofMillis(timeoutMs));
     }
 
     static <T> T send(Request<T> request) throws CommandFailedException {

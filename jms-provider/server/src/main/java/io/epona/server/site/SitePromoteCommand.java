@@ -7,6 +7,7 @@ import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandFailedException;
 import java.io.IOException;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -30,6 +31,12 @@ final class SitePromoteCommand implements Callable<Integer> {
     @Option(names = "--force", description = "Accept the loss of confirmed messages. Required.")
     private boolean isForced;
 
+    @Option(
+            names = "--alone",
+            description =
+                    "Promote each named shard with all that it has received. This can tear cross-shard transactions and moves.")
+    private boolean isAlone;
+
     @Mixin
     private SiteOptions sites;
 
@@ -44,7 +51,16 @@ final class SitePromoteCommand implements Callable<Integer> {
                     "a promotion can lose confirmed messages, and requires --force; if the primary works, use epona site switchover",
                     null);
         }
-        SiteAdmin site = sites.one(options.broker());
+        List<SiteAdmin> named = sites.all(options.broker());
+        if (SiteOptions.areShards(named)) {
+            List<RoleChange> changes =
+                    SiteOptions.send(() -> sites.together(named).promote(isAlone));
+            for (int i = 0; i < named.size(); i++) {
+                print(named.get(i), changes.get(i));
+            }
+            return CliExitCode.OK;
+        }
+        SiteAdmin site = named.get(0);
         RoleChange change = SiteOptions.send(site::promote);
         print(site, change);
         sites.requireComplete(change);

@@ -80,6 +80,9 @@ final class SiteStatusCommand implements Callable<Integer> {
     }
 
     static void putProgress(Map<String, Object> fields, SiteStatus status) {
+        if (status.shard().exists()) {
+            fields.put("shard", status.shard().number());
+        }
         fields.put("mark", status.mark().sequence());
         if (status.markTimeMs() != 0) {
             fields.put("markTime", Instant.ofEpochMilli(status.markTimeMs()).toString());

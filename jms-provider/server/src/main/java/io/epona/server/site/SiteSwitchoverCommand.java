@@ -8,6 +8,7 @@ import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandFailedException;
 import java.io.IOException;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -35,15 +36,23 @@ final class SiteSwitchoverCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws CommandFailedException, IOException {
-        SiteAdmin site = sites.one(options.broker());
-        RoleChange change = SiteOptions.send(site::switchOver);
-        sites.requireComplete(change);
+        List<SiteAdmin> named = sites.all(options.broker());
+        List<RoleChange> changes = SiteOptions.areShards(named)
+                ? SiteOptions.send(sites.together(named)::switchOver)
+                : List.of(SiteOptions.send(named.get(0)::switchOver));
+        for (int i = 0; i < named.size(); i++) {
+            sites.requireComplete(changes.get(i));
+            print(named.get(i), changes.get(i));
+        }
+        return CliExitCode.OK;
+    }
+
+    private void print(SiteAdmin site, RoleChange change) {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("site", site.endpoint().toString());
         fields.put("outcome", change.before().role() == SiteRole.STANDBY ? "switched" : "unchanged");
         fields.put("role", change.after().role().label());
         fields.put("epoch", change.after().state().epoch().number());
         options.print(fields);
-        return CliExitCode.OK;
     }
 }

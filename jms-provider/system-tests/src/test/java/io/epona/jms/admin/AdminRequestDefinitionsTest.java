@@ -26,8 +26,10 @@ import io.epona.protocol.backup.BackupSnapshot;
 import io.epona.protocol.shard.BacklogReceipt;
 import io.epona.protocol.shard.BacklogSelection;
 import io.epona.protocol.shard.BatchFragment;
+import io.epona.protocol.shard.ShardCut;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.text.StartPosition;
+import io.epona.protocol.wire.CutStep;
 import io.epona.protocol.wire.MessageHeaderDecoder;
 import io.epona.protocol.wire.MessageHeaderEncoder;
 import io.epona.system.jms.JmsTest;
@@ -53,7 +55,7 @@ class AdminRequestDefinitionsTest extends JmsTest {
     /** The frames with a request number that are responses, or belong to a session's messaging. */
     private static final Set<String> NOT_ADMINISTRATIVE = Set.of("""
             Response SessionOpened ConsumerOpened DestinationChecked Browsed BrowseResponse BranchResponse BranchesListed
-            DestinationsListed MessagesHandled BackupBegun BackupRead Inspected BacklogTaken BacklogPut
+            DestinationsListed MessagesHandled BackupBegun BackupRead Inspected BacklogTaken BacklogPut CutTaken
             OpenSession CloseSession OpenConsumer CloseConsumer Look Recover Unsubscribe CheckDestination Browse
             BrowseSubscription StartBranch EndBranch CompleteBranch ListBranches CreateTemporary DeleteTemporary Load
             TimeOutDeliveries
@@ -95,6 +97,7 @@ class AdminRequestDefinitionsTest extends JmsTest {
                 // This broker holds no clients, and has neither a cluster nor a users file.
                 new Sample(BackupRequests.endHold(snapshot.id()), ILLEGAL_STATE, ILLEGAL_STATE),
                 new Sample(BrokerRequests.changeMembers(0, ""), ILLEGAL_STATE, ILLEGAL_STATE),
+                new Sample(BackupRequests.takeCut(CutStep.BEGIN, ShardCut.NONE), ILLEGAL_STATE, ILLEGAL_STATE),
                 new Sample(BrokerRequests.stepDown(1), ILLEGAL_STATE, ILLEGAL_STATE),
                 new Sample(BrokerRequests.reload(), ILLEGAL_STATE, ILLEGAL_STATE),
                 repeatable(BackupRequests.end(snapshot.id())),

@@ -46,6 +46,8 @@ class PermissionTableTest {
             "DestinationChecked",
             "CreateSubscription",
             "ReconcileShard",
+            "TakeCut",
+            "CutTaken",
             "EndBackupHold");
 
     /**

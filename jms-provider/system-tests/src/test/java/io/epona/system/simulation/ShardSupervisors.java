@@ -1,5 +1,6 @@
 package io.epona.system.simulation;
 
+import io.epona.jms.admin.ShardCutter;
 import io.epona.jms.admin.ShardSupervisor;
 import io.epona.jms.admin.SimulatedAdmins;
 import io.epona.protocol.shard.SupervisedShard;
@@ -13,7 +14,7 @@ import io.epona.system.simulation.world.VirtualScheduler;
 import io.epona.testing.production.Login;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Runs the real supervisor in each broker's process, so that it pauses and dies with it. One in four sharded runs has none. */
+/** Runs the real supervisor in each broker's process, so that it pauses and dies with it. One in four sharded runs without standbys has none. */
 final class ShardSupervisors {
     private static final long STEP_NS = VirtualScheduler.ms(1_000);
     private static final long LATENCY_NS = 200_000;
@@ -26,7 +27,7 @@ final class ShardSupervisors {
         this.workload = workload;
         this.network = network;
         boolean hasShards = workload.scenario.has(Feature.SHARDS);
-        isEnabled = hasShards && workload.random.nextInt(4) != 0;
+        isEnabled = hasShards && (workload.random.nextInt(4) != 0 || workload.scenario.has(Feature.STANDBY));
         if (hasShards) {
             workload.observer.count(isEnabled ? "shards with supervisors" : "shards without supervisors", "");
         }
@@ -58,6 +59,14 @@ final class ShardSupervisors {
                         uri,
                         workload.scenario.accounts().credentials(Login.SUPERVISOR),
                         new SimulatedClientPlatform(process, network, path)));
+        if (local.hasSite()) {
+            ShardCutter cutter = supervisor.newCutter();
+            Coroutine.start(process, "cutter", () -> {
+                while (true) {
+                    Coroutine.delay(VirtualScheduler.ms(cutter.step()));
+                }
+            });
+        }
         AtomicBoolean hasChanged = new AtomicBoolean();
         local.onChange(() -> hasChanged.set(true));
         Coroutine.start(process, "supervisor", () -> {

@@ -11,6 +11,7 @@ import io.epona.broker.effects.DuplicateIdsAddedDecoder;
 import io.epona.broker.effects.FormatActivatedDecoder;
 import io.epona.broker.effects.HandoverReceivedDecoder;
 import io.epona.broker.effects.HandoverTakenDecoder;
+import io.epona.broker.effects.LogSpooledDecoder;
 import io.epona.broker.effects.MessagesIndexedDecoder;
 import io.epona.broker.effects.MessagesRemovedDecoder;
 import io.epona.broker.effects.MessagesReturnedDecoder;
@@ -22,6 +23,7 @@ import io.epona.broker.effects.ScheduleCreatedDecoder;
 import io.epona.broker.effects.ScheduleDeletedDecoder;
 import io.epona.broker.effects.SegmentsDroppedDecoder;
 import io.epona.broker.effects.SequenceRejectedDecoder;
+import io.epona.broker.effects.ShardCutSetDecoder;
 import io.epona.broker.effects.ShardMapSetDecoder;
 import io.epona.broker.effects.ShardTaskSetDecoder;
 import io.epona.broker.effects.SiteMarkedDecoder;
@@ -241,6 +243,16 @@ final class EffectFieldDescriber implements EffectHandler {
     public void onSiteMarked(SiteMarkedDecoder effect, long position) {
         rows.accept(new EffectRows.SiteMarked(
                 effect.sequence(), effect.timeMs(), effect.droppedSequence(), effect.acknowledgedSequence()));
+    }
+
+    @Override
+    public void onLogSpooled(LogSpooledDecoder effect, long position) {
+        rows.accept(new EffectRows.LogSpooled(effect.sequence(), effect.recordsLength()));
+    }
+
+    @Override
+    public void onShardCutSet(ShardCutSetDecoder effect, long position) {
+        rows.accept(new EffectRows.ShardCutSet(effect.change(), effect.cut()));
     }
 
     @Override

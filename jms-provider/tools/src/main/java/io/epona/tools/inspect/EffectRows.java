@@ -74,6 +74,10 @@ final class EffectRows {
     record SiteMarked(long sequence, long markedMs, long droppedSequence, long acknowledgedSequence)
             implements EffectRow {}
 
+    record LogSpooled(long sequence, long spooledLength) implements EffectRow {}
+
+    record ShardCutSet(long change, String cut) implements EffectRow {}
+
     record HandoverTaken(long batch, long destination, long target, long count) implements EffectRow {}
 
     record HandoverReceived(long mapVersion, long after, long lastFree, long last) implements EffectRow {}

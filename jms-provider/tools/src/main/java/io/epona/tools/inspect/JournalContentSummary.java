@@ -130,6 +130,8 @@ public final class JournalContentSummary implements AutoCloseable {
                     SHARD_TASK_SET,
                     SITE_STATE_SET,
                     SITE_MARKED,
+                    LOG_SPOOLED,
+                    SHARD_CUT_SET,
                     HANDOVER_TAKEN,
                     HANDOVER_RECEIVED,
                     DUPLICATE_IDS_ADDED,

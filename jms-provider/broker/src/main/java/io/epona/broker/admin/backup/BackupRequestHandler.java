@@ -5,6 +5,7 @@ import io.epona.broker.admin.AdminResponseEncoder;
 import io.epona.broker.destination.policy.ShardMembership;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.site.PrimaryCuts;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.index.IndexedJournal;
 import io.epona.broker.transaction.xa.BackupFence;
@@ -15,6 +16,7 @@ import io.epona.protocol.backup.BackupChunk;
 import io.epona.protocol.backup.BackupRange;
 import io.epona.protocol.backup.BackupSnapshot;
 import java.io.IOException;
+import java.util.Optional;
 import org.agrona.concurrent.EpochClock;
 
 /**
@@ -35,6 +37,7 @@ public final class BackupRequestHandler {
     private final BrokerEventLoop loop;
     private final EpochClock clock;
     private final SnapshotLeases leases;
+    private final CutRequestHandler cuts;
     private final SnapshotFileReader files = new SnapshotFileReader();
 
     private int pendingReadCount;
@@ -44,6 +47,7 @@ public final class BackupRequestHandler {
             ShardMembership shards,
             JournalEffectWriter effects,
             BackupFence fence,
+            Optional<PrimaryCuts> site,
             boolean isDurable,
             BrokerEventLoop loop,
             EpochClock clock) {
@@ -56,6 +60,12 @@ public final class BackupRequestHandler {
         this.loop = loop;
         this.clock = clock;
         this.leases = new SnapshotLeases(indexedJournal.pins(), loop);
+        this.cuts = new CutRequestHandler(site, fence, loop, clock);
+    }
+
+    /** The cuts for standby sites, which share the fence. */
+    public CutRequestHandler cuts() {
+        return cuts;
     }
 
     /**

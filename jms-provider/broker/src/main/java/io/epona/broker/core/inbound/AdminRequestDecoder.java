@@ -30,6 +30,7 @@ import io.epona.protocol.wire.CloseConnectionDecoder;
 import io.epona.protocol.wire.CreateDestinationDecoder;
 import io.epona.protocol.wire.CreateScheduleDecoder;
 import io.epona.protocol.wire.CreateSubscriptionDecoder;
+import io.epona.protocol.wire.CutStep;
 import io.epona.protocol.wire.DeleteDestinationDecoder;
 import io.epona.protocol.wire.DeleteScheduleDecoder;
 import io.epona.protocol.wire.DeleteSubscriptionDecoder;
@@ -56,6 +57,7 @@ import io.epona.protocol.wire.SetShardMapDecoder;
 import io.epona.protocol.wire.SetShardTaskDecoder;
 import io.epona.protocol.wire.StepDownDecoder;
 import io.epona.protocol.wire.TakeBacklogDecoder;
+import io.epona.protocol.wire.TakeCutDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
@@ -176,6 +178,8 @@ public final class AdminRequestDecoder {
                 PutBacklogDecoder frame = new PutBacklogDecoder().wrapAndApplyHeader(buffer, offset, header);
                 run(connection, frame.request(), request -> handover.put(request, frame));
             }
+            case TakeCutDecoder.TEMPLATE_ID ->
+                decode(connection, new TakeCutDecoder().wrapAndApplyHeader(buffer, offset, header));
             case SetShardMapDecoder.TEMPLATE_ID ->
                 decode(connection, new SetShardMapDecoder().wrapAndApplyHeader(buffer, offset, header));
             case SetShardTaskDecoder.TEMPLATE_ID ->
@@ -369,6 +373,11 @@ public final class AdminRequestDecoder {
     private void decode(BrokerConnection connection, EndBackupHoldDecoder frame) {
         long snapshot = frame.snapshot();
         run(connection, frame.request(), request -> backups.endHold(request, snapshot));
+    }
+
+    private void decode(BrokerConnection connection, TakeCutDecoder frame) {
+        CutStep step = EnumFieldDecoder.of(frame::step, CutStep.NULL_VAL);
+        run(connection, frame.request(), request -> backups.cuts().handle(request, step, frame.cut()));
     }
 
     private void decode(BrokerConnection connection, ReadBackupDecoder frame) {

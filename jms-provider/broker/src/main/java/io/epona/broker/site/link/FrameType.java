@@ -22,7 +22,11 @@ enum FrameType {
     PROMOTE,
     RESEED,
     /** The report {@code cluster}, since a standby's leader has no client port. */
-    CLUSTER;
+    CLUSTER,
+    /** From an operator, to one shard of the site that is to become the primary. */
+    SHARD_STEP,
+    /** From that site, to the primary. */
+    RELAYED_SHARD_STEP;
 
     static FrameType of(int ordinal) {
         return ordinal >= 0 && ordinal < values().length ? values()[ordinal] : UNKNOWN;

@@ -29,6 +29,10 @@ final class RoleCommands {
         this.threads = threads;
     }
 
+    ShardStepHandler newShardSteps(SiteCaller caller) {
+        return new ShardStepHandler(site, caller, partner, threads);
+    }
+
     SiteStatus status() throws NoAgentException {
         return site.query(SiteAgent::status).orElseThrow(NoAgentException::new);
     }

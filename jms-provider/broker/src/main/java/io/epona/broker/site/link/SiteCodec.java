@@ -2,16 +2,21 @@ package io.epona.broker.site.link;
 
 import io.epona.broker.site.LogChunk;
 import io.epona.broker.site.LogOffset;
+import io.epona.broker.site.ShardSiteStatus;
+import io.epona.broker.site.ShardStep;
 import io.epona.broker.site.SitePhase;
 import io.epona.broker.site.SiteProblem;
 import io.epona.broker.site.SiteRequest;
 import io.epona.broker.site.SiteResponse;
 import io.epona.broker.site.SiteStatus;
+import io.epona.broker.storage.site.CutState;
 import io.epona.broker.storage.site.MarkId;
 import io.epona.broker.storage.site.SiteEpoch;
 import io.epona.broker.storage.site.SiteRole;
 import io.epona.broker.storage.site.SiteState;
+import io.epona.protocol.shard.ShardCut;
 import java.net.ProtocolException;
+import java.util.Optional;
 
 /** Encodes and decodes the messages of the agents. Each is a block of its own, so that each can get further fields. */
 final class SiteCodec {
@@ -48,7 +53,10 @@ final class SiteCodec {
                 .number(status.lag().bytes())
                 .number(status.lag().ms())
                 .number(status.silentMs())
-                .block(encode(status.problem()));
+                .block(encode(status.problem()))
+                .optional(Optional.of(status.shard())
+                        .filter(ShardSiteStatus::exists)
+                        .map(SiteCodec::encode));
     }
 
     static SiteStatus status(BlockReader in) throws ProtocolException {
@@ -60,7 +68,50 @@ final class SiteCodec {
                 (int) in.number(),
                 new SiteStatus.Lag(in.number(), in.number()),
                 in.number(),
-                problem(in.block()));
+                problem(in.block()),
+                in.optional(SiteCodec::shard).orElse(ShardSiteStatus.NONE));
+    }
+
+    private static BlockWriter encode(ShardSiteStatus shard) {
+        return new BlockWriter()
+                .number(shard.number())
+                .number(shard.shards())
+                .block(encode(shard.stored()))
+                .text(shard.cut().toString())
+                .text(shard.seal().toString())
+                .constant(shard.change());
+    }
+
+    private static ShardSiteStatus shard(BlockReader in) throws ProtocolException {
+        return new ShardSiteStatus(
+                (int) in.number(),
+                (int) in.number(),
+                mark(in.block()),
+                cut(in),
+                cut(in),
+                in.constant(CutState.Change.class));
+    }
+
+    static ShardCut cut(BlockReader in) throws ProtocolException {
+        try {
+            return ShardCut.parse(in.text());
+        } catch (IllegalArgumentException e) {
+            throw new ProtocolException("frame has a malformed cut");
+        }
+    }
+
+    static BlockWriter encode(ShardStep step, ShardCut cut) {
+        return new BlockWriter().constant(step).text(cut.toString());
+    }
+
+    static BlockWriter encode(ShardStep.Result result) {
+        return new BlockWriter()
+                .block(encode(result.status()))
+                .list(result.preparedBranches(), xid -> new BlockWriter().text(xid));
+    }
+
+    static ShardStep.Result stepResult(BlockReader in) throws ProtocolException {
+        return new ShardStep.Result(status(in.block()), in.list(BlockReader::text));
     }
 
     static BlockWriter encode(RoleChange change) {

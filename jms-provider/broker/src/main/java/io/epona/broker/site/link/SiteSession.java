@@ -18,6 +18,7 @@ final class SiteSession {
     private final LocalSite site;
     private final RoleCommands commands;
     private final Supplier<List<ClusterMemberRow>> cluster;
+    private final ShardStepHandler shardSteps;
     private final RoundBudget budget = new RoundBudget();
 
     SiteSession(
@@ -31,9 +32,16 @@ final class SiteSession {
         this.site = site;
         this.commands = commands;
         this.cluster = cluster;
+        this.shardSteps = commands.newShardSteps(caller);
     }
 
     void run() throws IOException, RequestRejectedException {
+        try (shardSteps) {
+            serve();
+        }
+    }
+
+    private void serve() throws IOException, RequestRejectedException {
         while (!socket.isClosed()) {
             LinkFrame request = LinkFrame.read(socket, LinkFrame.MAX_REQUEST_LENGTH);
             authorize(request.type());
@@ -48,7 +56,7 @@ final class SiteSession {
     private void authorize(FrameType type) throws RequestRejectedException {
         switch (type) {
             case STATUS, CLUSTER -> caller.requireMonitor();
-            case REPLICATE, HAND_OVER -> caller.requirePartner();
+            case REPLICATE, HAND_OVER, RELAYED_SHARD_STEP -> caller.requirePartner();
             default -> caller.requireAdministrator();
         }
     }
@@ -61,6 +69,8 @@ final class SiteSession {
             case SWITCH_OVER -> SiteCodec.encode(commands.switchOver(caller, Deadline.in(request.number())));
             case HAND_OVER -> SiteCodec.encode(commands.handOver(caller, SiteCodec.status(request.block())));
             case PROMOTE -> SiteCodec.encode(commands.promote(caller, Deadline.in(request.number())));
+            case SHARD_STEP -> SiteCodec.encode(shardSteps.fromOperator(request));
+            case RELAYED_SHARD_STEP -> SiteCodec.encode(shardSteps.fromStandby(request));
             case RESEED -> SiteCodec.encode(commands.reseed(caller));
             default -> throw new ProtocolException("site does not know this request, and may need an upgrade");
         };

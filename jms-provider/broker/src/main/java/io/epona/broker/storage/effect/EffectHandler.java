@@ -28,6 +28,7 @@ import io.epona.broker.effects.HistoryIndexedDecoder;
 import io.epona.broker.effects.HistoryRescheduledDecoder;
 import io.epona.broker.effects.HistoryRetainedDecoder;
 import io.epona.broker.effects.HistoryTruncatedDecoder;
+import io.epona.broker.effects.LogSpooledDecoder;
 import io.epona.broker.effects.MessagesIndexedDecoder;
 import io.epona.broker.effects.MessagesRemovedDecoder;
 import io.epona.broker.effects.MessagesReturnedDecoder;
@@ -41,6 +42,7 @@ import io.epona.broker.effects.ScheduleCreatedDecoder;
 import io.epona.broker.effects.ScheduleDeletedDecoder;
 import io.epona.broker.effects.SegmentsDroppedDecoder;
 import io.epona.broker.effects.SequenceRejectedDecoder;
+import io.epona.broker.effects.ShardCutSetDecoder;
 import io.epona.broker.effects.ShardMapSetDecoder;
 import io.epona.broker.effects.ShardTaskSetDecoder;
 import io.epona.broker.effects.SiteMarkedDecoder;
@@ -104,6 +106,10 @@ public interface EffectHandler {
     void onSiteStateSet(SiteStateSetDecoder effect, long position);
 
     void onSiteMarked(SiteMarkedDecoder effect, long position);
+
+    void onLogSpooled(LogSpooledDecoder effect, long position);
+
+    void onShardCutSet(ShardCutSetDecoder effect, long position);
 
     void onHandoverTaken(HandoverTakenDecoder effect, long position);
 

@@ -28,6 +28,7 @@ import io.epona.broker.effects.HistoryIndexedDecoder;
 import io.epona.broker.effects.HistoryRescheduledDecoder;
 import io.epona.broker.effects.HistoryRetainedDecoder;
 import io.epona.broker.effects.HistoryTruncatedDecoder;
+import io.epona.broker.effects.LogSpooledDecoder;
 import io.epona.broker.effects.MessageAddedDecoder;
 import io.epona.broker.effects.MessageBatchDecoder;
 import io.epona.broker.effects.MessageHeaderDecoder;
@@ -46,6 +47,7 @@ import io.epona.broker.effects.ScheduleCreatedDecoder;
 import io.epona.broker.effects.ScheduleDeletedDecoder;
 import io.epona.broker.effects.SegmentsDroppedDecoder;
 import io.epona.broker.effects.SequenceRejectedDecoder;
+import io.epona.broker.effects.ShardCutSetDecoder;
 import io.epona.broker.effects.ShardMapSetDecoder;
 import io.epona.broker.effects.ShardTaskSetDecoder;
 import io.epona.broker.effects.SiteMarkedDecoder;
@@ -326,7 +328,17 @@ public enum EffectType {
             SiteMarkedDecoder.TEMPLATE_ID,
             21,
             MessageRole.NONE,
-            handler -> decode(new SiteMarkedDecoder()::wrapAndApplyHeader, handler::onSiteMarked));
+            handler -> decode(new SiteMarkedDecoder()::wrapAndApplyHeader, handler::onSiteMarked)),
+    LOG_SPOOLED(
+            LogSpooledDecoder.TEMPLATE_ID,
+            21,
+            MessageRole.NONE,
+            handler -> decode(new LogSpooledDecoder()::wrapAndApplyHeader, handler::onLogSpooled)),
+    SHARD_CUT_SET(
+            ShardCutSetDecoder.TEMPLATE_ID,
+            21,
+            MessageRole.NONE,
+            handler -> decode(new ShardCutSetDecoder()::wrapAndApplyHeader, handler::onShardCutSet));
 
     private static final EffectType[] BY_ID = indexById();
 

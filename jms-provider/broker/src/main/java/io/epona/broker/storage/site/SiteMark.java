@@ -14,10 +14,14 @@ import org.agrona.DirectBuffer;
  * @param droppedSequence from this mark on, the log before the mark with that sequence is not needed; 0 for none
  * @param acknowledgedSequence the mark from which the primary keeps the log for its standby; 0 for none
  * @param isIndexed whether it has an entry in the {@link MarkIndex}
+ * @param shard the primary's number if it is one of several shards; otherwise {@link #NO_SHARD}
  */
-public record SiteMark(MarkId id, long timeMs, long droppedSequence, long acknowledgedSequence, boolean isIndexed) {
+public record SiteMark(
+        MarkId id, long timeMs, long droppedSequence, long acknowledgedSequence, boolean isIndexed, int shard) {
+    public static final int NO_SHARD = -1;
+
     /** Before all marks. */
-    public static final SiteMark NONE = new SiteMark(MarkId.NONE, 0, 0, 0, false);
+    public static final SiteMark NONE = new SiteMark(MarkId.NONE, 0, 0, 0, false, NO_SHARD);
 
     /** The record type. */
     public static final int TYPE = SiteMarkedEncoder.TEMPLATE_ID;
@@ -37,7 +41,8 @@ public record SiteMark(MarkId id, long timeMs, long droppedSequence, long acknow
                 effect.timeMs(),
                 effect.droppedSequence(),
                 effect.acknowledgedSequence(),
-                effect.indexed() == 1);
+                effect.indexed() == 1,
+                effect.shard());
     }
 
     /** @param position in a checkpoint, that of the mark's record; otherwise 0 */
@@ -52,6 +57,7 @@ public record SiteMark(MarkId id, long timeMs, long droppedSequence, long acknow
                 .droppedSequence(droppedSequence)
                 .acknowledgedSequence(acknowledgedSequence)
                 .position(position)
+                .shard((byte) shard)
                 .indexed((short) (isIndexed ? 1 : 0));
         return buffer;
     }

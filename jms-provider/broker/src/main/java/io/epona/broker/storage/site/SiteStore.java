@@ -1,6 +1,8 @@
 package io.epona.broker.storage.site;
 
+import io.epona.broker.effects.LogSpooledDecoder;
 import io.epona.broker.effects.MessageHeaderEncoder;
+import io.epona.broker.effects.ShardCutSetDecoder;
 import io.epona.broker.effects.SiteMarkedDecoder;
 import io.epona.broker.effects.SiteStateSetDecoder;
 import io.epona.broker.storage.effect.EffectType;
@@ -23,14 +25,21 @@ public final class SiteStore implements JournaledState {
     public static final int SINCE_VERSION = EffectType.SITE_MARKED.sinceVersion();
 
     private final MarkIndex marks = new MarkIndex();
+    private final LogSpool spool = new LogSpool();
     private SiteState state = SiteState.NONE;
     private long recordedAt;
     private Runnable markWriter = () -> {};
+    private CutState cutState = CutState.NONE;
+    private long cutRecordedAt;
     private long pinnedPosition = Long.MAX_VALUE;
 
     /** Whether records of this type are shipped. The others describe one site, or one node's files. */
     public static boolean isShipped(int type) {
-        return type != SiteState.TYPE && type != ExpectedJournalStart.TYPE && type != EffectType.BATCH_AGREED.id();
+        return type != SiteState.TYPE
+                && type != CutState.TYPE
+                && type != LogSpool.TYPE
+                && type != ExpectedJournalStart.TYPE
+                && type != EffectType.BATCH_AGREED.id();
     }
 
     /** The state that was appended last, which may not be durable yet. */
@@ -53,6 +62,20 @@ public final class SiteStore implements JournaledState {
                 && (lastMark().id().equals(forced.mark())
                         || state.epoch().startedMs() == forced.timeMs()
                                 && lastMark().timeMs() < forced.timeMs());
+    }
+
+    public LogSpool spool() {
+        return spool;
+    }
+
+    /** The last mark that the site has applied or spooled. */
+    public MarkId storedMark() {
+        return spool.isEmpty() ? lastMark().id() : spool.last();
+    }
+
+    /** The one that was appended last, which may not be durable yet. */
+    public CutState cutState() {
+        return cutState;
     }
 
     /** From where compaction must keep the log for the standby; {@link Long#MAX_VALUE} for nowhere. */
@@ -80,8 +103,24 @@ public final class SiteStore implements JournaledState {
             throw new IllegalStateException("site role: from=" + state.role() + " to=" + next.role());
         }
         recordedAt = append(SiteState.TYPE, next.encode(), journal);
-        state = next;
+        adopt(next);
         return recordedAt;
+    }
+
+    private void adopt(SiteState next) {
+        state = next;
+        if (next.role().isWritable()) {
+            spool.removeThrough(Long.MAX_VALUE);
+        }
+        if (next.role() == SiteRole.NONE) {
+            cutState = CutState.NONE;
+        }
+    }
+
+    /** No group may be open. */
+    public void append(CutState next, Journal journal) {
+        cutRecordedAt = append(CutState.TYPE, next.encode(), journal);
+        cutState = next;
     }
 
     /** Appends the next mark. No group may be open. */
@@ -90,20 +129,39 @@ public final class SiteStore implements JournaledState {
     }
 
     private static long append(int type, DirectBuffer effect, Journal journal) {
+        return append(type, effect, true, journal);
+    }
+
+    static long append(int type, DirectBuffer effect, boolean endsGroup, Journal journal) {
         MutableDirectBuffer record = journal.claim(type, SINCE_VERSION, effect.capacity());
         record.putBytes(journal.claimOffset(), effect, 0, effect.capacity());
         new MessageHeaderEncoder().wrap(record, journal.claimOffset()).version(SINCE_VERSION);
-        return journal.commit(true);
+        return journal.commit(endsGroup);
     }
 
     public void restore(SiteStateSetDecoder effect, long position) {
-        state = SiteState.of(effect);
+        adopt(SiteState.of(effect));
         recordedAt = position;
     }
 
     /** @param position 0 in a checkpoint */
     public void restore(SiteMarkedDecoder effect, long position) {
         marks.add(SiteMark.of(effect), position == 0 ? effect.position() : position);
+        spool.removeThrough(lastMark().sequence());
+    }
+
+    /** @param position 0 in a checkpoint */
+    public void restore(LogSpooledDecoder effect, long position) {
+        spool.add(
+                new MarkId(effect.sequence(), effect.runId()),
+                effect.shard(),
+                position == 0 ? effect.position() : position);
+        spool.removeThrough(lastMark().sequence());
+    }
+
+    public void restore(ShardCutSetDecoder effect, long position) {
+        cutState = CutState.of(effect);
+        cutRecordedAt = position;
     }
 
     @Override
@@ -116,6 +174,10 @@ public final class SiteStore implements JournaledState {
                         effects.encoded(EffectType.SITE_MARKED, entry.mark().encode(entry.position())));
             }
         }
+        if (!cutState.equals(CutState.NONE)) {
+            steps.add(this::rewriteCut);
+        }
+        spool.snapshot().forEach(effect -> steps.add(effects -> effects.encoded(EffectType.LOG_SPOOLED, effect)));
         return steps;
     }
 
@@ -128,6 +190,13 @@ public final class SiteStore implements JournaledState {
         if (state.role() == SiteRole.PRIMARY && marks.last().position() < position && budget.admits(this::rewrite)) {
             markWriter.run();
         }
+        if (!cutState.equals(CutState.NONE) && cutRecordedAt < position && budget.admits(this::rewriteCut)) {
+            cutRecordedAt = rewriteCut(effects);
+        }
+    }
+
+    private long rewriteCut(JournalEffectWriter effects) {
+        return effects.encoded(EffectType.SHARD_CUT_SET, cutState.encode());
     }
 
     private long rewrite(JournalEffectWriter effects) {

@@ -8,7 +8,7 @@ class MarkIndexTest {
     private final MarkIndex index = new MarkIndex();
 
     private void add(long sequence, long position) {
-        index.add(new SiteMark(new MarkId(sequence, 1), 0, 0, 0, true), position);
+        index.add(new SiteMark(new MarkId(sequence, 1), 0, 0, 0, true, SiteMark.NO_SHARD), position);
     }
 
     @Test

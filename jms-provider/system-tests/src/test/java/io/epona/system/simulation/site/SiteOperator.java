@@ -3,15 +3,19 @@ package io.epona.system.simulation.site;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.site.SiteAgent;
 import io.epona.broker.site.SitePhase;
 import io.epona.broker.site.SiteProblem;
 import io.epona.broker.site.SiteStatus;
 import io.epona.broker.storage.site.SiteRole;
+import io.epona.system.simulation.world.Coroutine;
 import io.epona.system.simulation.world.SimulatedBroker;
+import io.epona.system.simulation.world.SimulatedProcess;
 import io.epona.system.simulation.world.SimulatedSite;
 import io.epona.system.simulation.world.SimulatedSitePair;
 import io.epona.system.simulation.world.VirtualScheduler;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -44,6 +48,12 @@ public final class SiteOperator {
     private final boolean mayBeCutOff;
     private final List<SimulatedSitePair> pairs = new ArrayList<>();
     private int remainingCount;
+
+    /** The index of the site to which the shards switch next. */
+    private int shardTarget = 1;
+
+    private int shardSwitchoverCount;
+    private boolean areShardsSwitching;
 
     /**
      * @param events takes the kind of each event, and its details
@@ -129,7 +139,42 @@ public final class SiteOperator {
         }
     }
 
+    private static boolean isShard(SimulatedSitePair pair) {
+        return pair.sites().stream().anyMatch(site -> site.status().shard().exists());
+    }
+
+    private static boolean isDrained(SimulatedSitePair pair) {
+        return pair.sites().stream().map(SimulatedSite::status).anyMatch(ShardedSites::isDrained);
+    }
+
+    /** Under faults, every other command dies. */
+    private void beginShardSwitchover() {
+        List<SimulatedSitePair> shards =
+                pairs.stream().filter(pair -> isShard(pair) && !isDrained(pair)).toList();
+        if (areShardsSwitching || shards.isEmpty()) {
+            return;
+        }
+        areShardsSwitching = true;
+        int diesAfter = remainingCount > 0 ? random.nextInt(6 * shards.size()) : ShardCommands.NEVER;
+        Coroutine.start(new SimulatedProcess(scheduler), "switchover", () -> {
+            try {
+                new ShardCommands(scheduler, shards, shardTarget, diesAfter)
+                        .switchover()
+                        .run();
+                shardTarget = 1 - shardTarget;
+                shardSwitchoverCount++;
+            } catch (IOException | RequestRejectedException e) {
+                events.accept("switchover of shards failed", e.getMessage());
+            }
+            areShardsSwitching = false;
+        });
+    }
+
     private void beginSwitchover(SimulatedSitePair pair) {
+        if (isShard(pair)) {
+            beginShardSwitchover();
+            return;
+        }
         pair.primary()
                 .ifPresent(site ->
                         site.command(SiteAgent::switchOver, reason -> events.accept("switchover rejected", reason)));
@@ -155,6 +200,7 @@ public final class SiteOperator {
         if (!pairs.isEmpty()) {
             remainingCount = 0;
             scheduler.run(VirtualScheduler.ms(MAX_FAULT_MS));
+            await("command does not end", pair -> !areShardsSwitching);
             awaitPrimaries();
         }
     }
@@ -164,17 +210,23 @@ public final class SiteOperator {
     }
 
     public void awaitReplication() {
-        await("standby does not follow", SimulatedSitePair::isReplicating);
+        await("standby does not follow", pair -> isDrained(pair) || pair.isReplicating());
     }
 
     /** Runs until all shards have changed sites. */
     public void switchOver() {
-        awaitReplication();
+        await("standby does not follow", pair -> isShard(pair) || pair.isReplicating());
         List<SimulatedBroker> former = primaries();
+        int formerCount = shardSwitchoverCount;
         await("switchover does not succeed", pair -> {
-            boolean isDone = pair.primary()
-                    .filter(site -> !former.contains(site.broker()))
-                    .isPresent();
+            if (isDrained(pair)) {
+                return true;
+            }
+            boolean isDone = isShard(pair)
+                    ? shardSwitchoverCount > formerCount
+                    : pair.primary()
+                            .filter(site -> !former.contains(site.broker()))
+                            .isPresent();
             if (!isDone) {
                 beginSwitchover(pair);
             }

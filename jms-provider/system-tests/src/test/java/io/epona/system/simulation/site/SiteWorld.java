@@ -9,9 +9,14 @@ import io.epona.broker.settings.Limits;
 import io.epona.broker.users.Users;
 import io.epona.jms.EponaRuntime;
 import io.epona.jms.SimulatedRuntimes;
+import io.epona.jms.admin.ShardCutter;
+import io.epona.jms.admin.ShardSupervisor;
+import io.epona.jms.admin.SimulatedAdmins;
+import io.epona.jms.link.Credentials;
 import io.epona.jms.session.ClientPlatform;
 import io.epona.journal.JournalConfig;
 import io.epona.protocol.Durability;
+import io.epona.protocol.shard.SupervisedShard;
 import io.epona.system.simulation.world.Coroutine;
 import io.epona.system.simulation.world.NetworkPath;
 import io.epona.system.simulation.world.SimulatedBroker;
@@ -73,10 +78,32 @@ final class SiteWorld implements AutoCloseable {
     }
 
     ClientPlatform newPlatform(int latencyMs) {
+        return platform(process, latencyMs);
+    }
+
+    ClientPlatform platform(SimulatedProcess host, int latencyMs) {
         return new SimulatedClientPlatform(
-                process,
+                host,
                 network,
                 new NetworkPath(scheduler, VirtualScheduler.ms(latencyMs), 64 * KIB, NetworkPath.FAST_BYTES_PER_S));
+    }
+
+    /** For {@link SimulatedBroker#onStart}. A slow supervisor leaves time for whole transactions between two shards' marks. */
+    void supervise(SimulatedProcess host, SupervisedShard local) {
+        ShardSupervisor supervisor = new ShardSupervisor(
+                local, false, uri -> SimulatedAdmins.connect(uri, Credentials.ANONYMOUS, platform(host, 20)));
+        ShardCutter cutter = supervisor.newCutter();
+        Coroutine.start(host, "supervisor", () -> {
+            while (true) {
+                supervisor.step();
+                Coroutine.delay(VirtualScheduler.ms(1_000));
+            }
+        });
+        Coroutine.start(host, "cutter", () -> {
+            while (true) {
+                Coroutine.delay(VirtualScheduler.ms(cutter.step()));
+            }
+        });
     }
 
     EponaRuntime newRuntime(int latencyMs) {

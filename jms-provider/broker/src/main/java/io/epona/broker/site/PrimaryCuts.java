@@ -1,0 +1,115 @@
+package io.epona.broker.site;
+
+import io.epona.broker.destination.policy.ShardMembership;
+import io.epona.broker.recovery.BrokerState;
+import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.storage.site.MarkId;
+import io.epona.broker.storage.site.SiteRole;
+import io.epona.broker.storage.site.SiteStore;
+import io.epona.broker.transaction.xa.XaBranch;
+import io.epona.broker.transaction.xa.XaBranchStore;
+import io.epona.protocol.ErrorCode;
+import io.epona.protocol.XidFormat;
+import io.epona.protocol.shard.CutProgress;
+import io.epona.protocol.shard.ShardCut;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/** On a shard's primary: writes the marks of cuts, and tells the standby which one is released. Confined to the journal's owner. */
+public final class PrimaryCuts {
+    /** Their hashes must fit into a frame. */
+    private static final int MAX_BRANCHES = 40_000;
+
+    private final SiteStore store;
+    private final ShardMembership membership;
+    private final XaBranchStore branches;
+    private final MarkWriter marks;
+    private final PartnerSite partner;
+    private final long runId;
+
+    /** It need not be durable: a standby that misses it gets the next. */
+    private ShardCut released = ShardCut.NONE;
+
+    PrimaryCuts(BrokerState state, MarkWriter marks, PartnerSite partner, long runId) {
+        this.store = state.site();
+        this.membership = state.shards();
+        this.branches = state.branches();
+        this.marks = marks;
+        this.partner = partner;
+        this.runId = runId;
+    }
+
+    /** Writes a mark. No group may be open. */
+    public void mark() throws RequestRejectedException {
+        if (!isReady()) {
+            throw new RequestRejectedException(
+                    ErrorCode.ILLEGAL_STATE,
+                    "shard has no standby that follows it, or its disk is full: shard=" + membership.shard());
+        }
+        marks.write();
+    }
+
+    private boolean isReady() {
+        return store.state().role() == SiteRole.PRIMARY
+                && membership.map() != null
+                && hasStandby()
+                && marks.hasRoom()
+                && branches.all().size() <= MAX_BRANCHES;
+    }
+
+    boolean hasStandby() {
+        return partner.is(SiteRole.STANDBY);
+    }
+
+    /** This shard's part of a cut at the mark that was just written. The shards resolve local transactions' branches by themselves. */
+    public ShardCut contribution() {
+        Set<Long> prepared = new HashSet<>();
+        Set<Long> unprepared = new HashSet<>();
+        for (XaBranch branch : branches.all()) {
+            if (branch.shards() == 0 && !XidFormat.isCrossShard(branch.xid())) {
+                (branch.is(XaBranch.XaBranchState.PREPARED) ? prepared : unprepared).add(ShardCut.hashOf(branch.xid()));
+            }
+        }
+        ShardCut.Part part = new ShardCut.Part(
+                membership.shard(),
+                store.state().deploymentId(),
+                store.lastMark().sequence());
+        return new ShardCut(membership.map().shards(), List.of(part), prepared, unprepared);
+    }
+
+    /** Lets the standby apply the log up to a cut. Ignores one that is older than the last. */
+    public void release(ShardCut cut) {
+        long id = store.state().deploymentId();
+        if (cut.sequenceOf(id) > released.sequenceOf(id)
+                && cut.sequenceOf(id) <= store.lastMark().sequence()) {
+            released = cut;
+        }
+    }
+
+    ShardCut released() {
+        return released;
+    }
+
+    /** The last mark that the standby has stored. */
+    MarkId stored() {
+        return partner.status().role() == SiteRole.STANDBY
+                ? partner.status().shard().stored()
+                : MarkId.NONE;
+    }
+
+    /** @param mayBegin false while the caller would reject a cut */
+    public CutProgress progress(boolean mayBegin, ShardCut contribution) {
+        SiteStatus standby = partner.status();
+        boolean isNeeded = !released.isWhole()
+                || !standby.shard().cut().isWhole()
+                || !standby.mark().equals(store.lastMark().id());
+        return new CutProgress(
+                runId,
+                store.lastMark().sequence(),
+                stored().runId() == runId ? stored().sequence() : 0,
+                mayBegin && isReady(),
+                isNeeded,
+                contribution);
+    }
+}

@@ -1,0 +1,282 @@
+package io.epona.broker.site;
+
+import io.epona.broker.destination.policy.ShardMembership;
+import io.epona.broker.effects.BranchOutcome;
+import io.epona.broker.recovery.BrokerState;
+import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.storage.effect.JournalEffectWriter;
+import io.epona.broker.storage.effect.XaBranchRecordEncoder;
+import io.epona.broker.storage.site.CutState;
+import io.epona.broker.storage.site.SiteMark;
+import io.epona.broker.storage.site.SiteRole;
+import io.epona.broker.storage.site.SiteStore;
+import io.epona.broker.transaction.xa.XaBranch;
+import io.epona.journal.Journal;
+import io.epona.journal.JournalRecordView;
+import io.epona.journal.RecoveredRecordHandler;
+import io.epona.logging.AsyncLogger;
+import io.epona.protocol.BranchXid;
+import io.epona.protocol.Durability;
+import io.epona.protocol.ErrorCode;
+import io.epona.protocol.shard.ShardCut;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/** What a {@link SiteAgent} does besides if its broker is one of several shards, whose roles change together. Confined to the journal's owner. */
+final class ShardSite {
+    private static final AsyncLogger LOGGER = AsyncLogger.of(ShardSite.class);
+    private static final long CUT_TIMEOUT_MS = 15_000;
+
+    private final BrokerState state;
+    private final SiteStore store;
+    private final Journal journal;
+    private final SiteJournal siteJournal;
+    private final RecoveredRecordHandler memory;
+    private final PrimaryCuts primary;
+    private final StandbyCuts standby;
+    private final LongSupplier nanoTime;
+    private ShardCut seal = ShardCut.NONE;
+    private boolean isHandoverAllowed;
+    private long seenLimit = -1;
+
+    /** When the standby has last got a cut, or needed none. */
+    private long cutNs;
+
+    private long waitedMs;
+
+    ShardSite(
+            BrokerState state,
+            Journal journal,
+            SiteJournal siteJournal,
+            RecoveredRecordHandler memory,
+            PrimaryCuts primary,
+            LongSupplier nanoTime) {
+        this.state = state;
+        this.store = state.site();
+        this.journal = journal;
+        this.siteJournal = siteJournal;
+        this.memory = memory;
+        this.primary = primary;
+        this.standby = new StandbyCuts(store, siteJournal);
+        this.nanoTime = nanoTime;
+        state.shards().supervised().onSiteOpened();
+    }
+
+    /** A drained shard keeps its number, because the last cut may still have a mark of it. */
+    static int numberOf(ShardMembership membership) {
+        boolean isAlone = membership.map() == null
+                || membership.shard() == 0 && membership.map().addresses().size() == 1;
+        return isAlone ? SiteMark.NO_SHARD : membership.shard();
+    }
+
+    private int number() {
+        return Math.max(numberOf(state.shards()), store.spool().shard());
+    }
+
+    private boolean exists() {
+        return number() != SiteMark.NO_SHARD;
+    }
+
+    PrimaryCuts primary() {
+        return primary;
+    }
+
+    private boolean is(SiteRole role) {
+        return store.state().role() == role;
+    }
+
+    private CutState.Change change() {
+        return store.cutState().change();
+    }
+
+    private void write(ShardCut cut, CutState.Change change) {
+        if (!store.cutState().equals(new CutState(cut, change))) {
+            siteJournal.write(new CutState(cut, change));
+        }
+    }
+
+    private void require(boolean isMet, String reason) throws RequestRejectedException {
+        if (!isMet) {
+            throw new RequestRejectedException(
+                    ErrorCode.ILLEGAL_STATE,
+                    reason + " (shard=" + number() + " role="
+                            + store.state().role().label() + ")");
+        }
+    }
+
+    /** Rejects a command that would change the role of this shard only. */
+    void requireAlone() throws RequestRejectedException {
+        require(!exists(), "broker is one of several shards, which change their roles together");
+    }
+
+    /** Called while the site does not serve, with the cut that its primary has released. */
+    void follow(ShardCut released) {
+        if (!exists()) {
+            waitedMs = 0;
+            seenLimit = -1;
+            return;
+        }
+        if (is(SiteRole.STANDBY) && !isFrozen()) {
+            write(store.cutState().cut(), CutState.Change.NONE);
+            standby.adopt(released);
+        }
+        boolean needsCut = is(SiteRole.STANDBY)
+                && (!store.spool().isEmpty() || !store.cutState().cut().isWhole());
+        if (!needsCut || standby.limit() != seenLimit) {
+            seenLimit = standby.limit();
+            cutNs = nanoTime.getAsLong();
+        }
+        waitedMs = TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong() - cutNs);
+    }
+
+    /** Cuts may take too long while the shards serve at different sites, so finishing needs only the standby. */
+    boolean mustFinishSwitchover(SitePhase phase) {
+        return phase == SitePhase.SERVING && change() == CutState.Change.SWITCHOVER && primary.hasStandby();
+    }
+
+    /** A cut in this run has fenced the XA branches that a restart had lost, of which the seal knows nothing. */
+    void checkSeal() throws RequestRejectedException {
+        require(exists(), "broker is not one of several shards");
+        require(
+                primary.released().isWhole(),
+                "cannot switch over, " + SiteProblem.Kind.NO_CUTS.with("").message());
+    }
+
+    void onSealed() {
+        if (exists()) {
+            seal = primary.contribution();
+        }
+    }
+
+    /** After the switchover, this site is a standby at that cut. */
+    void release(ShardCut cut, SitePhase phase) throws RequestRejectedException {
+        requireSealedAt(cut, phase);
+        primary.release(cut);
+        write(cut, CutState.Change.SWITCHOVER);
+    }
+
+    void allowHandover(SitePhase phase) throws RequestRejectedException {
+        requireSealedAt(store.cutState().cut(), phase);
+        isHandoverAllowed = true;
+    }
+
+    private void requireSealedAt(ShardCut cut, SitePhase phase) throws RequestRejectedException {
+        require(
+                phase == SitePhase.SEALED
+                        && exists()
+                        && cut.isShort()
+                        && cut.parts().containsAll(seal.parts()),
+                "shard is not sealed at this cut");
+    }
+
+    boolean mayHandOver() {
+        return isHandoverAllowed || !exists();
+    }
+
+    boolean isFrozen() {
+        return change() == CutState.Change.PROMOTION;
+    }
+
+    void freeze() throws RequestRejectedException {
+        require(exists(), "broker is not one of several shards");
+        write(is(SiteRole.STANDBY) ? store.cutState().cut() : ShardCut.NONE, CutState.Change.PROMOTION);
+    }
+
+    void advance(ShardCut cut) throws RequestRejectedException {
+        require(isFrozen() && !is(SiteRole.PRIMARY), "forced promotion was cancelled, or is finished");
+        require(is(SiteRole.FENCED) || standby.adopt(cut), "standby has passed the cut, or lacks its records");
+    }
+
+    void requireFrozenAt(ShardCut cut) throws RequestRejectedException {
+        require(
+                isFrozen()
+                        && store.cutState().cut().equals(cut)
+                        && store.lastMark().sequence() >= standby.limit(),
+                "standby is not frozen at this cut");
+    }
+
+    /** The XIDs of the prepared branches that a promotion keeps. */
+    List<String> branchesInDoubt() {
+        return state.branches().all().stream()
+                .map(XaBranch::xid)
+                .filter(xid -> !store.cutState().cut().isPartlyPrepared(xid))
+                .map(BranchXid::toString)
+                .toList();
+    }
+
+    void cancel() throws RequestRejectedException {
+        require(!isFrozen() || !is(SiteRole.PRIMARY), "shard is already promoted");
+        write(store.cutState().cut(), CutState.Change.NONE);
+    }
+
+    /** Called before the core starts, after which the state is no longer that of a cut. A crash repeats it. */
+    void beforeServing(long nowMs) {
+        if (isFrozen()) {
+            state.branches().all().stream()
+                    .map(XaBranch::xid)
+                    .filter(store.cutState().cut()::isPartlyPrepared)
+                    .toList()
+                    .forEach(xid -> rollBack(xid, nowMs));
+        }
+        if (isFrozen() && !store.cutState().cut().isWhole() && state.shards().map() != null) {
+            markAsRestored();
+        }
+        write(ShardCut.NONE, isFrozen() ? CutState.Change.NONE : change());
+    }
+
+    /** Otherwise a transaction manager that has logged the commit since the cut would commit only this shard's part. */
+    private void rollBack(BranchXid xid, long nowMs) {
+        LOGGER.warn(
+                "transaction is rolled back, only some of its shards had prepared it at the promoted cut: xid={}", xid);
+        JournalEffectWriter effects = newWriter();
+        new XaBranchRecordEncoder(effects).completed(xid, BranchOutcome.ROLLED_BACK, nowMs, 0);
+        JournalRecordView view = new JournalRecordView();
+        journal.read(effects.lastPosition(), view);
+        memory.onRecord(view);
+    }
+
+    /** A shard that is promoted alone may lack changes of the map and of definitions, like one that is restored alone. */
+    private void markAsRestored() {
+        ShardMembership membership = state.shards();
+        membership.setRestoredFrom(store.lastMark().timeMs());
+        membership.set(membership.shard(), membership.map(), newWriter());
+    }
+
+    /** The core's writer is not open yet. */
+    private JournalEffectWriter newWriter() {
+        JournalEffectWriter effects = new JournalEffectWriter(Durability.FSYNC, state.versions());
+        effects.open(journal);
+        return effects;
+    }
+
+    ShardSiteStatus status() {
+        if (!exists()) {
+            return ShardSiteStatus.NONE;
+        }
+        int shards = state.shards().map() == null ? 0 : state.shards().map().shards();
+        CutState durable = siteJournal.durableCutState();
+        return siteJournal.durableState().role() == SiteRole.PRIMARY
+                ? new ShardSiteStatus(number(), shards, primary.stored(), primary.released(), seal, durable.change())
+                : new ShardSiteStatus(
+                        number(),
+                        shards,
+                        siteJournal.durableStoredMark(),
+                        durable.cut(),
+                        ShardCut.NONE,
+                        durable.change());
+    }
+
+    SiteProblem unfinishedChange(SitePhase phase) {
+        if (phase == SitePhase.SERVING && change() == CutState.Change.SWITCHOVER) {
+            return SiteProblem.Kind.SWITCHOVER_UNFINISHED.with("shard=" + number());
+        }
+        return isFrozen() && is(SiteRole.STANDBY)
+                ? SiteProblem.Kind.PROMOTION_UNFINISHED.with("shard=" + number())
+                : SiteProblem.NONE;
+    }
+
+    SiteProblem lackOfCuts() {
+        return waitedMs < CUT_TIMEOUT_MS ? SiteProblem.NONE : SiteProblem.Kind.NO_CUTS.with("waitedMs=" + waitedMs);
+    }
+}

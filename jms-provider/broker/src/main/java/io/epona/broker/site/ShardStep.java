@@ -1,0 +1,98 @@
+package io.epona.broker.site;
+
+import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.protocol.shard.ShardCut;
+import java.util.List;
+
+/** One shard's part in a change of the roles of all shards. Each step is done on all shards before the next. The ordinals are sent. */
+public enum ShardStep {
+    /** Changes nothing. */
+    STATUS,
+    /** Likewise, at the primary. */
+    PRIMARY_STATUS,
+    /** Rejected if {@link #SEAL} would be. */
+    CHECK_SWITCHOVER,
+    /** The primary stops its core. It serves again unless {@link #HAND_OVER} follows in time. */
+    SEAL,
+    /** The sealed primary releases the cut of the seals to its standby. */
+    RELEASE,
+    /** The sealed primary gives its role to the standby. */
+    HAND_OVER,
+    /** The sealed primary serves again. */
+    UNSEAL,
+    /** Rejected if {@link #FREEZE} would be, and whenever the primary responds. */
+    CHECK_PROMOTION,
+    /** The standby stops following its primary, also after a restart. */
+    FREEZE,
+    /** The frozen standby applies its spool up to a cut. */
+    ADVANCE,
+    /** The frozen standby discards the rest of its spool, and becomes the primary. */
+    PROMOTE,
+    /** The site forgets an unfinished change. */
+    CANCEL;
+
+    /** Whether the standby that an operator has named passes it on to its primary. */
+    public boolean isForPrimary() {
+        return switch (this) {
+            case PRIMARY_STATUS, CHECK_SWITCHOVER, SEAL, RELEASE, HAND_OVER, UNSEAL -> true;
+            case STATUS, CHECK_PROMOTION, FREEZE, ADVANCE, PROMOTE, CANCEL -> false;
+        };
+    }
+
+    /** Whether it changes nothing. */
+    public boolean isQuery() {
+        return this == STATUS || this == PRIMARY_STATUS || this == CHECK_SWITCHOVER || this == CHECK_PROMOTION;
+    }
+
+    /**
+     * A site's response to a step.
+     *
+     * @param preparedBranches after {@link #PROMOTE}, the XIDs of the branches that stay in doubt
+     */
+    public record Result(SiteStatus status, List<String> preparedBranches) {}
+
+    /**
+     * Does this step, on the agent's thread.
+     *
+     * @param cut that of {@link #RELEASE}, {@link #ADVANCE} and {@link #PROMOTE}
+     */
+    public Result runOn(SiteAgent agent, ShardCut cut) throws RequestRejectedException {
+        ShardSite shard = agent.shard();
+        switch (this) {
+            case CHECK_SWITCHOVER, SEAL -> seal(agent, shard);
+            case RELEASE -> shard.release(cut, agent.phase());
+            case HAND_OVER -> shard.allowHandover(agent.phase());
+            case UNSEAL -> agent.unseal();
+            case CHECK_PROMOTION -> agent.checkPromotion(false);
+            case FREEZE -> {
+                agent.checkPromotion(shard.isFrozen());
+                shard.freeze();
+            }
+            case ADVANCE -> shard.advance(cut);
+            case PROMOTE -> {
+                agent.checkPromotion(shard.isFrozen());
+                shard.requireFrozenAt(cut);
+                agent.forcePromotion();
+            }
+            case CANCEL -> shard.cancel();
+            default -> {
+                assert isQuery();
+            }
+        }
+        return new Result(agent.status(), this == PROMOTE ? shard.branchesInDoubt() : List.of());
+    }
+
+    /** A repeated command takes over the seal of one that has died. */
+    private void seal(SiteAgent agent, ShardSite shard) throws RequestRejectedException {
+        if (agent.phase() == SitePhase.STOPPING || agent.phase() == SitePhase.SEALED) {
+            return;
+        }
+        if (!shard.mustFinishSwitchover(agent.phase())) {
+            agent.checkSwitchover();
+            shard.checkSeal();
+        }
+        if (this == SEAL) {
+            agent.seal();
+        }
+    }
+}

@@ -1,0 +1,260 @@
+package io.epona.system.simulation.site;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.epona.broker.site.SiteAgent;
+import io.epona.broker.site.SiteProblem;
+import io.epona.broker.site.SiteStatus;
+import io.epona.broker.storage.site.MarkId;
+import io.epona.broker.storage.site.SiteRole;
+import io.epona.jms.admin.MoveOptions;
+import io.epona.system.simulation.world.SimulatedBroker;
+import io.epona.system.simulation.world.SimulatedSite;
+import io.epona.system.simulation.world.VirtualScheduler;
+import io.epona.testing.SeedTests;
+import io.epona.testing.Seeds;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Assertions;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
+
+/** Shards change their site while applications commit across them, a backlog moves, brokers crash and commands die. */
+@Tag("slow")
+class ShardedSiteSimulationTest {
+    private static final int SEEDS = Integer.getInteger("epona.shardedSite.seeds", 8);
+    private static final List<Integer> TWO = List.of(0, 1);
+    private static final List<Integer> THREE = List.of(0, 1, 2);
+    private static final ShardedSites.Change SWITCH_OVER =
+            commands -> commands.switchover().run();
+    private static final ShardedSites.Change PROMOTE =
+            commands -> commands.promotion().run(false);
+    private static final ShardedSites.Change PROMOTE_ALONE =
+            commands -> commands.promotion().run(true);
+    private static final ShardedSites.Change CANCEL =
+            commands -> commands.promotion().cancel();
+
+    /** A standby counts its primary as lost after this. */
+    private static final int SILENCE_MS = 4_000;
+
+    private SiteWorld world;
+    private ShardedSites sites;
+    private CrossShardLoad load;
+
+    private void start(long seed) {
+        stop();
+        world = new SiteWorld(seed);
+        sites = new ShardedSites(world);
+        load = new CrossShardLoad(world);
+        sites.awaitCaughtUp();
+    }
+
+    @AfterEach
+    void stop() {
+        if (world != null) {
+            world.close();
+            world = null;
+        }
+    }
+
+    @TestFactory
+    Stream<DynamicTest> shouldKeepTransactionsAndMovesWhole() {
+        return SeedTests.of(Seeds.each(LongStream.range(0, SEEDS)), this::run);
+    }
+
+    private void run(long seed) {
+        start(seed);
+        addThirdShard();
+        load.start(THREE);
+        Set<Integer> required = load.confirmed();
+        sites.awaitCaughtUp();
+        for (int left = world.random.nextInt(3); left > 0; left--) {
+            disturb();
+            required = load.confirmed();
+            boolean isWhole = interrupt(SWITCH_OVER);
+            sites.finish(THREE, SWITCH_OVER);
+            if (!isWhole || world.random.nextBoolean()) {
+                required = load.confirmed();
+                sites.awaitCaughtUp();
+            }
+        }
+        disturb();
+        loseSite();
+        interrupt(PROMOTE);
+        sites.finish(THREE, PROMOTE);
+        assertEquals(List.of(), load.violations(required));
+    }
+
+    private void addThirdShard() {
+        sites.administer(admin -> admin.shards().add(ShardedSites.address(2), MoveOptions.DEFAULT));
+    }
+
+    private void disturb() {
+        for (int left = world.random.nextInt(4); left > 0; left--) {
+            int shard = world.random.nextInt(THREE.size());
+            long durationNs = VirtualScheduler.ms(world.random.nextInt(3_000));
+            switch (world.random.nextInt(4)) {
+                case 0 -> sites.crash(sites.primary(shard));
+                case 1 -> sites.crash(sites.standby(shard));
+                case 2 -> sites.pairs.get(shard).partition(durationNs);
+                default -> sites.pairs.get(shard).disturb(durationNs);
+            }
+            world.pass(world.random.nextInt(2_000));
+        }
+    }
+
+    /** Returns whether the command has succeeded before it could die. */
+    private boolean interrupt(ShardedSites.Change change) {
+        boolean isDone = sites.attempt(THREE, world.random.nextInt(14), change).isEmpty();
+        if (world.random.nextBoolean()) {
+            sites.crash(sites.standby(world.random.nextInt(THREE.size())));
+        }
+        world.pass(isDone || world.random.nextBoolean() ? 0 : 12_000);
+        return isDone;
+    }
+
+    private void loseSite() {
+        sites.loseActiveSite();
+        load.kill();
+        world.pass(SILENCE_MS);
+    }
+
+    /** Only the standby of shard 1 is behind. */
+    private void loseSiteWithUnequalLag() {
+        load.start(List.of(0));
+        sites.pairs.get(1).partition(VirtualScheduler.ms(3_000));
+        world.pass(2_000);
+        loseSite();
+    }
+
+    private void assertRejected(String reason, List<Integer> shards, ShardedSites.Change change) {
+        String error = sites.attempt(shards, ShardCommands.NEVER, change);
+        assertTrue(error.contains(reason), error);
+    }
+
+    private void awaitProblem(SimulatedSite site, SiteProblem.Kind kind) {
+        world.await(kind.label(), () -> site.status().problem().kind() == kind);
+    }
+
+    @Test
+    void shouldTearTransactionsOnlyWithoutTheCut() {
+        for (boolean isAlone : List.of(true, false)) {
+            start(1);
+            loseSiteWithUnequalLag();
+            sites.finish(TWO, isAlone ? PROMOTE_ALONE : PROMOTE);
+            assertEquals(isAlone, load.violations(Set.of()).stream().anyMatch(line -> line.startsWith("torn")));
+        }
+    }
+
+    @Test
+    void shouldRejectAChangeOfSomeShards() {
+        start(2);
+        assertRejected("missing=[1]", List.of(0), SWITCH_OVER);
+        assertRejected("name each shard once", List.of(0, 1, 1), SWITCH_OVER);
+        assertRejected("not one of several shards", THREE, SWITCH_OVER);
+        assertRejected("while the primary responds", TWO, PROMOTE);
+        loseSite();
+        assertRejected("missing=[1]", List.of(0), PROMOTE);
+        assertRejected("missing=[0]", List.of(1), PROMOTE);
+    }
+
+    @Test
+    void shouldWriteNothingAndReportNoLagWhileIdle() {
+        start(3);
+        world.pass(SiteWorld.GRACE_MS);
+        MarkId mark = sites.primary(0).status().mark();
+        world.pass(SiteWorld.GRACE_MS);
+        assertEquals(mark, sites.primary(0).status().mark());
+        assertEquals(SiteStatus.Lag.NONE, sites.primary(0).status().lag());
+        assertTrue(sites.pairs.get(0).isReplicating());
+    }
+
+    @Test
+    void shouldReportThatAnotherShardsStandbyIsDownAndCatchUpAfterwards() {
+        start(4);
+        sites.standby(1).broker().stop(SimulatedBroker.Stop.KILL);
+        load.start(TWO);
+        awaitProblem(sites.primary(0), SiteProblem.Kind.NO_CUTS);
+        assertTrue(sites.primary(0).status().lag().ms() > 10_000);
+        sites.crash(sites.standby(0));
+        sites.standby(1).broker().start();
+        Set<Integer> required = load.confirmed();
+        sites.awaitCaughtUp();
+        loseSite();
+        sites.finish(TWO, PROMOTE);
+        assertEquals(List.of(), load.violations(required));
+    }
+
+    @Test
+    void shouldReportASplitDeploymentAndNotPromoteItsRest() {
+        start(5);
+        sites.attempt(TWO, 5, SWITCH_OVER);
+        awaitProblem(sites.primary(1), SiteProblem.Kind.SWITCHOVER_UNFINISHED);
+        assertRejected("must be repeated", TWO, CANCEL);
+        loseSite();
+        assertRejected("--alone", TWO, PROMOTE);
+    }
+
+    @Test
+    void shouldFinishAPromotionAtItsCutAlthoughAPrimaryHasReturned() {
+        start(6);
+        loseSiteWithUnequalLag();
+        sites.attempt(TWO, 5, PROMOTE);
+        sites.crash(sites.standby(1));
+        sites.primary(1).broker().start();
+        awaitProblem(sites.primary(1), SiteProblem.Kind.PROMOTION_UNFINISHED);
+        sites.finish(TWO, PROMOTE);
+        world.await("old primary is fenced", () -> sites.standby(1).status().role() == SiteRole.FENCED);
+        assertEquals(List.of(), load.violations(Set.of()));
+    }
+
+    @Test
+    void shouldFollowAgainAfterACancelledPromotion() {
+        start(7);
+        loseSiteWithUnequalLag();
+        sites.attempt(TWO, 4, PROMOTE);
+        THREE.forEach(shard -> sites.primary(shard).broker().start());
+        awaitProblem(sites.primary(0), SiteProblem.Kind.PROMOTION_UNFINISHED);
+        world.pass(SILENCE_MS);
+        assertRejected("while the primary responds", TWO, PROMOTE);
+        assertEquals("", sites.attempt(TWO, ShardCommands.NEVER, CANCEL));
+        sites.finish(TWO, SWITCH_OVER);
+        assertEquals(List.of(), load.violations(load.confirmed()));
+    }
+
+    @Test
+    void shouldPromoteWithoutAShardThatWasAddedAfterTheCut() {
+        start(8);
+        sites.pairs.get(1).partition(VirtualScheduler.ms(60_000));
+        addThirdShard();
+        load.start(THREE);
+        world.pass(2_000);
+        loseSite();
+        sites.finish(THREE, PROMOTE);
+        assertEquals(SiteRole.STANDBY, sites.primary(2).status().role());
+        assertEquals(List.of(), load.violations(Set.of()));
+    }
+
+    @Test
+    void shouldFollowWhileShardsAreDrainedDownToOne() {
+        start(9);
+        addThirdShard();
+        load.start(List.of(0));
+        for (int shard : List.of(2, 1)) {
+            sites.administer(admin -> admin.shards().drain(shard, MoveOptions.DEFAULT));
+            sites.awaitCaughtUp();
+        }
+        Set<Integer> required = load.confirmed();
+        sites.awaitCaughtUp();
+        loseSite();
+        sites.standby(0).command(SiteAgent::promote, Assertions::fail);
+        world.await("standby serves", sites.standby(0).broker()::isServing);
+        assertEquals(List.of(), load.violations(required));
+    }
+}
