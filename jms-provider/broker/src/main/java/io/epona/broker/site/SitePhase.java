@@ -26,6 +26,11 @@ public enum SitePhase {
         return this == RESTART || this == DISCARD || this == RESEED;
     }
 
+    /** Whether the site leaves this phase by itself, within seconds. */
+    public boolean isTransient() {
+        return this != SERVING && this != PASSIVE;
+    }
+
     boolean permits(SitePhase next) {
         return switch (this) {
             case STARTING -> next == PASSIVE || next == SERVING || next == DISCARD;

@@ -44,7 +44,7 @@ record BrokerProcessRunner(ServerConfiguration configuration, boolean isUntilStd
      */
     int run(BrokerSignals signals, PrintWriter out, PrintWriter err)
             throws CommandFailedException, InterruptedException {
-        if (configuration.has(ConfigKey.CLUSTER_MEMBERS)) {
+        if (configuration.has(ConfigKey.CLUSTER_MEMBERS) || configuration.has(ConfigKey.SITE_PARTNER)) {
             ClusterNodeConfigurer.shortenDnsCache();
         }
         configuration.warnings().forEach(warning -> LOGGER.warn("{}", warning));

@@ -65,6 +65,10 @@ class PermissionTableTest {
             "epona shards replace",
             "admin report slowConsumers");
 
+    /** These use the site port, whose permissions {@code SiteAccessTest} checks. */
+    private static final Set<String> ON_SITE_PORT =
+            Set.of("epona site status", "epona site switchover", "epona site promote", "epona site reseed");
+
     private final Set<Integer> seenFrames = ConcurrentHashMap.newKeySet();
     private List<Probe> probes;
     private Deployment shared;
@@ -174,7 +178,7 @@ class PermissionTableTest {
 
         List<String> missing = Stream.of(reports, routes, commands)
                 .flatMap(names -> names)
-                .filter(name -> !WITHOUT_PROBE.contains(name))
+                .filter(name -> !WITHOUT_PROBE.contains(name) && !ON_SITE_PORT.contains(name))
                 .filter(name ->
                         probes.stream().noneMatch(probe -> probe.toString().matches(Pattern.quote(name) + "([ ?].*)?")))
                 .toList();

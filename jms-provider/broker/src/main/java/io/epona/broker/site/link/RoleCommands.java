@@ -40,10 +40,13 @@ final class RoleCommands {
     /** Makes this site the primary, unless it is, so that a repeated command does not switch back. */
     RoleChange switchOver(SiteCaller caller, Deadline deadline) throws NoAgentException, RequestRejectedException {
         SiteStatus before = status();
-        if (before.role() == SiteRole.STANDBY) {
+        if (before.phase().isTransient()) {
+            // Clients would otherwise wait while this site reopens its journal.
+            throw new NoAgentException();
+        } else if (before.role() == SiteRole.STANDBY) {
             caller.audit("switchover requested", "epoch", epochOf(before));
             requestHandOver(before, deadline);
-        } else if (!before.role().isWritable() || before.phase() != SitePhase.SERVING) {
+        } else if (!before.role().isWritable()) {
             throw rejection("only a standby that is seeded can take over: role="
                     + before.role().label());
         }

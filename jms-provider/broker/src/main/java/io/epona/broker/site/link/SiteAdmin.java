@@ -18,6 +18,8 @@ public final class SiteAdmin {
     /** The agent may take this long to accept a call. */
     private static final long CALL_MS = 10_000;
 
+    private static final long RETRY_MS = 200;
+
     private final SiteEndpoint site;
     private final long timeoutMs;
 
@@ -32,7 +34,7 @@ public final class SiteAdmin {
     }
 
     public SiteStatus status() throws IOException, RequestRejectedException {
-        return SiteCodec.status(call(FrameType.STATUS, new BlockWriter()));
+        return SiteCodec.status(callIdempotent(FrameType.STATUS, new BlockWriter()));
     }
 
     /** The site's cluster as its leader sees it; empty for a single broker. */
@@ -42,7 +44,7 @@ public final class SiteAdmin {
 
     /** Makes this site the primary without loss. Does nothing if it is the primary. A cancelled switchover is a rejection. */
     public RoleChange switchOver() throws IOException, RequestRejectedException {
-        return SiteCodec.roleChange(call(FrameType.SWITCH_OVER, new BlockWriter().number(timeoutMs)));
+        return SiteCodec.roleChange(callIdempotent(FrameType.SWITCH_OVER, new BlockWriter().number(timeoutMs)));
     }
 
     /** Makes this site the primary without the other one. */
@@ -53,6 +55,21 @@ public final class SiteAdmin {
     /** Has the site set its journal aside and start a seed. Returns its status before that. */
     public SiteStatus reseed() throws IOException, RequestRejectedException {
         return SiteCodec.status(call(FrameType.RESEED, new BlockWriter()));
+    }
+
+    /** Repeats the request if the node has lost its agent since it was found. */
+    private BlockReader callIdempotent(FrameType type, BlockWriter request)
+            throws IOException, RequestRejectedException {
+        Deadline deadline = Deadline.in(timeoutMs);
+        while (true) {
+            try {
+                return call(type, request);
+            } catch (NoAgentException e) {
+                if (deadline.hasPassed() || !LinkThreads.pause(RETRY_MS)) {
+                    throw e;
+                }
+            }
+        }
     }
 
     private BlockReader call(FrameType type, BlockWriter request) throws IOException, RequestRejectedException {

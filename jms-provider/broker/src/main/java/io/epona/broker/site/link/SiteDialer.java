@@ -86,15 +86,11 @@ final class SiteDialer implements Runnable {
         if (last.refusal().exists() || last.chunk().isPresent() && own.problem().exists()) {
             return SLOW_MS;
         } else if (request.fetch().isEmpty()) {
-            return own.role() != SiteRole.NONE && isChanging(own) ? BUSY_MS : SLOW_MS;
+            return own.role() != SiteRole.NONE && own.phase().isTransient() ? BUSY_MS : SLOW_MS;
         } else if (last.chunk().filter(LogChunk::hasMore).isPresent()) {
             return 0;
         }
-        return isChanging(last.status()) || !busyUntil.hasPassed() ? BUSY_MS : IDLE_MS;
-    }
-
-    private static boolean isChanging(SiteStatus status) {
-        return status.phase() != SitePhase.SERVING && status.phase() != SitePhase.PASSIVE;
+        return last.status().phase().isTransient() || !busyUntil.hasPassed() ? BUSY_MS : IDLE_MS;
     }
 
     /** Ends early with a new phase, of which the other site must learn. */

@@ -1,0 +1,240 @@
+package io.epona.server.site;
+
+import static io.epona.server.site.ConfiguredSite.assertOutcome;
+import static io.epona.server.site.ConfiguredSite.await;
+import static io.epona.server.site.ConfiguredSite.awaitProgress;
+import static io.epona.server.site.ConfiguredSite.factory;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.epona.broker.site.SitePhase;
+import io.epona.broker.storage.site.SiteRole;
+import io.epona.demo.LedgerLoad;
+import io.epona.harness.Ports;
+import io.epona.jms.EponaConnectionFactory;
+import io.epona.jms.EponaXAConnectionFactory;
+import io.epona.protocol.BranchXid;
+import io.epona.testing.Extended;
+import jakarta.jms.JMSConsumer;
+import jakarta.jms.JMSContext;
+import jakarta.jms.JMSException;
+import jakarta.jms.XAJMSContext;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import javax.transaction.xa.XAResource;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Two brokers in this JVM, with real sockets, clients and commands. East starts as the primary. */
+@Tag("slow")
+@Timeout(240)
+class SiteLinkTest {
+    private ConfiguredSite east;
+    private ConfiguredSite west;
+    private FaultyLink toEast;
+
+    @BeforeEach
+    void configure(@TempDir Path directory) throws IOException {
+        east = new ConfiguredSite(directory, "east");
+        west = new ConfiguredSite(directory, "west");
+        toEast = new FaultyLink(east.sitePort);
+        east.set("site.partner", west.address());
+        west.set("site.partner", toEast.address()).set("site.standby", true);
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        west.close();
+        east.close();
+        toEast.close();
+    }
+
+    private void startBoth() throws Exception {
+        east.start();
+        west.start();
+        west.awaitFollowing();
+    }
+
+    /** A switchover is rejected while the standby is far behind. */
+    private static void switchTo(ConfiguredSite site) throws Exception {
+        assertOutcome(
+                0,
+                "outcome=switched",
+                await(() -> site.command("switchover"), run -> !run.toString().contains("cannot switch over")));
+    }
+
+    @Test
+    void shouldSeedRestartAndSwitchOverUnderLoadWithoutLossOrANewSeed() throws Exception {
+        east.start();
+        try (LedgerLoad load = new LedgerLoad(factory(east, west), "")) {
+            awaitProgress(load);
+            west.start();
+            west.awaitFollowing();
+            List<Long> ids = siteIds();
+            for (ConfiguredSite standby : List.of(west, east)) {
+                standby.close();
+                awaitProgress(load);
+                standby.start();
+                switchTo(standby);
+                assertOutcome(0, "outcome=unchanged", standby.command("switchover"));
+                awaitProgress(load);
+            }
+            switchTo(west);
+            switchTo(east);
+            load.finish();
+            west.awaitFollowing();
+            assertEquals(ids, siteIds());
+            assertOutcome(0, "\"role\":\"primary\",\"serving\":true,\"epoch\":5", east.command("status --json"));
+        }
+    }
+
+    private List<Long> siteIds() {
+        return List.of(east.status().state().siteId(), west.status().state().siteId());
+    }
+
+    @Test
+    void shouldCopyLargeMessagesThroughAStreamThatIsCutAndDamaged() throws Exception {
+        byte[] body = new byte[6 << 20];
+        for (int i = 0; i < body.length; i++) {
+            body[i] = (byte) (i % 251);
+        }
+        east.start();
+        send(body);
+        AtomicInteger reads = new AtomicInteger();
+        toEast.set((bytes, length) -> {
+            int count = length > 1_000 ? reads.incrementAndGet() : 0;
+            if (count == 40) {
+                bytes[length / 2] ^= 1;
+            }
+            return count == 20 ? length / 2 : length;
+        });
+        west.start();
+        west.awaitFollowing();
+        assertTrue(reads.getAndSet(0) > 40);
+        send(body);
+
+        switchTo(west);
+
+        assertTrue(reads.get() > 40);
+        try (JMSContext context = factory(west).createContext()) {
+            JMSConsumer consumer = context.createConsumer(context.createQueue("orders"));
+            assertArrayEquals(body, consumer.receiveBody(byte[].class, 60_000));
+            assertArrayEquals(body, consumer.receiveBody(byte[].class, 60_000));
+            assertNull(consumer.receiveNoWait());
+        }
+    }
+
+    private void send(byte[] body) {
+        try (JMSContext context = factory(east).createContext()) {
+            context.createProducer().send(context.createQueue("orders"), body);
+        }
+    }
+
+    @Test
+    @Extended
+    void shouldReportACancelledSwitchoverAndServeAgain() throws Exception {
+        startBoth();
+        await(east::status, status -> !status.problem().exists());
+        toEast.set((bytes, length) -> east.status().phase().isTransient() ? 0 : length);
+        try (LedgerLoad load = new LedgerLoad(factory(east, west), "")) {
+            assertOutcome(1, "switchover was cancelled", west.command("switchover --timeout 90000"));
+            awaitProgress(load);
+            switchTo(west);
+            load.finish();
+        }
+    }
+
+    @Test
+    void shouldListPreparedBranchesAndFenceAPrimaryThatStillServes() throws Exception {
+        BranchXid xid = BranchXid.of(7, new byte[] {1}, new byte[] {2});
+        east.set("site.partner", "127.0.0.1:" + Ports.next()).start();
+        east.awaitServing();
+        try (XAJMSContext context =
+                new EponaXAConnectionFactory("epona://127.0.0.1:" + east.clientPort).createXAContext()) {
+            context.getXAResource().start(xid, XAResource.TMNOFLAGS);
+            context.createProducer().send(context.createQueue("orders"), "prepared");
+            context.getXAResource().end(xid, XAResource.TMSUCCESS);
+            context.getXAResource().prepare(xid);
+        }
+        west.start();
+        west.awaitFollowing();
+        assertOutcome(2, "requires --force", west.command("promote"));
+        assertOutcome(1, "while the primary responds", west.command("promote --force"));
+        toEast.set((bytes, length) -> 0);
+        west.awaitProblem("does not respond");
+        assertOutcome(1, "without the primary", west.command("switchover"));
+
+        assertOutcome(0, "preparedBranches=1, xid=" + xid, west.command("promote --force"));
+
+        assertOutcome(1, "already the primary", west.command("promote --force"));
+        toEast.set(FaultyLink.NONE);
+        await(east::status, status -> status.role() == SiteRole.FENCED && status.phase() == SitePhase.PASSIVE);
+        assertEquals(Optional.empty(), east.node().serving());
+        assertOutcome(4, "problem=fenced", east.command("status"));
+        assertOutcome(1, "role=fenced", east.command("switchover"));
+    }
+
+    @Test
+    void shouldNotWaitForAnAddressThatNeverResponds() throws Exception {
+        try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+            String address = "127.0.0.1:" + silent.getLocalPort();
+            east.set("site.partner", address);
+            // In turn, their timeouts would exceed that of the test.
+            west.set("site.partner", (address + ",").repeat(12) + east.address());
+            startBoth();
+            assertOutcome(0, "role=standby", west.command("status"));
+        }
+    }
+
+    @Test
+    void shouldExplainAConnectionToTheWrongPort() throws Exception {
+        east.start();
+        east.awaitServing();
+        west.set("site.partner", "127.0.0.1:" + east.clientPort).start();
+
+        west.awaitProblem("this is a broker's client port, use its site.port");
+        JMSException failure = assertThrows(
+                JMSException.class, new EponaConnectionFactory("epona://" + east.address())::createConnection);
+        assertTrue(failure.getMessage().contains("this is a site port"), failure.getMessage());
+    }
+
+    @Test
+    void shouldFailToStartIfTheSitePortIsInUse() throws Exception {
+        east.start();
+        west.set("site.port", east.sitePort).start();
+
+        assertTrue(west.node().failure().orElseThrow().getMessage().startsWith("cannot listen on the site port"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "site.partner,,missing=site.partner",
+        "site.partner,epona://localhost,HOST:PORT",
+        "site.partner,localhost:70000,70000",
+        "site.user,site,missing=site.passwordFile",
+        "site.tls.key,key.pem,missing=site.tls.certificate",
+        "site.tls.trust,missing.pem,missing.pem",
+        "users,users.txt,set site.user",
+        "memory,true,needs a data directory"
+    })
+    void shouldRejectIncompleteSettings(String key, String value, String error) {
+        String message = assertThrows(IllegalArgumentException.class, west.set(key, value)::builder)
+                .getMessage();
+
+        assertTrue(message.contains(error), message);
+    }
+}

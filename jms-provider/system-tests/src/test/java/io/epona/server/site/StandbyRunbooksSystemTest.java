@@ -1,0 +1,172 @@
+package io.epona.server.site;
+
+import static io.epona.server.site.ConfiguredSite.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.epona.harness.CommandResult;
+import io.epona.harness.Jdk;
+import io.epona.jms.EponaConnectionFactory;
+import io.epona.server.BuildVersion;
+import io.epona.server.certificate.HostCertificates;
+import io.epona.server.cli.EponaCli;
+import io.epona.server.http.HttpBrokerFixture;
+import io.epona.system.jvm.QuickJvm;
+import io.epona.testing.Extended;
+import io.epona.testing.ManualBlock;
+import jakarta.jms.JMSConsumer;
+import jakarta.jms.JMSContext;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the manual's commands in a shell, against two processes with TLS, users and permissions that have the manual's settings. */
+@Timeout(480)
+@Extended
+class StandbyRunbooksSystemTest {
+    private static final Set<String> SECTIONS =
+            Set.of("standby.md#Setting up", "standby.md#Switchover", "standby.md#Forced promotion");
+
+    @TempDir
+    private Path directory;
+
+    private final Deque<ManualBlock> blocks = new ArrayDeque<>();
+    private String exports = "";
+    private HostCertificates certificates;
+    private ConfiguredSite east;
+    private ConfiguredSite west;
+
+    @BeforeEach
+    void prepare() throws Exception {
+        ManualBlock.readAll("standby.md").stream()
+                .filter(block -> SECTIONS.contains(block.section()))
+                .forEach(blocks::add);
+        certificates = new HostCertificates(Files.createDirectory(directory.resolve("certificates")));
+        HttpBrokerFixture.addUser(directory.resolve("users.txt"), "ops", "ops");
+        HttpBrokerFixture.addUser(directory.resolve("users.txt"), "shop", "shop");
+        Files.writeString(
+                directory.resolve("rights.txt"), "allow ops administer broker\nallow shop all queue://orders\n");
+        Files.writeString(directory.resolve("site-password.txt"), "a password for the link");
+        east = secured("east");
+        west = secured("west");
+    }
+
+    private ConfiguredSite secured(String name) {
+        return new ConfiguredSite(directory, name)
+                .set("users", directory.resolve("users.txt"))
+                .set("rights", directory.resolve("rights.txt"))
+                .set("tls.certificate", certificates.localhost());
+    }
+
+    @AfterEach
+    void stop() {
+        east.close();
+        west.close();
+    }
+
+    @Test
+    void shouldSetUpSwitchOverPromoteAndReseed() throws Exception {
+        east.set("site.port", null).start();
+        send("before the standby");
+        east.close();
+        shell(nextBlock()).requireSuccess();
+        startWith(east.set("site.port", east.sitePort), nextBlock());
+        startWith(west, nextBlock());
+        String status = nextBlock();
+        exports = status.lines().findFirst().orElseThrow();
+        awaitSuccess(status, "role=standby");
+
+        String toWest = nextBlock();
+        String toEast = toWest.replace(west.address(), east.address());
+        awaitSuccess(toWest, "outcome=switched");
+        send("at the other site");
+        awaitSuccess(toEast, "outcome=switched");
+        west.process().awaitLog("switchover requested: user=ops", 1);
+        east.process().awaitLog("switchover started: user=site", 1);
+
+        east.close();
+        awaitSuccess(nextBlock(), "markTime=");
+        west.process().awaitLog("promotion forced: user=ops", 1);
+        send("after the promotion");
+        east.startProcess();
+        east.process().awaitLog("site is fenced", 1);
+        awaitSuccess(nextBlock(), "formerRole=fenced");
+        east.process().awaitLog("reseed started: user=ops", 1);
+        awaitSuccess(toEast, "outcome=switched");
+
+        assertOrders("before the standby", "at the other site", "after the promotion");
+        assertEquals(List.of(), List.copyOf(blocks));
+        assertEquals(0, west.process().terminate());
+        assertEquals(0, east.process().terminate());
+    }
+
+    private String nextBlock() {
+        String text = blocks.remove()
+                .text()
+                .replace("east.example.com:7666", east.address())
+                .replace("west.example.com:7666", west.address());
+        assertFalse(text.contains("example.com"), text);
+        return text;
+    }
+
+    private void startWith(ConfiguredSite site, String settings) throws Exception {
+        settings.lines()
+                .map(line -> line.split("="))
+                .forEach(pair ->
+                        site.set(pair[0], pair[1].matches(".*\\.(txt|pem)") ? directory.resolve(pair[1]) : pair[1]));
+        site.startProcess();
+        site.process().awaitLineFrom("Epona " + BuildVersion.text() + " site on port " + site.sitePort);
+    }
+
+    private void awaitSuccess(String script, String text) throws Exception {
+        String output =
+                await(() -> shell(script), result -> result.exitCode() == 0).output();
+        assertTrue(output.contains(text), output);
+    }
+
+    private CommandResult shell(String script) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(List.of(
+                "bash",
+                "-ec",
+                "java=(\"$@\"); epona() { \"${java[@]}\" \"$@\"; }\n" + exports + "\n" + script,
+                "runbook"));
+        command.addAll(Jdk.javaCommand(QuickJvm.options(), EponaCli.class.getName(), List.of()));
+        ProcessBuilder builder = new ProcessBuilder(command).directory(directory.toFile());
+        builder.environment().put("EPONA_PASSWORD", HttpBrokerFixture.PASSWORD);
+        return CommandResult.run(builder);
+    }
+
+    private JMSContext connect() {
+        return new EponaConnectionFactory("epona+tls://127.0.0.1:" + east.clientPort + ",127.0.0.1:" + west.clientPort
+                        + "?connectTimeoutMs=90000&tlsTrust=" + certificates.trust())
+                .createContext("shop", HttpBrokerFixture.PASSWORD);
+    }
+
+    private void send(String order) {
+        try (JMSContext context = connect()) {
+            context.createProducer().send(context.createQueue("orders"), order);
+        }
+    }
+
+    private void assertOrders(String... orders) {
+        try (JMSContext context = connect()) {
+            JMSConsumer consumer = context.createConsumer(context.createQueue("orders"));
+            for (String order : orders) {
+                assertEquals(order, consumer.receiveBody(String.class, 60_000));
+            }
+            assertNull(consumer.receiveNoWait());
+        }
+    }
+}
