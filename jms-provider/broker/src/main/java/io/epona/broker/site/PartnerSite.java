@@ -18,6 +18,11 @@ final class PartnerSite {
     /** Why the last attempt to reach it has failed, or what it has reached instead. */
     private SiteProblem failure = SiteProblem.Kind.UNREACHABLE.with("");
 
+    /** When it has last responded, or has become reachable. */
+    private long respondedNs;
+    /** Set while only its requests arrive. A standby then gets no records, and a primary could not follow after a switchover. */
+    private SiteProblem oneWay = SiteProblem.NONE;
+
     PartnerSite(LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
         heardNs = nanoTime.getAsLong();
@@ -29,6 +34,10 @@ final class PartnerSite {
         if (mismatch.exists()) {
             failure = mismatch;
         } else {
+            if (!isReachable()) {
+                respondedNs = nanoTime.getAsLong();
+                oneWay = SiteProblem.NONE;
+            }
             status = heard;
             heardNs = nanoTime.getAsLong();
         }
@@ -56,6 +65,12 @@ final class PartnerSite {
     /** An attempt to reach it has got a response, or has failed for a reason. */
     void onAsked(String reason) {
         hasBeenAsked = true;
+        if (reason.isEmpty()) {
+            respondedNs = nanoTime.getAsLong();
+        }
+        oneWay = TimeUnit.NANOSECONDS.toMillis(heardNs - respondedNs) >= TIMEOUT_MS
+                ? SiteProblem.Kind.ONE_WAY.with("cause=" + reason)
+                : SiteProblem.NONE;
         failure = SiteProblem.Kind.UNREACHABLE.with(reason.isEmpty() ? "" : "cause=" + reason);
     }
 
@@ -90,6 +105,6 @@ final class PartnerSite {
     }
 
     SiteProblem problem() {
-        return isReachable() ? SiteProblem.NONE : failure;
+        return isReachable() ? oneWay : failure;
     }
 }

@@ -14,6 +14,7 @@ public record SiteProblem(Kind kind, String detail) {
     public enum Kind {
         NONE(""),
         UNREACHABLE("the other site does not respond"),
+        ONE_WAY("only one of the sites can connect to the other"),
         OTHER_DEPLOYMENT("the other site belongs to another deployment"),
         SAME_SITE("the other site is this one, or runs on a copy of its data; a standby must start empty"),
         SECOND_STANDBY("the primary already has a standby"),

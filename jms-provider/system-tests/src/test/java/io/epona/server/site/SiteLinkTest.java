@@ -1,5 +1,6 @@
 package io.epona.server.site;
 
+import jakarta.jms.Connection;
 import static io.epona.server.site.ConfiguredSite.assertOutcome;
 import static io.epona.server.site.ConfiguredSite.await;
 import static io.epona.server.site.ConfiguredSite.awaitProgress;
@@ -80,6 +81,7 @@ class SiteLinkTest {
     @Test
     void shouldSeedRestartAndSwitchOverUnderLoadWithoutLossOrANewSeed() throws Exception {
         east.start();
+        east.awaitServing();
         try (LedgerLoad load = new LedgerLoad(factory(east, west), "")) {
             awaitProgress(load);
             west.start();
@@ -113,6 +115,7 @@ class SiteLinkTest {
             body[i] = (byte) (i % 251);
         }
         east.start();
+        east.awaitServing();
         send(body);
         AtomicInteger reads = new AtomicInteger();
         toEast.set((bytes, length) -> {
@@ -152,6 +155,7 @@ class SiteLinkTest {
         toEast.set((bytes, length) -> east.status().phase().isTransient() ? 0 : length);
         try (LedgerLoad load = new LedgerLoad(factory(east, west), "")) {
             assertOutcome(1, "switchover was cancelled", west.command("switchover --timeout 90000"));
+            toEast.set(FaultyLink.NONE);
             awaitProgress(load);
             switchTo(west);
             load.finish();
@@ -208,7 +212,7 @@ class SiteLinkTest {
 
         west.awaitProblem("this is a broker's client port, use its site.port");
         JMSException failure = assertThrows(
-                JMSException.class, new EponaConnectionFactory("epona://" + east.address())::createConnection);
+                JMSException.class, () -> { try (Connection connection = new EponaConnectionFactory("epona://" + east.address()).createConnection()) { connection.createSession().createTemporaryQueue(); } });
         assertTrue(failure.getMessage().contains("this is a site port"), failure.getMessage());
     }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.epona.broker.EponaBroker;
 import io.epona.harness.CommandResult;
 import io.epona.harness.Jdk;
 import io.epona.jms.EponaConnectionFactory;
@@ -78,9 +79,10 @@ class StandbyRunbooksSystemTest {
 
     @Test
     void shouldSetUpSwitchOverPromoteAndReseed() throws Exception {
-        east.set("site.port", null).start();
-        send("before the standby");
-        east.close();
+        try (EponaBroker alone = east.set("site.port", null).builder().start()) {
+            assertEquals(east.clientPort, alone.port());
+            send("before the standby");
+        }
         shell(nextBlock()).requireSuccess();
         startWith(east.set("site.port", east.sitePort), nextBlock());
         startWith(west, nextBlock());

@@ -22,6 +22,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.EnumSet;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -44,7 +45,7 @@ class SitePortTest {
                 new InetSocketAddress("127.0.0.1", port),
                 null,
                 Users::none,
-                SiteEndpoint.of("127.0.0.1:" + Ports.next()));
+                SiteEndpoint.of("127.0.0.1:" + Ports.next()), List::of);
     }
 
     @AfterEach
