@@ -1,6 +1,5 @@
 package io.epona.server.site;
 
-import jakarta.jms.Connection;
 import static io.epona.server.site.ConfiguredSite.assertOutcome;
 import static io.epona.server.site.ConfiguredSite.await;
 import static io.epona.server.site.ConfiguredSite.awaitProgress;
@@ -19,6 +18,7 @@ import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.EponaXAConnectionFactory;
 import io.epona.protocol.BranchXid;
 import io.epona.testing.Extended;
+import jakarta.jms.Connection;
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
 import jakarta.jms.JMSException;
@@ -211,8 +211,11 @@ class SiteLinkTest {
         west.set("site.partner", "127.0.0.1:" + east.clientPort).start();
 
         west.awaitProblem("this is a broker's client port, use its site.port");
-        JMSException failure = assertThrows(
-                JMSException.class, () -> { try (Connection connection = new EponaConnectionFactory("epona://" + east.address()).createConnection()) { connection.createSession().createTemporaryQueue(); } });
+        JMSException failure = assertThrows(JMSException.class, () -> {
+            try (Connection connection = new EponaConnectionFactory("epona://" + east.address()).createConnection()) {
+                connection.createSession().createTemporaryQueue();
+            }
+        });
         assertTrue(failure.getMessage().contains("this is a site port"), failure.getMessage());
     }
 

@@ -45,7 +45,8 @@ class SitePortTest {
                 new InetSocketAddress("127.0.0.1", port),
                 null,
                 Users::none,
-                SiteEndpoint.of("127.0.0.1:" + Ports.next()), List::of);
+                SiteEndpoint.of("127.0.0.1:" + Ports.next()),
+                List::of);
     }
 
     @AfterEach
