@@ -3,6 +3,7 @@ package io.epona.broker.site;
 import io.epona.broker.storage.site.MarkId;
 import io.epona.broker.storage.site.MarkIndex;
 import io.epona.broker.storage.site.SiteMark;
+import io.epona.broker.storage.site.SiteRole;
 import io.epona.broker.storage.site.SiteStore;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalFailedException;
@@ -44,6 +45,10 @@ final class StandbyProgress {
     /** Takes over the pin of the last run, or of the last leader, before compaction starts. */
     void recover() {
         behindSinceMs = clock.time();
+        if (store.state().role() == SiteRole.NONE) {
+            // The marks of a restored backup name what the original's standby had.
+            return;
+        }
         SiteMark last = store.lastMark();
         try {
             Optional<MarkIndex.Entry> kept = store.marks().find(last.acknowledgedSequence(), journal);

@@ -1,6 +1,7 @@
 package io.epona.server.backup;
 
 import io.epona.broker.admin.backup.DataDirectoryLayout;
+import io.epona.protocol.text.TimeArgumentParser;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.LoggingOptions;
@@ -8,9 +9,12 @@ import io.epona.server.shell.NewDirectoryCheck;
 import io.epona.tools.backup.BackupSummary;
 import io.epona.tools.backup.DataDirectoryRestore;
 import io.epona.tools.backup.ShardedBackup;
+import io.epona.tools.site.PointInTimeRestore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
@@ -21,7 +25,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code epona restore}: makes a data directory from a backup. */
+/** {@code epona restore}: makes a data directory from a backup, or from a standby's history. */
 @Command(
         name = "restore",
         description = {
@@ -41,7 +45,9 @@ public final class RestoreCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Parameters(paramLabel = "BACKUP", description = "Directory of the backup.")
+    @Parameters(
+            paramLabel = "BACKUP",
+            description = "Directory of the backup or, with --until, a standby's data directory.")
     private Path backup;
 
     @Option(
@@ -50,6 +56,12 @@ public final class RestoreCommand implements Callable<Integer> {
             required = true,
             description = "Data directory to create; it must be missing or empty.")
     private Path data;
+
+    @Option(
+            names = "--until",
+            paramLabel = "TIME",
+            description = "Restore a standby's state at this time, such as 2026-12-19T10:00:00Z or -15m.")
+    private String until;
 
     @Option(names = "--shard", paramLabel = "N", description = "The shard to restore from a backup of several.")
     private Integer shard;
@@ -79,7 +91,9 @@ public final class RestoreCommand implements Callable<Integer> {
             rejectPartOfBackup();
             rejectInside("a backup", parent -> Files.exists(parent.resolve(DataDirectoryLayout.BACKUP_MANIFEST)));
             rejectInside("a data directory", NewDirectoryCheck::hasJournal);
-            if (ShardedBackup.isIn(backup) || shard != null || isWithAllShards || isAlone) {
+            if (until != null) {
+                return restoreUntil(printer);
+            } else if (ShardedBackup.isIn(backup) || shard != null || isWithAllShards || isAlone) {
                 return restoreShard(ShardedBackup.open(backup), printer);
             }
             return printer.finish(
@@ -90,6 +104,25 @@ public final class RestoreCommand implements Callable<Integer> {
             printer.onFailure(e);
             throw e;
         }
+    }
+
+    private int restoreUntil(BackupProgressPrinter printer) throws CommandFailedException, IOException {
+        if (Files.exists(backup.resolve(DataDirectoryLayout.BACKUP_MANIFEST))) {
+            throw usage("a backup has only one state; --until needs a standby's data directory: directory=" + backup);
+        } else if (shard != null || isWithAllShards) {
+            throw usage(
+                    "--until restores one shard from its own standby; use --alone, without --shard and --with-all-shards");
+        }
+        Instant time;
+        try {
+            time = TimeArgumentParser.parse(until, InstantSource.system().instant());
+        } catch (IllegalArgumentException e) {
+            throw usage("invalid --until: " + e.getMessage());
+        }
+        Path journal = backup.resolve(DataDirectoryLayout.JOURNAL);
+        BackupSummary summary =
+                PointInTimeRestore.run(Files.isDirectory(journal) ? journal : backup, time, isAlone, data, printer);
+        return printer.finish("restored", summary, new BackupResult.Restored(data.toString(), null));
     }
 
     private void rejectPartOfBackup() throws CommandFailedException {

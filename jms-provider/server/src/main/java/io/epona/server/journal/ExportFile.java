@@ -1,5 +1,7 @@
 package io.epona.server.journal;
 
+import static io.epona.protocol.row.Column.Omit.IF_NULL;
+
 import io.epona.protocol.row.Column;
 import io.epona.protocol.row.Row;
 import io.epona.protocol.text.TextLineReader;
@@ -55,8 +57,15 @@ final class ExportFile implements Closeable {
         }
     }
 
-    /** The fields of the record {@link #END}. */
-    record End(long messages, @Column("complete") boolean isComplete) implements Row {}
+    /**
+     * The fields of the record {@link #END}.
+     *
+     * @param siteRole null unless the journal is that of a site that is not the primary
+     */
+    record End(
+            long messages,
+            @Column("complete") boolean isComplete,
+            @Column(omit = IF_NULL) String siteRole) implements Row {}
 
     /**
      * @param file null for standard input

@@ -93,6 +93,10 @@ final class ExportFileSurvey {
         if (Boolean.FALSE.equals(reader.end().get("complete"))) {
             warnings.add("the export reported problems when it was made, and may lack data");
         }
+        if (reader.end().get("siteRole") instanceof String role) {
+            warnings.add("the export is of a site that is not the primary, which may deliver the same messages: role="
+                    + role);
+        }
         if (reader.end().get("messages") instanceof Long exported
                 && exported != messageCount
                 && !file.skipsLines()

@@ -17,6 +17,10 @@ final class JournalDirectoryParameter {
 
     /** Returns the directory that contains the segment files. */
     Path path() throws CommandFailedException {
+        return journalOf(directory);
+    }
+
+    static Path journalOf(Path directory) throws CommandFailedException {
         if (!Files.isDirectory(directory)) {
             throw new CommandFailedException(CliExitCode.FAILED, "not a directory: directory=" + directory, null);
         }

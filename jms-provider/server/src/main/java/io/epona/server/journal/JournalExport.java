@@ -1,5 +1,6 @@
 package io.epona.server.journal;
 
+import io.epona.broker.storage.site.SiteRole;
 import io.epona.journal.JournalOpenException;
 import io.epona.protocol.row.Row;
 import io.epona.server.shell.CliExitCode;
@@ -48,6 +49,7 @@ final class JournalExport {
     private long omittedEnvelopeCount;
     private boolean isIntact = true;
     private boolean hasOmissions;
+    private String siteRole;
 
     JournalExport(Path directory, ExportFilterOptions filter, PrintWriter out, PrintWriter err) {
         this.directory = directory;
@@ -76,7 +78,7 @@ final class JournalExport {
             isDone = scanAndPrint(isFirst);
         }
         if (!filter.isMessagesOnly()) {
-            ExportFile.End end = new ExportFile.End(progress.count(), isIntact && !hasOmissions);
+            ExportFile.End end = new ExportFile.End(progress.count(), isIntact && !hasOmissions, siteRole);
             printLine(new ExportedBrokerState.Entry(ExportFile.END, end));
         }
         progress.finish();
@@ -106,6 +108,9 @@ final class JournalExport {
         checkHandover(source);
         if (isFirst) {
             isIntact = scan.report(journal, groups.end(), err);
+            groups.site().warning().ifPresent(err::println);
+            siteRole = groups.site().passiveRole().orElse(null);
+            isIntact &= groups.site().state().role() != SiteRole.SEEDING;
             resolveSelection(source);
         }
         ExportedBrokerState state = source.exportedState(filter::includes, filter.isEverything());

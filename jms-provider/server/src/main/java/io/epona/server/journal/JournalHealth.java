@@ -42,7 +42,7 @@ public record JournalHealth(long length, long neededLength, long messages, int d
                 inspection.checkpoint().map(JournalCheckpoint::isDamaged).orElse(false);
         int damageCount = statistics.damageCount() > 0
                 ? statistics.damageCount()
-                : OfflineConsistencyCheck.of(directory).problems().size();
+                : OfflineConsistencyCheck.of(directory).damageCount();
         return new JournalHealth(
                 inspection.segments().stream().mapToLong(JournalSegment::length).sum(),
                 neededLength,

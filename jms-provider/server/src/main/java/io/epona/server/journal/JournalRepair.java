@@ -29,8 +29,6 @@ import java.util.stream.Stream;
  * Repairs a journal in two passes: the first finds the damage, and the second copies the intact records. Single use.
  */
 final class JournalRepair implements AutoCloseable {
-    /** Space for the active segment and the preallocated next one. */
-    private static final long SPARE_LENGTH = 2L * 64 * 1024 * 1024;
 
     private static final String UNFINISHED = DataDirectoryLayout.UNFINISHED;
 
@@ -135,7 +133,7 @@ final class JournalRepair implements AutoCloseable {
     }
 
     private void checkSpace() throws CommandFailedException, IOException {
-        long needed = SPARE_LENGTH;
+        long needed = JournalRepairCopier.SPARE_LENGTH;
         try (Stream<Path> files = Files.list(segments)) {
             for (Path file :
                     files.filter(file -> file.toString().endsWith(".epj")).toList()) {
@@ -173,9 +171,8 @@ final class JournalRepair implements AutoCloseable {
 
     private void copy(IntactJournalGroupReader groups, JournalScanProgress copying)
             throws IOException, JournalOpenException {
-        try (JournalRepairCopier copy =
-                new JournalRepairCopier(target.resolve(UNFINISHED), verification.content(), copying::at)) {
-            copy.restoreNames();
+        try (JournalRepairCopier copy = new JournalRepairCopier(target.resolve(UNFINISHED), copying::at)) {
+            copy.restoreNames(verification.content());
             AtomicBoolean isBegun = new AtomicBoolean();
             groups.read(() -> {
                 if (isBegun.getAndSet(true)) {
@@ -184,6 +181,10 @@ final class JournalRepair implements AutoCloseable {
                 }
                 return copy;
             });
+            groups.site().warning().ifPresent(err::println);
+            if (isDamaged()) {
+                copy.noteLoss(groups.site());
+            }
             notes.addAll(copy.notes());
             copiedCount = copy.recordCount();
         }

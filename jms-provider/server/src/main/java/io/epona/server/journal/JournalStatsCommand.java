@@ -44,6 +44,7 @@ final class JournalStatsCommand implements Callable<Integer> {
         IntactJournalGroupReader groups = new IntactJournalGroupReader(inspection);
         JournalStatistics statistics = groups.read(() -> new JournalStatistics(progress));
         JournalEndState end = groups.end();
+        groups.site().warning().ifPresent(err::println);
         try (statistics;
                 PrintWriter out = StandardStreams.of(spec).bufferedOut()) {
             JournalStatisticsReport report = JournalStatisticsReport.of(inspection, statistics, end);

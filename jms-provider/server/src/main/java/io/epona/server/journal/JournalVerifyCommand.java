@@ -61,6 +61,7 @@ final class JournalVerifyCommand implements Callable<Integer> {
         IntactJournalGroupReader groups = new IntactJournalGroupReader(inspection);
         try (JournalVerification verification = groups.read(() -> new JournalVerification(progress))) {
             JournalVerifyReport report = JournalVerifyReport.of(verification, groups.end(), inspection, options.path());
+            groups.site().warning().ifPresent(spec.commandLine().getErr()::println);
             if (options.isJson()) {
                 out.println(JsonWriter.of(report));
             } else {

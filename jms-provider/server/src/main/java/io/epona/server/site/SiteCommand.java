@@ -1,5 +1,6 @@
 package io.epona.server.site;
 
+import io.epona.server.journal.LossReportCommand;
 import picocli.CommandLine.Command;
 
 /** {@code epona site}: the tools for a standby site. */
@@ -11,6 +12,7 @@ import picocli.CommandLine.Command;
             SiteSwitchoverCommand.class,
             SitePromoteCommand.class,
             SiteCancelCommand.class,
-            SiteReseedCommand.class
+            SiteReseedCommand.class,
+            LossReportCommand.class
         })
 public final class SiteCommand {}

@@ -1,5 +1,6 @@
 package io.epona.tools.backup;
 
+import io.epona.broker.storage.site.SiteRole;
 import io.epona.journal.JournalOpenException;
 import io.epona.journal.ReadOnlyJournalInspector;
 import io.epona.journal.disk.StorageDirectory;
@@ -25,7 +26,7 @@ public final class BackupReader {
     }
 
     /** @param inDoubt the prepared XA branches that a transaction manager decides */
-    record Recovered(BackupSummary summary, List<BranchXid> inDoubt) {}
+    record Recovered(BackupSummary summary, List<BranchXid> inDoubt, SiteRole role) {}
 
     BackupReader(StorageDirectory backup, BackupManifest manifest, BackupProgress progress) {
         this(backup, manifest, progress, () -> BackupManifest.read(backup));
@@ -69,6 +70,10 @@ public final class BackupReader {
      * the original and replace a later backup, not even when compaction has left no common segment to compare.
      */
     public BackupSummary restoreTo(StorageDirectory journal) throws IOException {
+        return copyTo(journal).summary();
+    }
+
+    Recovered copyTo(StorageDirectory journal) throws IOException {
         long journalId = new SecureRandom().nextLong(1, Long.MAX_VALUE);
         for (BackupSegmentFile file : manifest.files()) {
             report(Phase.COPYING, file);
@@ -81,7 +86,7 @@ public final class BackupReader {
         }
         journal.sync();
         progress.onProgress(Phase.CHECKING_RECOVERY, 0, length());
-        return recover(journal).summary();
+        return recover(journal);
     }
 
     private void report(Phase phase, BackupSegmentFile next) {
@@ -130,6 +135,6 @@ public final class BackupReader {
         }
         BackupSummary summary = new BackupSummary(
                 manifest.origin(), manifest.time(), recovery.messageCount(), length(), recovery.problems());
-        return new Recovered(summary, recovery.inDoubt());
+        return new Recovered(summary, recovery.inDoubt(), recovery.role());
     }
 }

@@ -1,11 +1,13 @@
 package io.epona.tools.backup;
 
 import io.epona.broker.admin.backup.DataDirectoryLayout;
+import io.epona.broker.storage.site.SiteRole;
 import io.epona.journal.disk.DirectoryLock;
 import io.epona.journal.disk.DurableFileOperations;
 import io.epona.journal.disk.FileSystemDirectory;
 import io.epona.journal.disk.StorageDirectory;
 import io.epona.journal.segment.SegmentHeader;
+import io.epona.tools.offline.CopiedSite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,6 +34,34 @@ public final class DataDirectoryRestore {
     }
 
     static BackupSummary run(ReaderSource backup, Path data, Amendment amendment) throws IOException {
+        return create(data, journal -> {
+            BackupReader reader = backup.open();
+            requireSpace(journal, reader.length());
+            BackupReader.Recovered restored = reader.copyTo(FileSystemDirectory.withPrivateFiles(journal));
+            if (restored.role() != SiteRole.NONE) {
+                CopiedSite.leaveDeployment(journal);
+            }
+            amendment.applyTo(journal);
+            return restored.summary();
+        });
+    }
+
+    /** Writes a journal durably into an empty directory. */
+    public interface Content {
+        BackupSummary writeTo(Path journal) throws IOException;
+    }
+
+    /** @throws IOException if the disk has no room for a journal of this size */
+    public static void requireSpace(Path journal, long length) throws IOException {
+        long usable = new FileSystemDirectory(journal).usableSpace();
+        if (usable < length) {
+            throw new IOException("not enough disk space: directory=" + journal.getParent() + " neededBytes=" + length
+                    + " usableBytes=" + usable);
+        }
+    }
+
+    /** Like {@link #run(Path, Path, BackupProgress)}, with a journal from another source. */
+    public static BackupSummary create(Path data, Content content) throws IOException {
         requireEmpty(data);
         Path unfinished = data.resolve(DataDirectoryLayout.UNFINISHED);
         // The lock is not in the directory that is renamed: Windows renames none that has an open file.
@@ -46,13 +76,7 @@ public final class DataDirectoryRestore {
                     journal.delete(name);
                 }
             }
-            BackupReader reader = backup.open();
-            if (journal.usableSpace() < reader.length()) {
-                throw new IOException("not enough disk space: directory=" + data + " neededBytes=" + reader.length()
-                        + " usableBytes=" + journal.usableSpace());
-            }
-            BackupSummary summary = reader.restoreTo(journal);
-            amendment.applyTo(unfinished);
+            BackupSummary summary = content.writeTo(unfinished);
             // A broker may have started before the directory was marked as unfinished.
             requireEmpty(data);
             new DurableFileOperations().rename(unfinished, data.resolve(DataDirectoryLayout.JOURNAL));

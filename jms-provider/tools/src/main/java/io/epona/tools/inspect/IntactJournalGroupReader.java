@@ -15,12 +15,15 @@ import java.util.function.Supplier;
 /**
  * Reads a journal, omitting the remains of damaged transactions. An inspection treats the records after a damaged range
  * as a group of their own. If they end with a commit and nothing marks the start of the group, its first records may be
- * the damaged ones, so the whole group is reported as lost. Of a damaged batch, the unharmed messages are kept. Supports repeated reads. Not thread-safe.
+ * the damaged ones, so the whole group is reported as lost. Of a damaged batch, the unharmed messages are kept. A standby's records
+ * after its last mark are a torn tail. Supports repeated reads. Not thread-safe.
  */
 public final class IntactJournalGroupReader {
     private final ReadOnlyJournalInspector inspection;
     private final TreeMap<Long, Long> partial = new TreeMap<>();
     private JournalEndState end;
+    private SiteRecords site = new SiteRecords();
+    private long tailPosition = SiteRecords.NO_TAIL;
 
     public IntactJournalGroupReader(ReadOnlyJournalInspector inspection) {
         this.inspection = inspection;
@@ -35,15 +38,36 @@ public final class IntactJournalGroupReader {
     public <V extends JournalVisitor> V read(Supplier<V> visitors) throws IOException {
         V visitor = visitors.get();
         Map<Long, Long> known = Map.copyOf(partial);
-        end = inspection.read(new Filter(visitor));
-        if (!known.equals(partial)) {
+        boolean isFirst = end == null;
+        pass(visitor);
+        boolean hasFoundTail = isFirst && site.tailPosition() != SiteRecords.NO_TAIL;
+        tailPosition = hasFoundTail ? site.tailPosition() : tailPosition;
+        if (hasFoundTail || !known.equals(partial)) {
             if (visitor instanceof Closeable discarded) {
                 discarded.close();
             }
             visitor = visitors.get();
-            end = inspection.read(new Filter(visitor));
+            pass(visitor);
         }
         return visitor;
+    }
+
+    private void pass(JournalVisitor visitor) throws IOException {
+        site = new SiteRecords();
+        end = inspection.read(new Filter(visitor));
+        if (tailPosition != SiteRecords.NO_TAIL) {
+            end = new JournalEndState(
+                    inspection.segmentOf(tailPosition).file(),
+                    tailPosition,
+                    false,
+                    end.position() + end.tornLength() - tailPosition,
+                    end.unusedSegments());
+        }
+    }
+
+    /** The site at the last read. */
+    public SiteRecords site() {
+        return site;
     }
 
     /** The end of the log at the last read. */
@@ -69,6 +93,10 @@ public final class IntactJournalGroupReader {
 
         @Override
         public void onRecord(JournalRecordView view) {
+            if (view.position() >= tailPosition) {
+                return;
+            }
+            site.onRecord(view);
             if (isBehindDamage) {
                 groupStart = groupStart == NONE ? view.position() : groupStart;
                 if (view.endsGroup()) {
@@ -101,6 +129,7 @@ public final class IntactJournalGroupReader {
 
         @Override
         public void onLost(JournalRecordView view, boolean isIntact) {
+            site.onLost(view);
             boolean isSplit = !isIntact
                     && DamagedBatchSplitter.split(view, visitor::onRecord, lost -> visitor.onLost(lost, false));
             if (isSplit || !isIntact && view.endsGroup()) {

@@ -25,6 +25,12 @@ final class MessageExportDecoder {
         return new ExportedMessage(destination, null, headers(message), properties(message), body(message));
     }
 
+    /** Without properties and body. */
+    static ExportedMessage readHead(EncodedMessage message) {
+        String destination = destination(message.destinationKind(), message.text(MessagePart.DESTINATION));
+        return new ExportedMessage(destination, null, headers(message), null, null);
+    }
+
     private static ExportedMessage.Headers headers(EncodedMessage message) {
         byte[] correlationId =
                 message.has(MessagePart.CORRELATION_ID) ? message.bytes(MessagePart.CORRELATION_ID) : null;

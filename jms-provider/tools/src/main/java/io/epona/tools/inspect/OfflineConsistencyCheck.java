@@ -4,6 +4,7 @@ import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.recovery.BrokerRecovery;
 import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.recovery.ConsistencyCheck;
+import io.epona.broker.storage.site.SiteRole;
 import io.epona.broker.transaction.xa.XaBranch;
 import io.epona.journal.JournalCorruptException;
 import io.epona.journal.JournalOpenException;
@@ -24,6 +25,8 @@ import java.util.List;
  * @param problems why a broker would reject the journal or recover it incompletely
  */
 public record OfflineConsistencyCheck(boolean isConclusive, List<String> problems) {
+    static final String INCOMPLETE_SEED = "journal is an incomplete seed, which lacks messages and has consumed ones";
+
     private static final int ATTEMPTS = 5;
     /** The time only decides which messages are due and which outcomes are kept, and neither matters here. */
     private static final long NOW_MS = 0;
@@ -54,6 +57,11 @@ public record OfflineConsistencyCheck(boolean isConclusive, List<String> problem
         return new OfflineConsistencyCheck(false, List.of());
     }
 
+    /** The problems that are damage, which a seed that is under way is not. */
+    public int damageCount() {
+        return problems.contains(INCOMPLETE_SEED) ? 0 : problems.size();
+    }
+
     /** A broker starts from the checkpoint, but must also be able to start without it. */
     private static List<String> attempt(Path directory) throws IOException {
         try {
@@ -78,7 +86,8 @@ public record OfflineConsistencyCheck(boolean isConclusive, List<String> problem
      * @param problems the findings of the audit, which do not keep a broker from starting
      * @param inDoubt the prepared XA branches that a transaction manager decides
      */
-    public record Recovery(long endPosition, long messageCount, List<String> problems, List<BranchXid> inDoubt) {}
+    public record Recovery(
+            long endPosition, long messageCount, List<String> problems, List<BranchXid> inDoubt, SiteRole role) {}
 
     /** Recovers a journal that is not in use, once. Blocks, and throws what a starting broker would. */
     public static Recovery recover(ReadOnlyJournalInspector inspection, boolean usesCheckpoint)
@@ -92,6 +101,10 @@ public record OfflineConsistencyCheck(boolean isConclusive, List<String> problem
             throws IOException, JournalOpenException {
         BrokerRecovery recovery = new BrokerRecovery(state);
         long endPosition = inspection.recover(usesCheckpoint ? recovery : new WholeLog(recovery));
+        SiteRole role = state.site().state().role();
+        if (role == SiteRole.SEEDING) {
+            return new Recovery(endPosition, 0, List.of(INCOMPLETE_SEED), List.of(), role);
+        }
         recovery.finish(NOW_MS);
         ReadOnlySegmentReferenceCounts log = new ReadOnlySegmentReferenceCounts(inspection.segments(), endPosition);
         state.retainAll(log);
@@ -113,7 +126,7 @@ public record OfflineConsistencyCheck(boolean isConclusive, List<String> problem
                 .filter(branch -> branch.shards() == 0)
                 .map(XaBranch::xid)
                 .toList();
-        return new Recovery(endPosition, messageCount, problems, inDoubt);
+        return new Recovery(endPosition, messageCount, problems, inDoubt, role);
     }
 
     /** Recovers from the whole log, ignoring the checkpoint. */
@@ -121,6 +134,11 @@ public record OfflineConsistencyCheck(boolean isConclusive, List<String> problem
         @Override
         public void onRecord(JournalRecordView view) {
             recovery.onRecord(view);
+        }
+
+        @Override
+        public boolean joinsNextGroup(int type) {
+            return recovery.joinsNextGroup(type);
         }
 
         @Override

@@ -64,8 +64,24 @@ public final class OfflineMessageReader implements Closeable {
      *     because the running broker has compacted its segment
      */
     public ExportedMessage message(long number, long position) throws IOException {
+        StoredMessage found = find(number, position);
+        return found == null ? null : decode(found);
+    }
+
+    /** Like {@link #message}, with only the destination and the headers. */
+    public ExportedMessage head(long number, long position) throws IOException {
+        StoredMessage found = find(number, position);
+        return found == null ? null : headOf(found);
+    }
+
+    /** Like {@link #head}, for a message that is in memory. */
+    public static ExportedMessage headOf(StoredMessage message) {
+        return message.isIntact() ? MessageExportDecoder.readHead(message.decode()) : ExportedMessage.DAMAGED;
+    }
+
+    private StoredMessage find(long number, long position) throws IOException {
         if (runs.containsKey(position)) {
-            return decode(runs.get(position).get(number));
+            return runs.get(position).get(number);
         }
         ByteBuffer record;
         try {
@@ -80,19 +96,19 @@ public final class OfflineMessageReader implements Closeable {
         buffer.wrap(record);
         int type = JournalRecordFormat.type(buffer, 0);
         if (type == HistoryArchivedDecoder.TEMPLATE_ID) {
-            return decode(readRun(position).get(number));
+            return readRun(position).get(number);
         }
-        return stored.wrap(type, buffer, BODY) && stored.seek(number) ? decode(stored.stored()) : null;
+        return stored.wrap(type, buffer, BODY) && stored.seek(number) ? stored.stored() : null;
     }
 
     /** Returns an unharmed message of a damaged batch record, otherwise null. */
-    private ExportedMessage salvage(ByteBuffer record, long number) throws IOException {
+    private StoredMessage salvage(ByteBuffer record, long number) {
         if (record == null) {
             return null;
         }
         buffer.wrap(record);
         boolean isUnharmed = stored.wrapDamaged(buffer, BODY, buffer.capacity() - BODY) && stored.seek(number);
-        return isUnharmed ? decode(stored.stored()) : null;
+        return isUnharmed ? stored.stored() : null;
     }
 
     /** The runs of different destinations are read alternately, so the latest ones are kept. */

@@ -6,7 +6,7 @@ import io.epona.journal.Journal;
 import io.epona.journal.JournalConfig;
 import io.epona.journal.JournalFailedException;
 import io.epona.journal.JournalOpenException;
-import io.epona.journal.RecoveredRecordHandler;
+import io.epona.journal.JournalRecoveryHandler;
 import io.epona.journal.SegmentJournal;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
@@ -21,10 +21,10 @@ final class BlockingJournalWriter implements AutoCloseable {
     private final DurabilityLevel level;
     private long stepPosition;
 
-    private BlockingJournalWriter(JournalConfig config, DurabilityLevel level, RecoveredRecordHandler onRecovered)
+    private BlockingJournalWriter(JournalConfig config, DurabilityLevel level, JournalRecoveryHandler onRecovered)
             throws JournalOpenException {
         this.level = level;
-        journal = SegmentJournal.open(config, onRecovered::onRecord, waiter);
+        journal = SegmentJournal.open(config, onRecovered, waiter);
         stepPosition = journal.appendPosition();
     }
 
@@ -33,7 +33,7 @@ final class BlockingJournalWriter implements AutoCloseable {
      *
      * @param onRecovered receives every existing record
      */
-    static BlockingJournalWriter open(JournalConfig config, RecoveredRecordHandler onRecovered)
+    static BlockingJournalWriter open(JournalConfig config, JournalRecoveryHandler onRecovered)
             throws JournalOpenException {
         return new BlockingJournalWriter(config, config.level(), onRecovered);
     }

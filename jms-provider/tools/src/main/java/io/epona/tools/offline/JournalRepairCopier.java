@@ -14,6 +14,7 @@ import io.epona.journal.JournalVisitor;
 import io.epona.protocol.Durability;
 import io.epona.tools.inspect.JournalContentSummary;
 import io.epona.tools.inspect.QueueContentSummary;
+import io.epona.tools.inspect.SiteRecords;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -30,7 +31,9 @@ import org.agrona.MutableDirectBuffer;
  * queue's creation record is damaged, it is reconstructed from the queue's messages where possible.
  */
 public final class JournalRepairCopier implements JournalVisitor, AutoCloseable {
-    private final JournalContentSummary content;
+    /** Space for the active segment and the preallocated next one. */
+    public static final long SPARE_LENGTH = 2L * 64 * 1024 * 1024;
+
     private final LongConsumer onPosition;
     private final BlockingJournalWriter writer;
     private final JournalEffectWriter effects = new JournalEffectWriter(Durability.OS);
@@ -44,12 +47,10 @@ public final class JournalRepairCopier implements JournalVisitor, AutoCloseable 
      * Creates the new journal.
      *
      * @param directory for its segments; must be empty or missing
-     * @param content the summary of the journal to copy
      * @param onPosition receives the original position of each copied record
      */
-    public JournalRepairCopier(Path directory, JournalContentSummary content, LongConsumer onPosition)
-            throws JournalOpenException {
-        this.content = content;
+    public JournalRepairCopier(Path directory, LongConsumer onPosition) throws JournalOpenException {
+
         this.onPosition = onPosition;
         JournalConfig config = JournalConfig.builder(directory)
                 .clock(() -> Instant.ofEpochMilli(timestampMs))
@@ -59,13 +60,13 @@ public final class JournalRepairCopier implements JournalVisitor, AutoCloseable 
     }
 
     /** Reconstructs the missing creation records of queues that have messages. Call before the first record. */
-    public void restoreNames() {
+    public void restoreNames(JournalContentSummary content) {
         Set<Long> topics = new HashSet<>();
         boolean hasNameless = false;
         for (QueueContentSummary queue : content.queues()) {
             if (queue.isNamed() && queue.isSubscription()) {
-                restoreTopic(queue, topics);
-            } else if (!queue.isNamed() && queue.name() != null && isFree(queue.name())) {
+                restoreTopic(content, queue, topics);
+            } else if (!queue.isNamed() && queue.name() != null && isFree(content, queue.name())) {
                 notes.add(
                         "queue name was restored from its messages: number=" + queue.queue() + " name=" + queue.name());
                 effects.destinationCreated((int) queue.queue(), true, queue.name(), DestinationOrigin.DECLARED, "");
@@ -77,18 +78,18 @@ public final class JournalRepairCopier implements JournalVisitor, AutoCloseable 
             }
         }
         if (hasNameless) {
-            reserveNumbers();
+            reserveNumbers(content);
         }
     }
 
-    private boolean isFree(String queueName) {
+    private static boolean isFree(JournalContentSummary content, String queueName) {
         return content.queues().stream()
                 .noneMatch(queue -> queue.isNamed()
                         && !queue.isSubscription()
                         && queue.name().equals(queueName));
     }
 
-    private void restoreTopic(QueueContentSummary subscription, Set<Long> restored) {
+    private void restoreTopic(JournalContentSummary content, QueueContentSummary subscription, Set<Long> restored) {
         long topic = subscription.topic();
         if (content.isTopicNamed(topic) || restored.contains(topic)) {
             return;
@@ -106,13 +107,20 @@ public final class JournalRepairCopier implements JournalVisitor, AutoCloseable 
     }
 
     /** Prevents the number of an unknown queue from being assigned to a new one. */
-    private void reserveNumbers() {
+    private void reserveNumbers(JournalContentSummary content) {
         long last = content.queues().stream()
                 .mapToLong(QueueContentSummary::queue)
                 .max()
                 .orElse(0);
         effects.numbersGiven(0, (int) last);
         recordCount++;
+    }
+
+    /** Keeps the copy of a site's journal from passing for the original. Call after the last record, if any are lost. */
+    public void noteLoss(SiteRecords site) {
+        long before = writer.journal().appendPosition();
+        CopiedSite.afterRepair(site, writer.journal()).ifPresent(notes::add);
+        recordCount += writer.journal().appendPosition() > before ? 1 : 0;
     }
 
     /** One line for each problem that was repaired or could not be repaired. */
@@ -157,7 +165,8 @@ public final class JournalRepairCopier implements JournalVisitor, AutoCloseable 
                         .queue());
     }
 
-    private void sync() {
+    /** Waits until the records are written. */
+    public void sync() {
         try {
             writer.sync();
         } catch (IOException e) {

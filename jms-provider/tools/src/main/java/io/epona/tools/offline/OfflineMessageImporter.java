@@ -15,9 +15,13 @@ import io.epona.broker.storage.effect.RecordGroup;
 import io.epona.broker.storage.effect.RequeueRecordEncoder;
 import io.epona.broker.storage.effect.RequeuedMessages;
 import io.epona.broker.storage.effect.ShardMapRecordEncoder;
+import io.epona.broker.storage.site.SiteRole;
 import io.epona.journal.JournalConfig;
 import io.epona.journal.JournalFailedException;
 import io.epona.journal.JournalOpenException;
+import io.epona.journal.JournalRecordView;
+import io.epona.journal.JournalRecoveryHandler;
+import io.epona.journal.JournalSegment;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.message.EncodedMessage;
@@ -77,11 +81,25 @@ public final class OfflineMessageImporter implements AutoCloseable {
     private OfflineMessageImporter(Path directory, long nowMs) throws JournalOpenException {
         this.nowMs = nowMs;
         BrokerRecovery recovery = new BrokerRecovery(state);
-        writer = BlockingJournalWriter.open(JournalConfig.builder(directory).build(), view -> {
-            try {
-                recovery.onRecord(view);
-            } catch (IllegalStateException | IndexOutOfBoundsException e) {
-                unknownCount++;
+        writer = BlockingJournalWriter.open(JournalConfig.builder(directory).build(), new JournalRecoveryHandler() {
+            @Override
+            public void onRecord(JournalRecordView view) {
+                try {
+                    recovery.onRecord(view);
+                } catch (IllegalStateException | IndexOutOfBoundsException e) {
+                    unknownCount++;
+                }
+            }
+
+            @Override
+            public void onEnd(JournalSegment oldest) {
+                SiteRole role = state.site().state().role();
+                if (!role.isWritable()) {
+                    offline.close();
+                    throw new IllegalStateException(
+                            "this is the journal of a site that is not the primary; import into the primary: role="
+                                    + role.label() + " directory=" + directory);
+                }
             }
         });
         recovery.unknownQueues().forEach(queue -> state.destinations().resumeAfter(queue.number()));
@@ -100,7 +118,7 @@ public final class OfflineMessageImporter implements AutoCloseable {
      * @param nowMs the arrival time of messages that have none
      * @throws io.epona.journal.JournalLockedException if a broker or another tool holds the lock
      * @throws JournalOpenException if the journal cannot be opened
-     * @throws IllegalStateException if a newer version wrote it
+     * @throws IllegalStateException if a newer version wrote it, or its site is not the primary
      */
     public static OfflineMessageImporter open(Path directory, long nowMs) throws JournalOpenException {
         OfflineMessageImporter opened = new OfflineMessageImporter(directory, nowMs);

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Reads the messages of a recovered journal in arrival order, as entries of an export. */
 public final class ExportedMessageIterator {
@@ -87,6 +88,16 @@ public final class ExportedMessageIterator {
 
     public long number() {
         return number;
+    }
+
+    /** Treats the current message as if some queues did not have it. */
+    public void omitQueues(Predicate<MessageQueue> isOmitted) {
+        entries.removeIf(entry -> isOmitted.test(entry.queue()));
+    }
+
+    /** The queues that have the current message. */
+    public Stream<MessageQueue> queues() {
+        return entries.stream().map(QueueEntry::queue);
     }
 
     /** Identifies the current message in an error. */

@@ -168,7 +168,15 @@ public final class JournalExportSource implements AutoCloseable {
         return state.bodies();
     }
 
-    BrokerState state() {
+    /** The queues and durable subscriptions, including the {@linkplain #unnamedQueues unnamed} ones. */
+    public Map<Integer, MessageQueue> queuesByNumber() {
+        Map<Integer, MessageQueue> queues = new HashMap<>();
+        state.destinations().durableQueues().forEach(queue -> queues.put(queue.number(), queue));
+        unnamedQueues().forEach(queue -> queues.put(queue.number(), queue));
+        return queues;
+    }
+
+    public BrokerState state() {
         return state;
     }
 

@@ -17,7 +17,7 @@ import io.epona.protocol.row.Row;
  * @param subscription null for a queue
  */
 public record QueueReference(DestinationUri destination, SubscriptionKey subscription) {
-    static QueueReference of(MessageQueue queue) {
+    public static QueueReference of(MessageQueue queue) {
         QueueName name = queue.fullName();
         return new QueueReference(
                 new DestinationUri(!name.isTopic(), name.destination()),
@@ -29,13 +29,14 @@ public record QueueReference(DestinationUri destination, SubscriptionKey subscri
         return new QueueReference(destination, destination.isQueue() ? null : fields.subscriptionKey());
     }
 
-    Columns row() {
+    public Columns row() {
         return subscription == null
                 ? new Columns(destination.toString(), null, null)
                 : new Columns(destination.toString(), subscription.clientId(), subscription.name());
     }
 
-    record Columns(
+    /** The reference in a line of JSON. */
+    public record Columns(
             String destination,
             @Column(omit = IF_NULL) String clientId,
             @Column(omit = IF_NULL) String name) implements Row {}

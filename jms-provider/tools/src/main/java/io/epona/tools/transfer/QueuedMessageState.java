@@ -18,7 +18,7 @@ import java.util.List;
  * @param rescheduled its due time in a replay; null if it was not rescheduled
  * @param jmsDestination the destination that it was sent to; null if it is still there
  */
-record QueuedMessageState(
+public record QueuedMessageState(
         long number,
         @Column(value = "consumed", omit = IF_EMPTY) boolean isConsumed,
         @Inline Delivery delivery,
@@ -26,10 +26,31 @@ record QueuedMessageState(
         @Column(omit = IF_NULL) Long rescheduled,
         @Column(omit = IF_NULL) String jmsDestination)
         implements Row {
+    /** The same without delivery counts. */
+    public QueuedMessageState undelivered() {
+        List<Subscription> reset = subscriptions == null
+                ? null
+                : subscriptions.stream()
+                        .map(each -> new Subscription(
+                                each.definition(), each.delivery().undelivered()))
+                        .toList();
+        return new QueuedMessageState(
+                number,
+                isConsumed,
+                delivery == null ? null : delivery.undelivered(),
+                reset,
+                rescheduled,
+                jmsDestination);
+    }
+
     /** @param dueTime null if it is the one that the sender set */
     record Delivery(
             @Column(omit = IF_EMPTY) int deliveryCount,
-            @Column(omit = IF_NULL) Long dueTime) implements Row {}
+            @Column(omit = IF_NULL) Long dueTime) implements Row {
+        Delivery undelivered() {
+            return new Delivery(0, dueTime);
+        }
+    }
 
     record Subscription(
             @Inline DurableSubscriptionDefinition.Columns definition,

@@ -157,6 +157,11 @@ public final class QueueRecovery {
         }
     }
 
+    /** Whether the queue has the message with this number. */
+    public boolean contains(long messageNumber) {
+        return queue.laneOf(messageNumber) != null;
+    }
+
     /** Removes the message with this number, if it is present. Indexes of other entries may change. */
     public void removeNumber(long messageNumber) {
         QueuePriorityLane lane = queue.laneOf(messageNumber);

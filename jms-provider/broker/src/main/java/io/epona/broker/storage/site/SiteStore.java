@@ -123,6 +123,11 @@ public final class SiteStore implements JournaledState {
         cutState = next;
     }
 
+    /** Appends any state to a journal that no broker has open. */
+    public static void override(SiteState state, Journal journal) {
+        append(SiteState.TYPE, state.encode(), journal);
+    }
+
     /** Appends the next mark. No group may be open. */
     public void append(SiteMark mark, Journal journal) {
         marks.add(mark, append(SiteMark.TYPE, mark.encode(0), journal));
@@ -169,10 +174,11 @@ public final class SiteStore implements JournaledState {
         List<Consumer<JournalEffectWriter>> steps = new ArrayList<>();
         if (state.role() != SiteRole.NONE) {
             steps.add(this::rewrite);
-            for (MarkIndex.Entry entry : marks.snapshot()) {
-                steps.add(effects ->
-                        effects.encoded(EffectType.SITE_MARKED, entry.mark().encode(entry.position())));
-            }
+        }
+        // A restored backup has marks without a role. Later ones must count on from them.
+        for (MarkIndex.Entry entry : marks.snapshot()) {
+            steps.add(effects ->
+                    effects.encoded(EffectType.SITE_MARKED, entry.mark().encode(entry.position())));
         }
         if (!cutState.equals(CutState.NONE)) {
             steps.add(this::rewriteCut);

@@ -11,7 +11,6 @@ import io.epona.journal.JournalDamagedRange;
 import io.epona.journal.JournalRecordView;
 import io.epona.journal.JournalVisitor;
 import io.epona.journal.ReadOnlyJournalInspector;
-import io.epona.tools.inspect.JournalContentSummary;
 import io.epona.tools.offline.JournalRepairCopier;
 import jakarta.jms.Connection;
 import jakarta.jms.DeliveryMode;
@@ -163,8 +162,7 @@ class SeekTest extends HistoryFixture {
     }
 
     private List<Integer> afterCrash(Path copy, long end) throws Exception {
-        try (JournalRepairCopier output =
-                new JournalRepairCopier(copy.resolve("journal"), new JournalContentSummary(), position -> {})) {
+        try (JournalRepairCopier output = new JournalRepairCopier(copy.resolve("journal"), position -> {})) {
             read(view -> {
                 if (view.position() <= end) {
                     output.onRecord(view);

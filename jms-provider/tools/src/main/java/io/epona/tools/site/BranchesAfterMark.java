@@ -1,0 +1,94 @@
+package io.epona.tools.site;
+
+import io.epona.broker.effects.BranchCompletedDecoder;
+import io.epona.broker.effects.BranchOutcome;
+import io.epona.broker.effects.BranchPreparedDecoder;
+import io.epona.broker.storage.effect.StoredXid;
+import io.epona.protocol.BranchXid;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Follows the XA branches that were prepared at the mark. They are in doubt at the new site, which publishes their sends itself if they commit there.
+ * Not thread-safe.
+ */
+final class BranchesAfterMark {
+    private final long lastNumberAtMark;
+    private final Set<BranchXid> inDoubt = new LinkedHashSet<>();
+    private final Set<BranchXid> preparedLater = new HashSet<>();
+    private final Map<BranchXid, BranchOutcome> outcomes = new LinkedHashMap<>();
+
+    /** By the first of a range of message numbers, the branch that has sent them. */
+    private final TreeMap<Long, Optional<BranchXid>> senders = new TreeMap<>(Map.of(0L, Optional.empty()));
+
+    private Optional<BranchXid> groupSender = Optional.empty();
+    private boolean lacksPrepare;
+    private long unmatchedCount;
+
+    BranchesAfterMark(StateAtMark atMark, Set<BranchXid> knownInDoubt) {
+        lastNumberAtMark = atMark.state().numbers().last();
+        inDoubt.addAll(knownInDoubt);
+        atMark.state().branches().all().forEach(branch -> inDoubt.add(branch.xid()));
+    }
+
+    void onPrepared(BranchPreparedDecoder effect) {
+        // A branch takes a message number when it is prepared, and keeps it in compaction's copies.
+        boolean isEarlier = effect.branch() <= lastNumberAtMark;
+        effect.producers().forEach(producer -> {});
+        BranchXid xid = StoredXid.read(effect).toXid();
+        if (isEarlier || isOpen(xid)) {
+            inDoubt.add(xid);
+            groupSender = Optional.of(xid);
+        } else {
+            preparedLater.add(xid);
+        }
+    }
+
+    void onCompleted(BranchCompletedDecoder effect) {
+        BranchXid xid = StoredXid.read(effect).toXid();
+        if (isOpen(xid)) {
+            outcomes.put(xid, effect.outcome());
+            groupSender = Optional.of(xid);
+        } else {
+            lacksPrepare = !preparedLater.remove(xid);
+        }
+    }
+
+    private boolean isOpen(BranchXid xid) {
+        return inDoubt.contains(xid) && !outcomes.containsKey(xid);
+    }
+
+    /** @param firstSent the lowest number of the record group's sends, or 0 if it has none */
+    void onGroupEnded(long firstSent) {
+        if (firstSent > senders.lastKey() && !senders.lastEntry().getValue().equals(groupSender)) {
+            senders.put(firstSent, groupSender);
+        }
+        unmatchedCount += firstSent != 0 && lacksPrepare ? 1 : 0;
+        groupSender = Optional.empty();
+        lacksPrepare = false;
+    }
+
+    Set<BranchXid> inDoubt() {
+        return inDoubt;
+    }
+
+    /** What has become of the branches that are {@link #inDoubt}, unless they are still prepared. */
+    Map<BranchXid, BranchOutcome> outcomes() {
+        return outcomes;
+    }
+
+    /** The branch that is {@link #inDoubt} and has sent a message. */
+    Optional<BranchXid> senderOf(long number) {
+        return senders.floorEntry(number).getValue();
+    }
+
+    /** The branches that have committed sends without a prepare in the log: they had one phase, or the record is dropped. */
+    long unmatchedCount() {
+        return unmatchedCount;
+    }
+}

@@ -1,0 +1,116 @@
+package io.epona.tools.site;
+
+import static io.epona.protocol.row.Column.Omit.IF_NULL;
+
+import io.epona.broker.effects.BranchOutcome;
+import io.epona.broker.recovery.BrokerState;
+import io.epona.broker.transaction.xa.XaBranch;
+import io.epona.broker.transaction.xa.XaOutcomeTable;
+import io.epona.protocol.BranchXid;
+import io.epona.protocol.row.Column;
+import io.epona.protocol.row.Row;
+import io.epona.tools.transfer.BrokerDefinitions;
+import io.epona.tools.transfer.ExportedBrokerState;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** Lists what differs between the promoted state and the old primary's last, other than messages. Single use. */
+final class DifferenceList {
+    private static final String PREPARED = "prepared";
+
+    private final PromotedState promoted;
+    private final BrokerState atEnd;
+    private final LossReport.Output output;
+
+    /** Stands for what the log before the mark does not have. */
+    private final String absent;
+
+    private long count;
+
+    private record Branch(
+            String xid,
+            String atMark,
+            String atEnd,
+            @Column(omit = IF_NULL) String file) implements Row {}
+
+    private record Change(Object atMark, Object atEnd) implements Row {}
+
+    DifferenceList(PromotedState promoted, BrokerState atEnd, LossReport.Output output) {
+        this.promoted = promoted;
+        this.atEnd = atEnd;
+        this.output = output;
+        absent = promoted.isComplete() ? "none" : "unknown";
+    }
+
+    void writeBranches(BranchesAfterMark branches, Map<BranchXid, String> files) throws IOException {
+        for (BranchXid xid : branches.inDoubt()) {
+            BranchOutcome outcome = branches.outcomes().get(xid);
+            String last = outcome != null ? label(outcome) : atEnd.branches().find(xid) != null ? PREPARED : "unknown";
+            if (!last.equals(PREPARED) || files.containsKey(xid)) {
+                write("branch", new Branch(xid.toString(), PREPARED, last, files.get(xid)));
+            }
+        }
+        for (XaBranch branch : atEnd.branches().all()) {
+            if (!branches.inDoubt().contains(branch.xid())) {
+                write(
+                        "branch",
+                        new Branch(
+                                branch.xid().toString(),
+                                promoted.hasMark() ? "none" : absent,
+                                PREPARED,
+                                files.get(branch.xid())));
+            }
+        }
+        Set<BranchXid> listed = new HashSet<>(branches.inDoubt());
+        promoted.states()
+                .forEach(state -> state.branches().outcomes().recorded().forEach(each -> listed.add(each.xid())));
+        for (XaOutcomeTable.XaOutcomeEntry entry : atEnd.branches().outcomes().recorded()) {
+            if (!listed.contains(entry.xid()) && (promoted.isComplete() || entry.completedMs() >= promoted.timeMs())) {
+                write("branch", new Branch(entry.xid().toString(), absent, label(entry.outcome()), null));
+            }
+        }
+    }
+
+    private static String label(BranchOutcome outcome) {
+        return outcome.name().toLowerCase(Locale.ROOT);
+    }
+
+    void writeDefinitions() throws IOException {
+        for (String kind : BrokerDefinitions.KINDS) {
+            Map<String, Object> before = new TreeMap<>();
+            promoted.states().forEach(state -> before.putAll(definitions(state, kind)));
+            Map<String, Object> after = definitions(atEnd, kind);
+            Set<String> names = new TreeSet<>(before.keySet());
+            names.addAll(after.keySet());
+            for (String name : names) {
+                if (!Objects.equals(before.get(name), after.get(name))) {
+                    write(kind, new Change(before.getOrDefault(name, absent), after.getOrDefault(name, "none")));
+                }
+            }
+        }
+    }
+
+    private static Map<String, Object> definitions(BrokerState state, String kind) {
+        Map<String, Object> byName = new HashMap<>();
+        BrokerDefinitions.of(state, uri -> true)
+                .ofKind(kind)
+                .forEach(each -> byName.put(each.describe(), each.row().toMap()));
+        return byName;
+    }
+
+    void write(String kind, Row fields) throws IOException {
+        count++;
+        output.write(LossReport.DIFFERENCES, new ExportedBrokerState.Entry(kind, fields));
+    }
+
+    long count() {
+        return count;
+    }
+}

@@ -1,0 +1,194 @@
+package io.epona.tools.site;
+
+import io.epona.protocol.BranchXid;
+import io.epona.protocol.row.Row;
+import io.epona.tools.inspect.ExportedMessage;
+import io.epona.tools.inspect.OfflineMessageReader;
+import io.epona.tools.transfer.BrokerDefinitions;
+import io.epona.tools.transfer.DestinationDefinition;
+import io.epona.tools.transfer.ExportedBrokerState;
+import io.epona.tools.transfer.ExportedMessageIterator;
+import io.epona.tools.transfer.ExportedXaBranch;
+import io.epona.tools.transfer.JournalExportSource;
+import io.epona.tools.transfer.PreparedBranchExport;
+import io.epona.tools.transfer.QueueReference;
+import io.epona.tools.transfer.QueuedMessageState;
+import io.epona.tools.transfer.RetainedMessageIndex;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** Exports the messages that the old primary has and the new one did not start with, each into the file that says what to do with it. Single use. */
+final class LostMessages {
+    private final SiteLog oldSite;
+    private final JournalExportSource atEnd;
+    private final PromotedState promoted;
+    private final StateAtMark oldAtMark;
+    private final LossReport.Output output;
+    private final long nowMs;
+    private final ArrivedMessages arrived;
+    private final Set<QueueReference> queues = new HashSet<>();
+    private final Map<BranchXid, String> branchFiles = new HashMap<>();
+    private final Map<String, Long> counts = new HashMap<>();
+    private long damagedCount;
+
+    private interface EntryHandler {
+        void onEntry(long number, ExportedMessage entry) throws IOException;
+    }
+
+    LostMessages(
+            SiteLog oldSite,
+            JournalExportSource atEnd,
+            PromotedState promoted,
+            StateAtMark oldAtMark,
+            LossReport.Output output,
+            long nowMs) {
+        this.oldSite = oldSite;
+        this.atEnd = atEnd;
+        this.promoted = promoted;
+        this.oldAtMark = oldAtMark;
+        this.output = output;
+        this.nowMs = nowMs;
+        arrived = new ArrivedMessages(oldAtMark.state().destinations().queueMemory());
+    }
+
+    /** Called before {@link #write}, if the new site's journal is available. */
+    void findArrived(SiteLog newSite, long markPosition) throws IOException {
+        forEach((number, entry) -> {
+            if (!entry.isDamaged()) {
+                arrived.expect(entry);
+            }
+        });
+        arrived.search(newSite, markPosition);
+    }
+
+    void write() throws IOException {
+        output.beginExport(LossReport.LOST, atEnd.hasEnvelopes());
+        counts.put(LossReport.LOST, 0L);
+        forEach((number, entry) -> {
+            if (entry.isDamaged()) {
+                damagedCount++;
+            } else {
+                // An online import cannot keep delivery counts, and would ask the operator to accept all differences
+                // for them.
+                write(
+                        fileOf(number, entry),
+                        entry.with(entry.destination(), ((QueuedMessageState) entry.state()).undelivered()));
+            }
+        });
+        writePreparedSends();
+        writeDefinitions();
+        for (Map.Entry<String, Long> file : counts.entrySet()) {
+            output.endExport(file.getKey(), file.getValue());
+        }
+    }
+
+    private void forEach(EntryHandler handler) throws IOException {
+        ExportedMessageIterator messages = new ExportedMessageIterator(
+                atEnd, new RetainedMessageIndex(atEnd, Set.of()), uri -> true, false, nowMs);
+        try (OfflineMessageReader reader = oldSite.newReader(atEnd.bodies())) {
+            while (messages.next()) {
+                messages.omitQueues(
+                        queue -> promoted.hasMark() && promoted.contains(queue.number(), messages.number()));
+                messages.queues()
+                        .filter(queue -> atEnd.state().destinations().queueByNumber(queue.number()) == queue)
+                        .forEach(queue -> queues.add(QueueReference.of(queue)));
+                List<ExportedMessage> entries = messages.read(reader);
+                if (entries == null) {
+                    throw oldSite.changed();
+                }
+                for (ExportedMessage entry : entries) {
+                    handler.onEntry(messages.number(), entry);
+                }
+            }
+        }
+    }
+
+    private String fileOf(long number, ExportedMessage entry) {
+        ChangesAfterMark changes = oldAtMark.changes();
+        if (arrived.hasArrived(entry) || changes.wasScheduled(number)) {
+            return LossReport.REPEATED;
+        } else if (changes.wasSent(number)) {
+            return changes.branches().senderOf(number).map(this::branchFile).orElse(LossReport.LOST);
+        }
+        boolean isSendDropped = !oldAtMark.hasMark()
+                && promoted.hasMark()
+                && !changes.wasHandedOver(number)
+                && promoted.states().allMatch(state -> number > state.numbers().last());
+        return isSendDropped ? LossReport.LOST : LossReport.UNCERTAIN;
+    }
+
+    private String branchFile(BranchXid xid) {
+        return branchFiles.computeIfAbsent(xid, key -> "branch-" + (branchFiles.size() + 1) + ".jsonl");
+    }
+
+    private void write(String file, ExportedMessage entry) throws IOException {
+        if (!counts.containsKey(file)) {
+            output.beginExport(file, atEnd.hasEnvelopes());
+        }
+        counts.merge(file, 1L, Long::sum);
+        output.write(file, entry);
+    }
+
+    /** The new site does not know these branches, and their transaction manager may have decided to commit them. */
+    private void writePreparedSends() throws IOException {
+        try (OfflineMessageReader reader = oldSite.newReader(atEnd.bodies())) {
+            for (PreparedBranchExport branch : atEnd.branches()) {
+                ExportedXaBranch exported = branch.exported();
+                if (!exported.isCommitting()
+                        && !oldAtMark.changes().branches().inDoubt().contains(exported.xid())
+                        && !branch.forEachSent(reader, entry -> writePrepared(exported.xid(), entry))) {
+                    throw oldSite.changed();
+                }
+            }
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
+    }
+
+    private void writePrepared(BranchXid xid, ExportedMessage entry) {
+        try {
+            if (entry.isDamaged()) {
+                damagedCount++;
+            } else {
+                write(branchFile(xid), entry.with(entry.destination(), null));
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** The queues and subscriptions that the messages need. Their properties are left out, since they could conflict with the new site's. */
+    private void writeDefinitions() throws IOException {
+        BrokerDefinitions all = BrokerDefinitions.of(atEnd.state(), uri -> true);
+        ExportedBrokerState needed = new ExportedBrokerState();
+        for (QueueReference queue : queues) {
+            if (promoted.states().allMatch(state -> queue.find(state.destinations()) == null)) {
+                needed.definitions().put(new DestinationDefinition(queue.destination(), new TreeMap<>()));
+                if (queue.subscription() != null) {
+                    needed.definitions().put(all.subscriptions().get(queue.subscription()));
+                }
+            }
+        }
+        for (Row definition : needed.definitionEntries()) {
+            output.write(LossReport.LOST, definition);
+        }
+    }
+
+    long count(String file) {
+        return counts.getOrDefault(file, 0L);
+    }
+
+    Map<BranchXid, String> branchFiles() {
+        return branchFiles;
+    }
+
+    long damagedCount() {
+        return damagedCount;
+    }
+}

@@ -1,0 +1,67 @@
+package io.epona.tools.site;
+
+import io.epona.broker.storage.site.MarkId;
+import io.epona.broker.storage.site.SiteEpoch;
+import io.epona.broker.storage.site.SiteRole;
+import io.epona.broker.storage.site.SiteState;
+import java.io.IOException;
+
+/** Finds the mark at which two sites have diverged, and rejects journals whose comparison would be wrong. */
+final class PromotionMark {
+    /** The run id of a mark that is known only by its sequence. */
+    static final long ANY_RUN = 0;
+
+    private PromotionMark() {}
+
+    /**
+     * @param newSite null if its journal is not available
+     * @param sequence as the operator gives it, or 0
+     */
+    static MarkId find(SiteLog oldSite, SiteLog newSite, long sequence) throws IOException {
+        SiteState state = oldSite.state();
+        if (state.role() != SiteRole.PRIMARY && state.role() != SiteRole.FENCED) {
+            throw oldSite.failure(
+                    "this is not the journal of a former primary; after a reseed, that is in the subdirectory reseeded",
+                    " role=" + state.role().label());
+        } else if (newSite != null
+                && (newSite.state().deploymentId() != state.deploymentId()
+                        || newSite.state().siteId() == state.siteId()
+                        || newSite.state().role() == SiteRole.SEEDING)) {
+            throw newSite.failure("this is not the site that was promoted in place of the other", "");
+        }
+        // A copy from before the promotion does not know the mark: the standby may have got further.
+        boolean knowsMark = newSite != null && newSite.state().epoch().supersedes(oldSite.servedEpoch());
+        MarkId mark = state.role() == SiteRole.FENCED
+                ? recorded(oldSite, state.epoch())
+                : knowsMark ? recorded(oldSite, newSite.state().epoch()) : given(oldSite, sequence);
+        if (sequence != 0 && sequence != mark.sequence()) {
+            throw oldSite.failure("the promotion was at another mark, omit --mark", " mark=" + mark.sequence());
+        } else if (mark.sequence() > oldSite.lastMark().sequence()) {
+            throw oldSite.failure(
+                    "the journal ends before the mark; check the mark, and in a cluster use the last leader's directory",
+                    " mark=" + mark.sequence() + " lastMark="
+                            + oldSite.lastMark().sequence());
+        }
+        return mark;
+    }
+
+    private static MarkId recorded(SiteLog oldSite, SiteEpoch later) throws IOException {
+        if (later.forced().equals(oldSite.servedEpoch().forced())) {
+            throw oldSite.failure("no promotion was forced since this journal served, so it is an outdated copy", "");
+        }
+        return later.forced().mark();
+    }
+
+    private static MarkId given(SiteLog oldSite, long sequence) throws IOException {
+        if (sequence == 0) {
+            throw oldSite.failure(
+                    "this site has not met the new primary; give --mark with the forcedMark of epona site status there",
+                    "");
+        } else if (sequence <= oldSite.state().epoch().forced().mark().sequence()) {
+            throw oldSite.failure(
+                    "this site has served since that promotion; name the former primary's directory",
+                    " mark=" + sequence);
+        }
+        return new MarkId(sequence, ANY_RUN);
+    }
+}
