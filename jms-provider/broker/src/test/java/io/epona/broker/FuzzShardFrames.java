@@ -4,12 +4,14 @@ import io.epona.buffer.NioBuffer;
 import io.epona.protocol.MessageChecksum;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.shard.BatchFragment;
+import io.epona.protocol.shard.ShardCut;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.ShardRule;
 import io.epona.protocol.shard.ShardSets;
 import io.epona.protocol.wire.BacklogBatchEncoder;
 import io.epona.protocol.wire.BatchOutcome;
 import io.epona.protocol.wire.CreateSubscriptionEncoder;
+import io.epona.protocol.wire.CutStep;
 import io.epona.protocol.wire.HandoverScope;
 import io.epona.protocol.wire.MessageHeaderEncoder;
 import io.epona.protocol.wire.PutBacklogEncoder;
@@ -21,6 +23,7 @@ import io.epona.protocol.wire.SetShardTaskEncoder;
 import io.epona.protocol.wire.ShardMapAppliedEncoder;
 import io.epona.protocol.wire.ShardMapChangedEncoder;
 import io.epona.protocol.wire.TakeBacklogEncoder;
+import io.epona.protocol.wire.TakeCutEncoder;
 import java.util.List;
 
 /** Encodes random frames of shards. They make the broker shard 0 of two, and move the destinations that fuzzing clients use. */
@@ -47,7 +50,7 @@ final class FuzzShardFrames {
     }
 
     private int encode(byte[] branchId) {
-        return switch (values.random().nextInt(18)) {
+        return switch (values.random().nextInt(19)) {
             // Only a broker may send this one.
             case 0 ->
                 new ShardMapChangedEncoder()
@@ -72,6 +75,13 @@ final class FuzzShardFrames {
                         .encodedLength();
             case 9, 10 -> takeBacklog();
             case 11, 12 -> putBacklog();
+            case 14 ->
+                new TakeCutEncoder()
+                        .wrapAndApplyHeader(buffer, 0, header)
+                        .request(values.number(9))
+                        .step(CutStep.BEGIN)
+                        .cut(ShardCut.NONE.toString())
+                        .encodedLength();
             case 13 ->
                 new SetShardTaskEncoder()
                         .wrapAndApplyHeader(buffer, 0, header)

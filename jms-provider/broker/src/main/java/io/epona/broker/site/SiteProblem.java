@@ -34,7 +34,8 @@ public record SiteProblem(Kind kind, String detail) {
         NO_CUTS(
                 "no cut of all shards is released; each must serve and have a standby that follows, and shard 0 needs a supervisor"),
         SWITCHOVER_UNFINISHED("a switchover of all shards was interrupted; repeat it"),
-        PROMOTION_UNFINISHED("a forced promotion of all shards was interrupted; repeat or cancel it");
+        PROMOTION_UNFINISHED(
+                "a forced promotion of all shards has begun; if its command has ended, repeat or cancel it");
 
         private final String text;
 

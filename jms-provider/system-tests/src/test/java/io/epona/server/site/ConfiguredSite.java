@@ -18,6 +18,7 @@ import io.epona.server.cli.EponaCli;
 import io.epona.server.config.BrokerConfigurer;
 import io.epona.server.config.ConfigException;
 import io.epona.server.config.ServerConfiguration;
+import io.epona.server.shard.SupervisorThread;
 import io.epona.system.jvm.QuickJvm;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
@@ -43,6 +45,7 @@ final class ConfiguredSite implements AutoCloseable {
     final Path data;
     private final Path file;
     private final Map<String, Object> settings = new LinkedHashMap<>();
+    private final List<SupervisorThread> supervisors = new CopyOnWriteArrayList<>();
     private BrokerNode node;
     private CliProcess process;
 
@@ -79,6 +82,12 @@ final class ConfiguredSite implements AutoCloseable {
 
     void start(BrokerBuilder builder) {
         node = BrokerNode.start(builder, broker -> {});
+    }
+
+    /** As {@code epona run} does. Each supervisor stops with its broker. */
+    void startWithSupervisor() throws IOException, ConfigException {
+        ServerConfiguration configuration = ServerConfiguration.read(Path.of(writeFile()), Map.of());
+        node = BrokerNode.start(builder(), broker -> supervisors.add(SupervisorThread.start(broker, configuration)));
     }
 
     void startProcess() throws IOException {
@@ -156,6 +165,7 @@ final class ConfiguredSite implements AutoCloseable {
     /** Stops the node, or kills its process and prints the log. It can be started again. */
     @Override
     public void close() {
+        supervisors.forEach(SupervisorThread::close);
         if (node != null) {
             node.close();
         }

@@ -1,0 +1,192 @@
+package io.epona.server.site;
+
+import static io.epona.server.site.ConfiguredSite.assertOutcome;
+import static io.epona.server.site.ConfiguredSite.await;
+import static io.epona.server.site.ConfiguredSite.awaitProgress;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.epona.demo.LedgerLoad;
+import io.epona.jms.EponaConnectionFactory;
+import io.epona.server.certificate.HostCertificates;
+import io.epona.server.cli.CliRun;
+import io.epona.server.http.HttpBrokerFixture;
+import io.epona.testing.ManualBlock;
+import jakarta.jms.JMSContext;
+import jakarta.jms.TextMessage;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Enumeration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.agrona.concurrent.SystemEpochClock;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the manual's commands for shards on real brokers, with TLS and the narrowest permissions. Each user has the role of its name. */
+@Tag("slow")
+@Timeout(240)
+class ShardedSiteRunbookTest {
+    private static final String RULES = """
+            allow site administer,browse,receive broker queue://# topic://#
+            allow supervisor,ops administer broker
+            allow supervisor,ops administer,create queue://# topic://#
+            allow app,monitor all queue://# topic://#
+            """;
+
+    private final Map<String, ConfiguredSite> nodes = new TreeMap<>();
+
+    @TempDir
+    private Path directory;
+
+    private HostCertificates certificates;
+    private Path password;
+
+    @BeforeEach
+    void start() throws Exception {
+        certificates = new HostCertificates(Files.createDirectory(directory.resolve("certificates")));
+        password = Files.writeString(directory.resolve("password"), HttpBrokerFixture.PASSWORD);
+        for (String user : List.of("site", "supervisor", "ops", "app", "monitor")) {
+            HttpBrokerFixture.addUser(directory.resolve("users"), user, user);
+        }
+        Files.writeString(directory.resolve("rights"), RULES);
+        for (int shard = 0; shard < 2; shard++) {
+            ConfiguredSite east = secured("east" + shard);
+            ConfiguredSite west = secured("west" + shard).set("site.standby", true);
+            east.set("site.partner", west.address()).startWithSupervisor();
+            west.set("site.partner", east.address()).startWithSupervisor();
+            west.awaitFollowing();
+        }
+    }
+
+    private ConfiguredSite secured(String name) {
+        nodes.put(name, new ConfiguredSite(directory, name));
+        return nodes.get(name)
+                .set("users", directory.resolve("users"))
+                .set("rights", directory.resolve("rights"))
+                .set("tls.certificate", certificates.localhost())
+                .set("site.tls.trust", certificates.trust())
+                .set("site.user", "site")
+                .set("site.passwordFile", password)
+                .set("shards.tls.trust", certificates.trust())
+                .set("shards.user", "supervisor")
+                .set("shards.passwordFile", password);
+    }
+
+    @AfterEach
+    void stop() {
+        nodes.values().forEach(ConfiguredSite::close);
+    }
+
+    /** Replaces the manual's addresses in a text that ends with a URL. */
+    private String localize(String text) {
+        String local = text.replace("epona://", "epona+tls://");
+        for (Map.Entry<String, ConfiguredSite> node : nodes.entrySet()) {
+            local = local.replace(node.getKey() + ":7667", "127.0.0.1:" + node.getValue().clientPort)
+                    .replace(node.getKey() + ":7666", node.getValue().address());
+        }
+        return local + "?tlsTrust=" + certificates.trust();
+    }
+
+    private CliRun run(String user, String command) {
+        String line = localize(command.contains("--url") ? command : command + " --url epona://east0:7667,west0:7667");
+        return CliRun.run(
+                "",
+                (line.substring("epona ".length()) + " --user " + user + " --password-file " + password).split(" "));
+    }
+
+    @Test
+    void shouldSwitchOverUnderLoadAndPromoteAtACut() throws Exception {
+        List<String> commands = ManualBlock.readAll("standby.md").stream()
+                .filter(block -> "standby.md#Shards".equals(block.section()))
+                .flatMap(block -> block.text().lines())
+                .toList();
+        assertEquals(4, commands.size());
+        EponaConnectionFactory factory = new EponaConnectionFactory(
+                localize("epona://east0:7667,west0:7667") + "&connectTimeoutMs=90000&resumeTimeoutMs=90000",
+                "app",
+                HttpBrokerFixture.PASSWORD);
+
+        assertOutcome(0, "", run("ops", commands.get(0)));
+        assertOutcome(0, "", run("ops", "epona shards move queue://# --to 0,1"));
+        await(
+                () -> run("monitor", commands.get(1)),
+                run -> run.exitCode() == 0 && run.toString().contains("shard=1"));
+        awaitCut(factory, "west");
+        assertOutcome(1, "missing=[1]", run("ops", "epona site switchover --site west0:7666"));
+        assertOutcome(1, "requires administer", run("monitor", commands.get(2)));
+        try (LedgerLoad load = new LedgerLoad(factory, "load", 8)) {
+            awaitProgress(load);
+            await(() -> run("ops", commands.get(2)), run -> run.exitCode() == 0);
+            awaitProgress(load);
+            load.finish();
+        }
+        assertOutcome(0, "outcome=unchanged", run("ops", commands.get(2)));
+        assertOutcome(0, "outcome=unchanged", run("ops", commands.get(2).replace("switchover", "cancel")));
+        promoteAfterOneStandbyHasMissedACommit(factory, commands.get(3));
+    }
+
+    private void promoteAfterOneStandbyHasMissedACommit(EponaConnectionFactory factory, String promote)
+            throws Exception {
+        List<String> kept = commit(factory, "kept");
+        awaitCut(factory, "east");
+        assertOutcome(1, "while the primary responds", run("ops", promote));
+        nodes.get("east1").close();
+        commit(factory, "lost");
+        await(
+                nodes.get("west0")::status,
+                status -> status.lag().bytes() > 0 && status.shard().stored().equals(status.mark()));
+        nodes.get("west0").close();
+        nodes.get("west1").close();
+        nodes.get("east1").startWithSupervisor();
+
+        await(
+                () -> run("ops", "epona site promote --force --site east0:7666"),
+                run -> run.toString().contains("missing=[1]"));
+        assertOutcome(0, "role=primary", run("ops", promote));
+        try (JMSContext context = factory.createContext()) {
+            List<String> found = new ArrayList<>();
+            Enumeration<?> messages =
+                    context.createBrowser(context.createQueue("orders")).getEnumeration();
+            while (messages.hasMoreElements()) {
+                found.add(((TextMessage) messages.nextElement()).getText());
+            }
+            assertEquals(kept, found.stream().sorted().toList());
+        }
+    }
+
+    /** Waits until the standbys have applied a cut that is later than this call. Only a write causes one. */
+    private void awaitCut(EponaConnectionFactory factory, String standby) throws Exception {
+        long nowMs = SystemEpochClock.INSTANCE.time();
+        try (JMSContext context = factory.createContext()) {
+            for (int shard = 0; shard < 2; shard++) {
+                ConfiguredSite node = nodes.get(standby + shard);
+                await(
+                        () -> {
+                            context.createProducer().send(context.createQueue("ticks"), "");
+                            return node.status();
+                        },
+                        status -> status.markTimeMs() > nowMs);
+            }
+        }
+    }
+
+    /** Ten groups spread over both shards. */
+    private static List<String> commit(EponaConnectionFactory factory, String prefix) {
+        List<String> texts =
+                IntStream.range(0, 10).mapToObj(group -> prefix + group).toList();
+        try (JMSContext context = factory.createContext(JMSContext.SESSION_TRANSACTED)) {
+            texts.forEach(text -> context.createProducer()
+                    .setProperty("JMSXGroupID", text)
+                    .send(context.createQueue("orders"), text));
+            context.commit();
+        }
+        return texts;
+    }
+}
