@@ -32,9 +32,9 @@ import javax.transaction.xa.Xid;
  * <p>Each topic has a subscription that nobody consumes, the <em>witness</em>, which shows what has survived. Workers consume its other
  * subscription, and transacted ones forward each message to a queue.
  */
-public final class PromotionLedger {
+final class PromotionLedger {
     /** With shards, topic n and queue n are on shard n. */
-    public static final int TOPIC_COUNT = 2;
+    static final int TOPIC_COUNT = 2;
 
     static final String ID = "id";
     static final String UNIT = "unit";
@@ -46,15 +46,17 @@ public final class PromotionLedger {
     private final Set<Integer> seen = new HashSet<>();
     private final Set<Unit> forwarding = new HashSet<>();
     private final Set<Integer> consumedForGood = new HashSet<>();
+    private final Set<Integer> seenAtOldSite = new HashSet<>();
+    private final Set<Integer> mayBeUnmarked = new HashSet<>();
     private boolean isPromoted;
 
     /** @param events takes the kind of each event, and its details */
-    public PromotionLedger(BiConsumer<String, String> events) {
+    PromotionLedger(BiConsumer<String, String> events) {
         this.events = events;
     }
 
     /** Creates the subscriptions. */
-    public static void subscribe(Session session) throws JMSException {
+    static void subscribe(Session session) throws JMSException {
         for (int topic = 0; topic < TOPIC_COUNT; topic++) {
             work(session, topic).close();
             witness(session, topic).close();
@@ -70,8 +72,20 @@ public final class PromotionLedger {
     }
 
     /** Call when no response of the old site is on its way any more, and before the new one serves. */
-    public void onPromotion() {
+    void onPromotion(boolean hasShards) {
         isPromoted = true;
+        seenAtOldSite.addAll(seen);
+        for (Unit unit : units) {
+            // The standby may have it as prepared, and then publishes its sends as new messages.
+            if (unit.isDecided || hasShards && unit.sent.size() > 1) {
+                mayBeUnmarked.addAll(unit.sent);
+            }
+        }
+    }
+
+    /** A crash may take back the delivery count of a rollback. */
+    void onRestart() {
+        mayBeUnmarked.addAll(without(seen, seenAtOldSite));
     }
 
     Unit begin(String worker) {
@@ -95,7 +109,9 @@ public final class PromotionLedger {
 
     private int checkDelivery(Message message) throws JMSException {
         int id = message.getIntProperty(ID);
-        assertTrue(seen.add(id) || message.getJMSRedelivered(), "redelivery is not marked: id=" + id);
+        assertTrue(
+                seen.add(id) || message.getJMSRedelivered() || mayBeUnmarked.contains(id),
+                "redelivery is not marked: id=" + id);
         assertFalse(consumedForGood.contains(id), "delivered after its acknowledgement: id=" + id);
         return id;
     }
@@ -110,7 +126,7 @@ public final class PromotionLedger {
     }
 
     /** Completes the prepared branches by the transaction manager's log. */
-    public void recover(XAResource resource) throws XAException {
+    void recover(XAResource resource) throws XAException {
         for (Xid xid : resource.recover(XAResource.TMSTARTRSCAN | XAResource.TMENDRSCAN)) {
             Unit unit = units.get(Unit.numberOf(xid));
             assertFalse(unit.isBinding(), "in doubt after its commit: " + unit);
@@ -125,7 +141,7 @@ public final class PromotionLedger {
     }
 
     /** Drains everything, and throws {@link AssertionError} if a guarantee is violated. */
-    public void check(Session session, XAResource resource) throws JMSException {
+    void check(Session session, XAResource resource) throws JMSException {
         Set<Integer> survivors = new HashSet<>();
         Map<Integer, Unit> forwarded = new HashMap<>();
         Set<Integer> left = new HashSet<>();

@@ -18,7 +18,7 @@ import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 
 /** An application that keeps its session, producer and consumer through a forced promotion. Runs as a coroutine. */
-public final class PromotionWorker {
+final class PromotionWorker {
     private static final int RECEIVE_TIMEOUT_MS = 30;
     private static final int MAX_UNCOMPLETED = 10;
     private static final int MAX_PAUSE_MS = 20;
@@ -38,7 +38,7 @@ public final class PromotionWorker {
     private int failureCount;
 
     /** How a worker completes its work. Consumers of the first two acknowledge. */
-    public enum Style {
+    enum Style {
         BLOCKING,
         ASYNC,
         TRANSACTED,
@@ -54,8 +54,7 @@ public final class PromotionWorker {
         }
     }
 
-    public PromotionWorker(
-            XAConnection connection, Style style, boolean isConsumer, PromotionLedger ledger, Random random)
+    PromotionWorker(XAConnection connection, Style style, boolean isConsumer, PromotionLedger ledger, Random random)
             throws JMSException {
         this.name = Thread.currentThread().getName();
         this.style = style;
@@ -69,7 +68,7 @@ public final class PromotionWorker {
     }
 
     /** Does one unit of work. */
-    public void step() throws JMSException {
+    void step() throws JMSException {
         pause();
         Unit unit = ledger.begin(name);
         try {
@@ -95,9 +94,12 @@ public final class PromotionWorker {
         }
     }
 
-    /** Blocks until all its work has an outcome, and returns how many units have failed so far. */
-    public int awaitFailureCount() {
+    /** Blocks until all its work has an outcome. */
+    void awaitCompletions() {
         Coroutine.await(() -> uncompletedCount == 0);
+    }
+
+    int failureCount() {
         return failureCount;
     }
 

@@ -234,6 +234,24 @@ public final class SiteOperator {
         });
     }
 
+    /** Runs until these sites serve. They reject the command for as long as they may have a primary. */
+    public void promote(List<SimulatedSite> standbys) {
+        await("promotion does not succeed", pair -> {
+            SimulatedSite site = standbys.get(pairs.indexOf(pair));
+            if (!site.broker().isServing()) {
+                site.command(SiteAgent::promote, reason -> events.accept("promotion rejected", reason));
+            }
+            return site.broker().isServing();
+        });
+    }
+
+    /** The site of each shard that does not serve. */
+    public List<SimulatedSite> standbys() {
+        return pairs.stream()
+                .map(pair -> pair.partnerOf(pair.primary().orElseThrow()))
+                .toList();
+    }
+
     /** The serving broker of each shard. */
     public List<SimulatedBroker> primaries() {
         return pairs.stream().map(pair -> pair.primary().orElseThrow().broker()).toList();

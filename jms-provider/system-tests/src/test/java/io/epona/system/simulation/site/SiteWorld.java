@@ -52,7 +52,7 @@ final class SiteWorld implements AutoCloseable {
     final SimulatedNetwork network;
 
     /** Runs all clients. */
-    private final SimulatedProcess process;
+    final SimulatedProcess process;
 
     SiteWorld(long seed) {
         random = new Random(new SplittableRandom(seed).nextLong());
