@@ -133,7 +133,7 @@ public final class BrokerConnection implements SendingClient {
     /** Called for a frame that may refer to work on an earlier socket; see {@link PromotionGuard}. */
     public void checkMayResumeWork() {
         if (isResuming) {
-            promotions.requireAdmitted(this);
+            promotions.requireAdmitted(id(), protocolVersion());
         }
     }
 
@@ -411,7 +411,7 @@ public final class BrokerConnection implements SendingClient {
      */
     public void finishResume() {
         isResuming = false;
-        promotions.admit(this);
+        promotions.admit(id(), protocolVersion());
         consumers.finishResume();
         for (BrokerSession session : sessions.values().toArray(new BrokerSession[0])) {
             if (session.generation() != generation()) {
@@ -429,7 +429,7 @@ public final class BrokerConnection implements SendingClient {
      */
     void close(boolean isOrderly) {
         socket.detach();
-        promotions.onClosed(this, isOrderly);
+        promotions.onClosed(id(), isOrderly);
         consumedQueues.onConnectionClosing(isOrderly);
         for (BrokerSession session : sessions.values().toArray(new BrokerSession[0])) {
             releaseSession(session, isOrderly && !isGateway() ? RequeueReason.UNSEEN : RequeueReason.LOST);

@@ -1,6 +1,7 @@
 package io.epona.broker.session;
 
 import io.epona.broker.runtime.ProtocolViolationException;
+import io.epona.broker.storage.effect.ConnectionId;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.producer.DuplicateSendDetector;
 import io.epona.broker.storage.site.SiteState;
@@ -42,18 +43,18 @@ public final class PromotionGuard {
      *
      * @param isShardLink whether the client may be connecting to a further shard for the first time, which looks like a resume
      */
-    public void onHello(BrokerConnection connection, boolean isShardLink) {
-        if (!connection.isResuming()) {
-            admit(connection);
+    public void onHello(ConnectionId connection, int version, boolean isResuming, boolean isShardLink) {
+        if (!isResuming) {
+            admit(connection, version);
         } else if (!isShardLink) {
-            requireAdmitted(connection);
+            requireAdmitted(connection, version);
         }
         producers.adopt(keyOf(connection));
     }
 
     /** Called when a connection is known to have no state from before the promotion. */
-    void admit(BrokerConnection connection) {
-        if (isAdmitted(connection)) {
+    void admit(ConnectionId connection, int version) {
+        if (isAdmitted(connection, version)) {
             return;
         }
         if (!effects.reserve().hasRoomToCopy(RECORD_LENGTH)) {
@@ -65,17 +66,17 @@ public final class PromotionGuard {
     }
 
     /** Called when a client refers to earlier work. The code is one that clients of all versions take for final. */
-    void requireAdmitted(BrokerConnection connection) {
-        if (!isAdmitted(connection)) {
+    void requireAdmitted(ConnectionId connection, int version) {
+        if (!isAdmitted(connection, version)) {
             throw new ProtocolViolationException(
                     ErrorCode.CLOSED_BY_ADMINISTRATOR,
                     ErrorCode.WORK_MAY_BE_LOST.label()
                             + " standby site was promoted by force, confirmed work may be lost; this client cannot resume, connect again: promoted="
-                            + Instant.ofEpochMilli(forcedMs()) + " wireVersion=" + connection.protocolVersion());
+                            + Instant.ofEpochMilli(forcedMs()) + " wireVersion=" + version);
         }
     }
 
-    void onClosed(BrokerConnection connection, boolean isOrderly) {
+    void onClosed(ConnectionId connection, boolean isOrderly) {
         if (!isOrderly) {
             producers.abandon(keyOf(connection));
         } else if (producers.forget(keyOf(connection))) {
@@ -83,16 +84,15 @@ public final class PromotionGuard {
         }
     }
 
-    private boolean isAdmitted(BrokerConnection connection) {
-        return connection.protocolVersion() >= Protocol.SITE_EPOCH_VERSION
-                || producers.lastSequence(keyOf(connection)) >= forcedMs();
+    private boolean isAdmitted(ConnectionId connection, int version) {
+        return version >= Protocol.SITE_EPOCH_VERSION || producers.lastSequence(keyOf(connection)) >= forcedMs();
     }
 
     private long forcedMs() {
         return site.state().epoch().forced().timeMs();
     }
 
-    private static long keyOf(BrokerConnection connection) {
-        return (31 * connection.id().high() + connection.id().low()) ^ KEY_MASK;
+    private static long keyOf(ConnectionId connection) {
+        return (31 * connection.high() + connection.low()) ^ KEY_MASK;
     }
 }

@@ -287,7 +287,9 @@ public final class ClientSocketHandler {
             timer.cancel();
             connection = admission.connection();
             connection.setProtocolVersion(version);
-            acceptor.connections().promotions().onHello(connection, routing != null && routing.mapId() != 0);
+            acceptor.connections()
+                    .promotions()
+                    .onHello(hello.id(), version, hello.isResuming(), routing != null && routing.mapId() != 0);
             connection.authorizer().shards().setRouting(routing != null);
             heartbeatMs = Math.max(MIN_HEARTBEAT_MS, wantedMs);
             lastSentNs = loop.nanoTime();

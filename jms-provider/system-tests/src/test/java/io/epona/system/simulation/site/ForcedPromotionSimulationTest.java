@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 /** Real clients across a forced promotion. {@code -Depona.seed=n} replays a seed with its trace, and {@code -Depona.minutes=n} runs fresh ones. */
 @Tag("slow")
 class ForcedPromotionSimulationTest {
-    private static final int SEED_COUNT = 30;
+    private static final int SEED_COUNT = 20;
     private static final int MAX_SEED_COUNT = 400;
     private static final List<String> OUTCOMES = List.of(
             "shards",

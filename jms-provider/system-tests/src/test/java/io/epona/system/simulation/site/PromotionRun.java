@@ -74,12 +74,13 @@ final class PromotionRun implements AutoCloseable {
             assertTrue(pauseMs < MAX_PAUSE_MS, "clients resume late: pauseMs=" + pauseMs);
         }
         sites.awaitReplication();
+        awaitCut();
         world.pass(random.nextInt(500));
         List<SimulatedSite> standbys = sites.standbys();
         cutOff();
         losePrimaries();
         interruptResumes();
-        sites.promote(standbys);
+        promote(standbys);
         restartSometimes(standbys.get(random.nextInt(shardCount)).broker());
         awaitResume();
         world.pass(500);
@@ -93,7 +94,10 @@ final class PromotionRun implements AutoCloseable {
     private void setUp() {
         for (int shard = 0; shard < shardCount; shard++) {
             SimulatedBroker primary = world.newBroker(ports(shard)[0], random.nextBoolean());
-            sites.add(primary, world.newBroker(ports(shard)[2], false));
+            SimulatedBroker standby = world.newBroker(ports(shard)[2], false);
+            primary.onStart(world::supervise);
+            standby.onStart(world::supervise);
+            sites.add(primary, standby);
             primary.start();
         }
         sites.startStandbys();
@@ -113,6 +117,7 @@ final class PromotionRun implements AutoCloseable {
             connection.close();
         });
         // The standbys need the definitions.
+        awaitCut();
         world.pass(3_000);
     }
 
@@ -152,18 +157,34 @@ final class PromotionRun implements AutoCloseable {
         connection.close();
     }
 
-    /** A transaction manager's branch may be prepared on only some shards at a cut. */
     private PromotionWorker.Style drawStyle() {
         PromotionWorker.Style[] styles = PromotionWorker.Style.values();
-        return styles[random.nextInt(styles.length - (shardCount > 1 ? 1 : 0))];
+        return styles[random.nextInt(styles.length)];
     }
 
-    /** Ends the replication. Shards have a consistent cut once they have shipped all that paused clients have sent. */
-    private void cutOff() {
-        if (shardCount > 1) {
-            world.process.pause(VirtualScheduler.ms(1_200));
-            world.pass(1_200);
+    private void awaitCut() {
+        List<SimulatedSite> standbys = sites.standbys();
+        world.await(
+                "standbys have a cut",
+                () -> shardCount == 1
+                        || standbys.stream()
+                                .allMatch(site ->
+                                        site.status().shard().cut().parts().size() == shardCount));
+    }
+
+    private void promote(List<SimulatedSite> standbys) {
+        if (shardCount == 1) {
+            sites.promote(standbys);
+        } else {
+            int site = sites.pairs().get(0).sites().indexOf(standbys.get(0));
+            world.run(() -> new ShardCommands(world.scheduler, sites.pairs(), site, ShardCommands.NEVER)
+                    .promotion()
+                    .run(false));
+            sites.awaitPrimaries();
         }
+    }
+
+    private void cutOff() {
         sites.pairs().forEach(pair -> pair.partition(TimeUnit.DAYS.toNanos(1)));
         world.pass(random.nextInt(random.nextInt(3) == 0 ? 500 : 70));
     }
