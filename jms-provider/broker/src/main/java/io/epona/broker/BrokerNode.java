@@ -108,8 +108,10 @@ public final class BrokerNode implements AutoCloseable {
 
     private void openSiteLink(ReloadingSslContext tls) throws BrokerStartException {
         ListenerConfig.SitePort port = config.listeners().site();
-        if (site.isEmpty() || port == null) {
+        if (site.isEmpty()) {
             return;
+        } else if (port == null) {
+            throw BrokerStartException.invalidSetting("a broker with a second site needs a siteLink");
         }
         String host = config.listeners().host();
         try {
@@ -204,11 +206,6 @@ public final class BrokerNode implements AutoCloseable {
 
     private Optional<Agreement> consensus() {
         return cluster.map(LeaderFollowerStateMachine::consensus);
-    }
-
-    /** Empty without a second site. */
-    Optional<LocalSite> site() {
-        return site;
     }
 
     /**

@@ -101,7 +101,7 @@ class SiteAccessTest {
 
         assertOutcome(1, "not allowed", west.command("status" + as("app")));
         assertOutcome(0, "role=standby", west.command("status" + as("monitor")));
-        for (String command : List.of("switchover", "promote --force", "reseed")) {
+        for (String command : List.of("switchover", "promote --force", "reseed", "cancel")) {
             assertOutcome(1, "requires administer on the broker", west.command(command + as("monitor")));
         }
         assertOutcome(1, "already the primary", east.command("promote --force" + as("ops")));

@@ -10,6 +10,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.epona.broker.EponaBroker;
+import io.epona.broker.settings.SiteSettings;
 import io.epona.broker.site.SitePhase;
 import io.epona.broker.storage.site.SiteRole;
 import io.epona.demo.LedgerLoad;
@@ -225,6 +227,13 @@ class SiteLinkTest {
         west.set("site.port", east.sitePort).start();
 
         assertTrue(west.node().failure().orElseThrow().getMessage().startsWith("cannot listen on the site port"));
+    }
+
+    @Test
+    void shouldFailToStartWithoutALink() {
+        east.start(EponaBroker.builder().dataDirectory(east.data).port(0).site(SiteSettings.DEFAULT));
+
+        assertTrue(east.node().failure().orElseThrow().getMessage().contains("needs a siteLink"));
     }
 
     @ParameterizedTest

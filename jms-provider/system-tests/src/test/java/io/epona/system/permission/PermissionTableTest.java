@@ -66,8 +66,12 @@ class PermissionTableTest {
             "admin report slowConsumers");
 
     /** These use the site port, whose permissions {@code SiteAccessTest} checks. */
-    private static final Set<String> ON_SITE_PORT =
-            Set.of("epona site status", "epona site switchover", "epona site promote", "epona site reseed");
+    private static final Set<String> ON_SITE_PORT = Set.of(
+            "epona site status",
+            "epona site switchover",
+            "epona site promote",
+            "epona site reseed",
+            "epona site cancel");
 
     private final Set<Integer> seenFrames = ConcurrentHashMap.newKeySet();
     private List<Probe> probes;
