@@ -58,7 +58,8 @@ class SeedingTest {
     void shouldGrowUnderLoadOverTlsAndCopyNoFinishedSegmentTwice() throws Exception {
         cluster.setNetwork(
                 new NetworkSettings(0, "", EncryptedClusterTest.certificate(directory, "nodes", "ip:127.0.0.1"), true));
-        cluster.sendBulk(20, true);
+        // Little data, since TLS is slow without the optimizing compiler.
+        cluster.sendBulk(5, true);
         AtomicBoolean isGrown = new AtomicBoolean();
         FutureTask<List<String>> load = new FutureTask<>(() -> forwardUntil(isGrown));
         new Thread(load, "load").start();

@@ -150,7 +150,8 @@ public final class PeerHealthMonitor implements AutoCloseable {
         }
         List<ClusterNodeHealth> healths =
                 reports.stream().map(NodeStatusReport::health).toList();
-        if (clockOffset.run(view, System.nanoTime()) || preference.run(view, healths, System.nanoTime())) {
+        if (clockOffset.run(view, System.nanoTime())
+                || preference.run(view, healths, members.isChanging(), System.nanoTime())) {
             membership.stepDown();
         }
         disk.run(membership, own, reports, view);

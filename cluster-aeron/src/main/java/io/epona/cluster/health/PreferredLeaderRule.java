@@ -56,9 +56,10 @@ final class PreferredLeaderRule {
      * Called in each round of the node's health checks.
      *
      * @param peers of the members that respond
+     * @param isChanging whether a change of the members is under way
      * @return whether the node must step down now
      */
-    boolean run(ClusterView view, List<ClusterNodeHealth> peers, long nowNs) {
+    boolean run(ClusterView view, List<ClusterNodeHealth> peers, boolean isChanging, long nowNs) {
         if (preferred.isEmpty()) {
             return false;
         }
@@ -66,7 +67,7 @@ final class PreferredLeaderRule {
         view.leader().ifPresent(leader -> observe(leader, nowNs));
         List<Role> formerRoles = roles;
         roles = view.members().stream().map(ClusterView.Member::role).toList();
-        if (!roles.equals(formerRoles) || !isShared(peers) || !canHandOver(view)) {
+        if (isChanging || !roles.equals(formerRoles) || !isShared(peers) || !canHandOver(view)) {
             stableSinceNs = nowNs;
             return false;
         }

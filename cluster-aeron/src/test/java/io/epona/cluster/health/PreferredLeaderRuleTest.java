@@ -24,6 +24,7 @@ class PreferredLeaderRuleTest {
     private Map<String, Integer> peerSettings = rule.advertise(Map.of());
     private String reloadError = "";
     private long clockOffsetMs;
+    private boolean isChanging;
     private long lagMs;
     private long term;
     private long nowS;
@@ -48,7 +49,19 @@ class PreferredLeaderRuleTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"lagging", "behind", "disk", "clock", "files", "quorum", "resync", "setting", "preferred"})
+    @ValueSource(
+            strings = {
+                "lagging",
+                "behind",
+                "disk",
+                "clock",
+                "files",
+                "quorum",
+                "resync",
+                "change",
+                "setting",
+                "preferred"
+            })
     void shouldKeepTheLeadership(String reason) {
         switch (reason) {
             case "lagging" -> roles[1] = Role.LAGGING;
@@ -58,6 +71,7 @@ class PreferredLeaderRuleTest {
             case "files" -> reloadError = "users file is invalid";
             case "quorum" -> Arrays.fill(roles, 3, 5, Role.UNREACHABLE);
             case "resync" -> roles[4] = Role.RESYNCING;
+            case "change" -> isChanging = true;
             case "setting" -> peerSettings = new PreferredLeaderRule(Set.of(0), 10_000).advertise(Map.of());
             default -> {
                 rule = new PreferredLeaderRule(Set.of(0, 1), 10_000);
@@ -76,7 +90,7 @@ class PreferredLeaderRuleTest {
                 new ClusterView(0, 1, members, new ClusterView.Counters(0, 0, 0, 0, 0), Map.of(1, clockOffsetMs));
         List<ClusterNodeHealth> peers = List.of(new ClusterNodeHealth(false, 0, peerSettings, ""));
         for (int second = 0; second < limitS; second++) {
-            if (rule.run(view, peers, TimeUnit.SECONDS.toNanos(nowS++))) {
+            if (rule.run(view, peers, isChanging, TimeUnit.SECONDS.toNanos(nowS++))) {
                 return second;
             }
         }
