@@ -21,4 +21,7 @@ public interface JournalRecoveryHandler extends RecoveredRecordHandler {
      * @throws JournalCorruptException to reject the log
      */
     default void onEnd(JournalSegment oldest) throws JournalCorruptException {}
+
+    /** Called by a replica that goes on passing records to this handler: its log now starts at this position, which may be unchanged. */
+    default void onLogStart(long position) {}
 }

@@ -26,6 +26,7 @@ public final class BrokerRecovery implements JournalRecoveryHandler {
 
     private long checkpointPosition;
     private long checkpointLength;
+    private long logStart;
     private boolean hasEffects;
 
     /** @param state an empty state */
@@ -61,6 +62,16 @@ public final class BrokerRecovery implements JournalRecoveryHandler {
     @Override
     public boolean joinsNextGroup(int type) {
         return state.site().joinsNextGroup(type);
+    }
+
+    /** Forgets what a restart would no longer find, since a follower or standby stays in recovery for months. */
+    @Override
+    public void onLogStart(long position) {
+        if (position > Math.max(logStart, checkpointPosition)) {
+            logStart = position;
+            applier.largeTransactions().forgetBefore(position);
+            state.site().forgetBefore(position);
+        }
     }
 
     /** Whether a broker has ever written to the journal. */

@@ -106,7 +106,7 @@ final class EffectApplier implements EffectHandler {
     }
 
     @Override
-    public LargeTransactions largeTransactions() {
+    public LargeTransactionRecovery largeTransactions() {
         return largeTransactions;
     }
 

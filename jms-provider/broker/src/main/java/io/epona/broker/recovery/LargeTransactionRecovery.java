@@ -21,7 +21,9 @@ import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
 import io.epona.shaded.org.agrona.collections.IntArrayList;
 import io.epona.shaded.org.agrona.collections.LongHashSet;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.IntFunction;
 import org.agrona.DirectBuffer;
 
@@ -37,6 +39,9 @@ public final class LargeTransactionRecovery implements EffectHandler.LargeTransa
     private final MessageGroupReader groups = new MessageGroupReader();
     /** The transactions that belong to prepared XA branches. */
     private final LongHashSet claimed = new LongHashSet();
+
+    /** By transaction, the position of its last message in the log. */
+    private final Map<Long, Long> lastPositions = new HashMap<>();
 
     /** @param queues looks up queues by number, including those whose creation record has not been read yet */
     public LargeTransactionRecovery(
@@ -60,6 +65,7 @@ public final class LargeTransactionRecovery implements EffectHandler.LargeTransa
     public void onPendingAdded(int type, DirectBuffer buffer, int offset, long position) {
         added.wrap(type, buffer, offset);
         LargeTransaction transaction = transaction(added.transaction());
+        lastPositions.put(transaction.number(), position);
         long ordinal = added.number();
         transaction.resumeAfter(ordinal);
         if (!added.isSpilled()) {
@@ -136,6 +142,17 @@ public final class LargeTransactionRecovery implements EffectHandler.LargeTransa
         }
     }
 
+    /** A rollback has no record. But compaction copies the messages of an open transaction, so one without any in the log has ended. */
+    void forgetBefore(long position) {
+        lastPositions.forEach((number, last) -> {
+            if (last < position) {
+                large.discardRecovered(large.find(number));
+            }
+        });
+        lastPositions.values().removeIf(last -> last < position);
+        large.forgetBefore(position);
+    }
+
     /** Marks a transaction as part of a prepared branch and returns it, or null if it is unknown. */
     LargeTransaction claim(long number) {
         claimed.add(number);
@@ -149,5 +166,6 @@ public final class LargeTransactionRecovery implements EffectHandler.LargeTransa
      */
     void finish(long checkpointPosition) {
         large.finishRecovery(claimed, checkpointPosition);
+        lastPositions.clear();
     }
 }

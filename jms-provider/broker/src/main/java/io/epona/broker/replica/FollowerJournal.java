@@ -130,6 +130,7 @@ final class FollowerJournal {
         backgroundSync.onBatch();
         if (unneeded >= 0) {
             journal.dropBefore(unneeded);
+            handler.onLogStart(journal.oldestPosition());
         }
     }
 

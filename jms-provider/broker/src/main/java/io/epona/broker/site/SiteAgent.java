@@ -44,6 +44,7 @@ public final class SiteAgent {
 
     private final SiteSettings settings;
     private final Journal journal;
+    private final BrokerRecovery recovery;
     private final SiteStore store;
     private final JournalEffectWriter effects;
     private final EffectsSchemaVersions versions;
@@ -91,6 +92,7 @@ public final class SiteAgent {
             throws JournalOpenException {
         this.settings = settings;
         this.journal = journal;
+        this.recovery = recovery;
         this.store = state.site();
         this.effects = state.effects();
         this.versions = state.versions();
@@ -164,7 +166,7 @@ public final class SiteAgent {
     /**
      * Called while no core runs: after each other call, and at least every 100 ms.
      *
-     * @throws JournalOpenException if this site would have to be seeded, and cannot be
+     * @throws JournalOpenException if this site would have to be seeded and cannot be, or would become a second primary
      */
     public void tick() throws JournalOpenException {
         siteJournal.poll();
@@ -207,6 +209,12 @@ public final class SiteAgent {
             }
             siteJournal.write(new SiteState(0, randomIds.getAsLong(), SiteRole.SEEDING, SiteEpoch.NONE, 0));
             transitionTo(SitePhase.PASSIVE);
+        } else if (role() == SiteRole.NONE && partner.is(SiteRole.PRIMARY)) {
+            // It would start another deployment, which the other site never fences.
+            throw new JournalOpenException(
+                    "the other site is already the primary, and this journal, such as a restored backup, would serve beside it;"
+                            + " move the journal away to become the standby, or stop the other site, or correct site.partner",
+                    null);
         } else if (partner.hasBeenAsked() && !isServedByCopy) {
             transitionTo(SitePhase.SERVING);
         }
@@ -359,6 +367,7 @@ public final class SiteAgent {
             if (receiver.accept(chunk, primary, storableVersion())) {
                 streamProblem = SiteProblem.NONE;
             }
+            recovery.onLogStart(journal.oldestPosition());
         } catch (SiteProblemException e) {
             streamProblem = e.problem();
         }
@@ -471,6 +480,7 @@ public final class SiteAgent {
                 ? epoch().forced().mark()
                 : store.lastMark().id();
         siteJournal.write(store.state()
+                .restorableFrom(role() == SiteRole.FENCED ? store.lastMark().sequence() : 0)
                 .as(
                         SiteRole.PRIMARY,
                         new SiteEpoch(

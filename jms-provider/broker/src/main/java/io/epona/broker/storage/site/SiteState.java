@@ -12,7 +12,7 @@ import org.agrona.DirectBuffer;
  *
  * @param deploymentId shared by a primary and its standby; 0 until the standby is seeded
  * @param siteId random, and new with each seeding
- * @param restorableSequence on a standby, the first mark up to which its log is a consistent state
+ * @param restorableSequence on a standby, the first mark up to which its log is a consistent state; the promotion of a fenced site sets it to the last mark
  */
 public record SiteState(long deploymentId, long siteId, SiteRole role, SiteEpoch epoch, long restorableSequence) {
     public static final SiteState NONE = new SiteState(0, 0, SiteRole.NONE, SiteEpoch.NONE, 0);

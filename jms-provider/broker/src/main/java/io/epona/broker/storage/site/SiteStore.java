@@ -61,7 +61,7 @@ public final class SiteStore implements JournaledState {
         return forced.timeMs() != 0
                 && (lastMark().id().equals(forced.mark())
                         || state.epoch().startedMs() == forced.timeMs()
-                                && lastMark().timeMs() < forced.timeMs());
+                                && lastMark().sequence() == state.restorableSequence());
     }
 
     public LogSpool spool() {

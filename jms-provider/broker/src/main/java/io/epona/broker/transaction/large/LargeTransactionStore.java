@@ -139,6 +139,12 @@ public final class LargeTransactionStore implements JournaledState {
         }
     }
 
+    /** Like {@link #rollBack} during recovery, when no segment is retained yet. */
+    public void discardRecovered(LargeTransaction transaction) {
+        byNumber.remove(transaction.number());
+        transaction.parts().forEach(sends -> sends.messages().retire());
+    }
+
     /** Whether any transaction is in progress. */
     public boolean isAnyOpen() {
         return !byNumber.isEmpty();
@@ -197,8 +203,7 @@ public final class LargeTransactionStore implements JournaledState {
     public void finishRecovery(LongHashSet prepared, long checkpointPosition) {
         for (LargeTransaction transaction : List.copyOf(byNumber.values())) {
             if (!prepared.contains(transaction.number())) {
-                byNumber.remove(transaction.number());
-                transaction.parts().forEach(sends -> sends.messages().retire());
+                discardRecovered(transaction);
             }
         }
         positions.replaceAll((number, position) -> position == 0 ? (Long) checkpointPosition : position);

@@ -1,0 +1,235 @@
+package io.epona.broker.site;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.epona.broker.destination.policy.DestinationPolicyResolver;
+import io.epona.broker.message.collections.DeadlineHeap;
+import io.epona.broker.recovery.BrokerRecovery;
+import io.epona.broker.recovery.BrokerState;
+import io.epona.broker.runtime.CoreSettings;
+import io.epona.broker.settings.DestinationSettings;
+import io.epona.broker.settings.Limits;
+import io.epona.broker.settings.SiteSettings;
+import io.epona.broker.storage.effect.EffectsSchemaVersions;
+import io.epona.broker.storage.effect.GeneratedMessageEncoder;
+import io.epona.broker.storage.effect.GeneratedMessageEncoder.MessageContent;
+import io.epona.broker.storage.effect.LargeTransactionRecordEncoder;
+import io.epona.broker.storage.effect.LargeTransactionRecordEncoder.PendingFields;
+import io.epona.broker.storage.site.SiteRole;
+import io.epona.broker.users.Users;
+import io.epona.journal.DurabilityLevel;
+import io.epona.journal.DurabilityListener;
+import io.epona.journal.Journal;
+import io.epona.journal.JournalConfig;
+import io.epona.journal.JournalOpenException;
+import io.epona.journal.SegmentJournal;
+import io.epona.protocol.Durability;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Agents on real journals. The test writes the effects of a core, so that it can look at the recovered state. */
+class SiteAgentTest {
+    private static final int SEGMENT_LENGTH = 64 * 1024;
+    private static final long HOUR_MS = TimeUnit.HOURS.toMillis(1);
+    private static final CoreSettings SETTINGS = new CoreSettings(
+            Limits.defaults(),
+            CoreSettings.DEFAULT_GRACE_MS,
+            true,
+            Durability.FSYNC,
+            DestinationSettings.DEFAULT,
+            Users.none(),
+            CoreSettings.XaSettings.DEFAULT);
+
+    @TempDir
+    Path directory;
+
+    private final List<Journal> journals = new ArrayList<>();
+    private long nowMs = 1_800_000_000_000L;
+    private long nowNs;
+    private long lastId;
+    private Site east;
+    private Site west;
+
+    private final class Site implements DurabilityListener {
+        private final BrokerState state = BrokerState.empty(
+                SETTINGS,
+                new DestinationPolicyResolver(DestinationSettings.DEFAULT),
+                new DeadlineHeap<>(),
+                queue -> {},
+                () -> nowMs);
+        private final BrokerRecovery recovery = new BrokerRecovery(state);
+        private final Journal journal;
+        private final SiteAgent agent;
+        private boolean isRecovered;
+
+        Site(String name) throws JournalOpenException {
+            journal = SegmentJournal.open(
+                    JournalConfig.builder(directory.resolve(name))
+                            .segmentLength(SEGMENT_LENGTH)
+                            .build(),
+                    recovery,
+                    this);
+            journals.add(journal);
+            agent = new SiteAgent(
+                    new SiteSettings(false, Long.MAX_VALUE, 0),
+                    journal,
+                    state,
+                    recovery,
+                    () -> EffectsSchemaVersions.SUPPORTED,
+                    () -> nowMs,
+                    () -> nowNs,
+                    () -> ++lastId);
+        }
+
+        void finishRecovery() {
+            isRecovered = true;
+            recovery.finish(nowMs);
+            state.open(journal);
+            state.versions().activate(EffectsSchemaVersions.SUPPORTED, state.effects());
+        }
+
+        void turn() throws JournalOpenException {
+            nowNs += TimeUnit.MILLISECONDS.toNanos(50);
+            agent.tick();
+            if (agent.phase() == SitePhase.SERVING) {
+                if (!isRecovered) {
+                    finishRecovery();
+                }
+                agent.beforeCycle();
+                journal.flush(DurabilityLevel.FSYNC);
+            }
+        }
+
+        void ask(Site other) {
+            agent.onResponse(other.agent.onRequest(agent.nextRequest()));
+        }
+
+        boolean is(SiteRole role) {
+            return agent.status().role() == role;
+        }
+
+        @Override
+        public void onDurable(long position) {
+            // The test polls.
+        }
+
+        @Override
+        public void onFailed(Throwable cause) {
+            throw new AssertionError(cause);
+        }
+    }
+
+    @BeforeEach
+    void seedStandby() throws JournalOpenException {
+        east = new Site("east");
+        east.agent.onUnreachable("down");
+        runUntil(() -> east.is(SiteRole.PRIMARY), east);
+        west = new Site("west");
+        runUntil(() -> west.is(SiteRole.STANDBY), east, west);
+    }
+
+    @AfterEach
+    void closeJournals() {
+        journals.forEach(Journal::close);
+    }
+
+    private static void runUntil(BooleanSupplier condition, Site... sites) throws JournalOpenException {
+        long deadlineNs = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
+        while (!condition.getAsBoolean()) {
+            assertTrue(System.nanoTime() - deadlineNs < 0, () -> "timed out: " + sites[0].agent.status());
+            for (int i = 0; i < sites.length; i++) {
+                if (sites.length > 1) {
+                    sites[i].ask(sites[1 - i]);
+                }
+                sites[i].turn();
+            }
+        }
+    }
+
+    private void catchUp() throws JournalOpenException {
+        east.turn();
+        runUntil(() -> west.agent.status().mark().equals(east.agent.status().mark()), east, west);
+    }
+
+    @Test
+    void shouldNotStartAnotherDeploymentBesideAPrimary() throws JournalOpenException {
+        Site backup = new Site("restored");
+        backup.finishRecovery();
+        backup.journal.close();
+        Site restored = new Site("restored");
+
+        restored.ask(east);
+
+        String message =
+                assertThrows(JournalOpenException.class, restored::turn).getMessage();
+        assertTrue(message.contains("already the primary"), message);
+        restored.ask(west);
+        restored.turn();
+        assertEquals(SitePhase.SERVING, restored.agent.phase());
+    }
+
+    @Test
+    void shouldEndTheHoldsOnlyAtTheFirstStartAfterAPromotionWhateverTheClock() throws Exception {
+        assertNewlyForcedUntilItServes(west, HOUR_MS);
+
+        east.state.effects().numbersGiven(1, 0);
+        east.turn();
+        east.journal.close();
+        east = new Site("east");
+        runUntil(() -> east.is(SiteRole.FENCED), east, west);
+        assertNewlyForcedUntilItServes(east, -HOUR_MS);
+    }
+
+    private void assertNewlyForcedUntilItServes(Site site, long clockErrorMs) throws Exception {
+        nowNs += TimeUnit.MINUTES.toNanos(1);
+        nowMs += clockErrorMs;
+        site.agent.promote();
+        nowMs -= clockErrorMs;
+        assertTrue(site.state.site().isNewlyForced());
+        runUntil(() -> site.isRecovered, site);
+        assertFalse(site.state.site().isNewlyForced());
+    }
+
+    @Test
+    void shouldForgetARolledBackLargeTransactionWithItsSegment() throws JournalOpenException {
+        long rolledBack = 1;
+        long open = 2;
+        writePendingMessage(rolledBack);
+        writePendingMessage(open);
+        while (east.journal.appendPosition() < 3L * SEGMENT_LENGTH) {
+            for (int i = 0; i < 200; i++) {
+                east.state.effects().numbersGiven(open, 0);
+            }
+            catchUp();
+        }
+        assertEquals(1, west.state.large().find(rolledBack).count());
+
+        // As compaction does it.
+        writePendingMessage(open);
+        east.journal.dropBefore(2L * SEGMENT_LENGTH);
+        catchUp();
+
+        assertNull(west.state.large().find(rolledBack));
+        assertEquals(1, west.state.large().find(open).count());
+    }
+
+    private void writePendingMessage(long transaction) {
+        new LargeTransactionRecordEncoder(east.state.effects())
+                .added(
+                        new PendingFields(transaction, 1, 1, false),
+                        new GeneratedMessageEncoder()
+                                .encode(new MessageContent(true, "orders", "ID:1", Map.of(), ""), nowMs));
+    }
+}
