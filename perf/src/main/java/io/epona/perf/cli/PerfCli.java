@@ -26,6 +26,7 @@ import picocli.CommandLine.Spec;
             BacklogBenchmarkCommand.class,
             DelaysBenchmarkCommand.class,
             ShardsBenchmarkCommand.class,
+            StandbyBenchmarkCommand.class,
             ShardIsolationBenchmarkCommand.class,
             AmqpBenchmarkCommand.class,
             FailoverBenchmarkCommand.class,

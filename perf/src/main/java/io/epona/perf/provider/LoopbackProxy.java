@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntConsumer;
 
-/** An in-process TCP proxy between one client and the broker that simulates an outage or a slow link. Thread-safe. */
+/** An in-process TCP proxy between one client and the broker that simulates an outage, or a slow or long link. Thread-safe. */
 final class LoopbackProxy implements AutoCloseable {
     /** A proxy thread that is late by less than this catches up, so that its own overhead does not lower the rate. */
     private static final long CATCH_UP_NS = 1_000_000;
@@ -24,10 +24,21 @@ final class LoopbackProxy implements AutoCloseable {
     private final InetSocketAddress broker;
     private final Set<Socket> open = ConcurrentHashMap.newKeySet();
     private final AtomicLong bytesToClient = new AtomicLong();
+    private final long delayNs;
     private volatile boolean isCut;
     private volatile LinkSpeed speed;
 
     LoopbackProxy(InetSocketAddress broker, LinkSpeed speed) throws IOException {
+        this(broker, speed, 0);
+    }
+
+    /** A link without a rate limit, which delays each direction by half of the round trip. */
+    static LoopbackProxy delaying(InetSocketAddress broker, long roundTripNs) throws IOException {
+        return new LoopbackProxy(broker, LinkSpeed.UNLIMITED, roundTripNs / 2);
+    }
+
+    private LoopbackProxy(InetSocketAddress broker, LinkSpeed speed, long delayNs) throws IOException {
+        this.delayNs = delayNs;
         this.broker = broker;
         this.speed = speed;
         server = new ServerSocket();
@@ -99,8 +110,32 @@ final class LoopbackProxy implements AutoCloseable {
             forget(client, onward);
             return;
         }
-        start(() -> pump(client, onward, length -> {}));
-        start(() -> pump(onward, client, bytesToClient::addAndGet));
+        forward(client, onward, length -> {});
+        forward(onward, client, bytesToClient::addAndGet);
+    }
+
+    private void forward(Socket from, Socket to, IntConsumer onForwarded) {
+        if (delayNs == 0) {
+            start(() -> pump(from, to, onForwarded));
+            return;
+        }
+        DelayLine line = new DelayLine(delayNs);
+        start(() -> {
+            try {
+                line.fill(from.getInputStream(), speed.chunkSize());
+            } catch (IOException e) {
+                forget(from, to);
+            }
+        });
+        start(() -> {
+            try {
+                line.drain(to.getOutputStream(), onForwarded);
+            } catch (IOException | InterruptedException e) {
+                // The connection was cut or one side closed it. Close the other side too.
+            } finally {
+                forget(from, to);
+            }
+        });
     }
 
     private void pump(Socket from, Socket to, IntConsumer onForwarded) {

@@ -198,6 +198,26 @@ class PerfCliTest {
     }
 
     @Test
+    void shouldMeasureAStandbyAndASwitchover() throws Exception {
+        Path json = directory.resolve("standby.json");
+
+        int code = perf(
+                "standby",
+                "--window=0",
+                "--backlog=500",
+                "--rounds=1",
+                "--duration=1",
+                "--data=" + directory,
+                "--json=" + json);
+
+        // Whether a busy machine sustains the rate is a matter of time.
+        assertTrue(code == PerfExitCode.DONE || code == PerfExitCode.MISSED_RATE, err + " " + out);
+        String result = Files.readString(json);
+        assertTrue(result.contains("lag p99, ms") && result.contains("longest delivery in a switchover"), result);
+        assertEquals(2, perf("standby", "--rounds=0"));
+    }
+
+    @Test
     void shouldRejectBadIsolationOptions() {
         assertEquals(2, perf("shard-isolation", "--backlog", "0"));
         assertEquals(2, perf("isolation", "--rows", "nothing"));
