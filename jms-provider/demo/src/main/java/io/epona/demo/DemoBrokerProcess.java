@@ -47,7 +47,8 @@ public final class DemoBrokerProcess implements AutoCloseable {
         List<String> arguments = new ArrayList<>(List.of("run", "--until-stdin-ends", "--log-level", logLevel));
         arguments.addAll(List.of("--data", launch.directory().toString(), "--port", Integer.toString(launch.port())));
         arguments.addAll(launch.options());
-        ProcessBuilder builder = new ProcessBuilder(Jdk.javaCommand(jvmOptions(launch), launch.mainClass(), arguments));
+        ProcessBuilder builder =
+                new ProcessBuilder(Jdk.javaCommand(jvmOptions(launch.flags()), launch.mainClass(), arguments));
         ChildProcess.withoutEponaVariables(builder).redirectErrorStream(true);
         process = ChildProcess.start(builder, OUTPUT_LIMIT, line -> {
             ReadyLine.parse(line).ifPresent(this::onReady);
@@ -74,7 +75,8 @@ public final class DemoBrokerProcess implements AutoCloseable {
         }
     }
 
-    private static List<String> jvmOptions(Launch launch) {
+    /** The options that a child inherits from this JVM, and then these. */
+    static List<String> jvmOptions(List<String> flags) {
         List<String> options = new ArrayList<>();
         for (String argument : ManagementFactory.getRuntimeMXBean().getInputArguments()) {
             if (argument.startsWith("--") || argument.startsWith("-Xmx") || argument.equals("-ea")) {
@@ -82,7 +84,7 @@ public final class DemoBrokerProcess implements AutoCloseable {
             }
         }
         options.addAll(Jdk.jitOptions());
-        options.addAll(launch.flags());
+        options.addAll(flags);
         return options;
     }
 

@@ -10,6 +10,8 @@ import org.HdrHistogram.Histogram;
 
 /** Prints the demo's progress once a second, and the ledger at the end. Times are relative to the start. */
 final class DemoProgressPrinter {
+    private static final long TICK_MS = 1_000;
+
     private final PrintWriter out;
     private final DeliveryLedger ledger;
     private long startNs = System.nanoTime();
@@ -24,11 +26,9 @@ final class DemoProgressPrinter {
         this.ledger = ledger;
     }
 
-    void begin(DemoSettings settings, List<String> brokers, Path directory) {
+    void begin(DemoSettings settings, String consumers, List<String> brokers, Path directory) {
         print("4 producers (2 wait for each send, 2 send transactions of %d), 4 queues,", FailoverDemo.BATCH);
-        print(
-                "4 consumers (2 acknowledge each message, 2 in transactions), %,d bytes a message",
-                settings.bodyLength());
+        print("4 consumers (%s), %,d bytes a message", consumers, settings.bodyLength());
         if (settings.shards() > 0) {
             print(
                     "The queues are partitioned by %d keys. Each transaction sends to %d of them, across the shards.",
@@ -45,7 +45,17 @@ final class DemoProgressPrinter {
         lastNs = startNs;
     }
 
-    void progress() {
+    /** Prints the progress for this long, or until a worker fails. */
+    void watch(WorkerGroup workers, long durationMs) throws InterruptedException {
+        long endNs = System.nanoTime() + durationMs * 1_000_000;
+        long remainingMs = durationMs;
+        while (remainingMs > 0 && !ConditionPoller.await(workers::hasFailed, Math.min(TICK_MS, remainingMs))) {
+            progress();
+            remainingMs = (endNs - System.nanoTime()) / 1_000_000;
+        }
+    }
+
+    private void progress() {
         long nowNs = System.nanoTime();
         long confirmed = ledger.confirmedCount();
         double rate = (confirmed - lastConfirmed) * 1e9 / (nowNs - lastNs);
@@ -62,7 +72,7 @@ final class DemoProgressPrinter {
         sendingSeconds = (System.nanoTime() - startNs) / 1e9;
     }
 
-    void end(VerificationResult findings, SendLatencies latencies, OutageTimer outage, List<String> failures) {
+    void ledger(VerificationResult findings) {
         print("");
         print("Ledger");
         count("sent", findings.sent(), "");
@@ -75,6 +85,10 @@ final class DemoProgressPrinter {
         count("reordered", findings.reordered(), orderScope);
         count("phantom", findings.phantom(), "rolled back or never sent, and yet received");
         count("torn", findings.torn(), "transactions that arrived in part");
+    }
+
+    void end(VerificationResult findings, SendLatencies latencies, OutageTimer outage, List<String> failures) {
+        ledger(findings);
         print("");
         print(
                 "Throughput      %,.0f confirmed/s, the outage included%s",
@@ -88,13 +102,14 @@ final class DemoProgressPrinter {
                     "Resumed in      %,.0f ms from the kill to a confirmed send, %,.0f ms to a delivery",
                     outage.resumeNs() / 1e6, outage.deliveryNs() / 1e6);
         }
+        verdict(findings, failures, "Nothing lost, duplicated or reordered.");
+    }
+
+    void verdict(VerificationResult findings, List<String> failures, String success) {
         print("");
         failures.forEach(failure -> print("failed: %s", failure));
         findings.examples().forEach(example -> print("fault: %s", example));
-        print(
-                findings.isClean() && failures.isEmpty()
-                        ? "Nothing lost, duplicated or reordered."
-                        : "FAILED: the ledger above does not balance.");
+        print(findings.isClean() && failures.isEmpty() ? success : "FAILED: the ledger above does not balance.");
     }
 
     private void count(String name, long count, String meaning) {

@@ -20,4 +20,9 @@ public record DemoSettings(
         int bodyLength,
         boolean isCluster,
         int shards,
-        boolean isKept) {}
+        boolean isKept) {
+    /** The time between two sends of a producer; 0 for unthrottled. */
+    long sendIntervalNs() {
+        return ratePerSecond == 0 ? 0 : FailoverDemo.PRODUCERS * 1_000_000_000L / ratePerSecond;
+    }
+}

@@ -35,7 +35,6 @@ public final class FailoverDemo implements Closeable {
             QUEUES.stream().map(queue -> queue + SentMessages.GROUPS).toList();
 
     private static final long RESUME_LIMIT_MS = 60_000;
-    private static final long TICK_MS = 1_000;
 
     private final DemoSettings settings;
     private final DemoProgressPrinter printer;
@@ -71,15 +70,15 @@ public final class FailoverDemo implements Closeable {
      */
     public boolean run() throws IOException, InterruptedException {
         broker.start();
-        printer.begin(settings, broker.describe(), directory);
+        printer.begin(settings, "2 acknowledge each message, 2 in transactions", broker.describe(), directory);
         WorkerGroup workers = startCrew(broker.uri());
         workers.awaitBegun();
         boolean isSharded = settings.shards() > 0;
         long partMs = settings.duration().toMillis() / (broker.killCount() + (isSharded ? 2 : 1));
-        work(workers, partMs);
+        printer.watch(workers, partMs);
         if (broker instanceof ShardedBroker shards) {
             shards.grow(printer::event);
-            work(workers, partMs);
+            printer.watch(workers, partMs);
         }
         for (int i = 0; i < broker.killCount(); i++) {
             outage.brokerKilled(System.nanoTime());
@@ -93,7 +92,7 @@ public final class FailoverDemo implements Closeable {
                 printer.event(broker.restart());
             }
             ConditionPoller.expect("sendsResume", () -> outage.isOver() || workers.hasFailed(), RESUME_LIMIT_MS);
-            work(workers, partMs);
+            printer.watch(workers, partMs);
         }
         printer.event("producers stop, consumers take what is left");
         workers.stopProducers();
@@ -109,6 +108,11 @@ public final class FailoverDemo implements Closeable {
     @Override
     public void close() throws IOException {
         broker.close();
+        removeUnlessKept(directory, settings, printer);
+    }
+
+    static void removeUnlessKept(Path directory, DemoSettings settings, DemoProgressPrinter printer)
+            throws IOException {
         if (settings.isKept()) {
             printer.event("data kept in " + directory);
         } else {
@@ -127,9 +131,14 @@ public final class FailoverDemo implements Closeable {
     }
 
     private WorkerGroup startCrew(String uri) {
-        long intervalNs = settings.ratePerSecond() == 0 ? 0 : PRODUCERS * 1_000_000_000L / settings.ratePerSecond();
         DemoWorkload load = new DemoWorkload(
-                new EponaConnectionFactory(uri), ledger, outage, latencies, settings.bodyLength(), intervalNs, BATCH);
+                new EponaConnectionFactory(uri),
+                ledger,
+                outage,
+                latencies,
+                settings.bodyLength(),
+                settings.sendIntervalNs(),
+                BATCH);
         WorkerGroup workers = new WorkerGroup(ledger);
         List<String> queues = settings.shards() > 0 ? PARTITIONED_QUEUES : QUEUES;
         List<String> streamQueues = IntStream.range(0, settings.shards() > 0 ? BATCH : queues.size())
@@ -141,21 +150,16 @@ public final class FailoverDemo implements Closeable {
             workers.startConsumer(
                     name, i % 2 == 0 ? new AutoAcknowledgeConsumer(load, queue) : new TransactedConsumer(load, queue));
         }
+        startProducers(workers, load, streamQueues);
+        return workers;
+    }
+
+    static void startProducers(WorkerGroup workers, DemoWorkload load, List<String> streamQueues) {
         for (int i = 0; i < PRODUCERS; i++) {
             String name = "producer-" + (i + 1);
             List<SentMessages> streams = load.streams(name, streamQueues);
             workers.startProducer(
                     name, i % 2 == 0 ? new BlockingProducer(load, streams) : new TransactedProducer(load, streams));
-        }
-        return workers;
-    }
-
-    private void work(WorkerGroup workers, long durationMs) throws InterruptedException {
-        long endNs = System.nanoTime() + durationMs * 1_000_000;
-        long remainingMs = durationMs;
-        while (remainingMs > 0 && !ConditionPoller.await(workers::hasFailed, Math.min(TICK_MS, remainingMs))) {
-            printer.progress();
-            remainingMs = (endNs - System.nanoTime()) / 1_000_000;
         }
     }
 }

@@ -45,6 +45,12 @@ final class WorkerGroup {
         return !failures().isEmpty();
     }
 
+    /** Asks all workers to end after their current call, and does not wait for that. */
+    void requestStop() {
+        producers.forEach(WorkerThread::stop);
+        consumers.forEach(WorkerThread::stop);
+    }
+
     void stopProducers() throws InterruptedException {
         stop(producers);
     }

@@ -2,6 +2,7 @@ package io.epona.server.cli;
 
 import io.epona.demo.DemoSettings;
 import io.epona.demo.FailoverDemo;
+import io.epona.demo.StandbyDemo;
 import io.epona.demo.appserver.ApplicationServerDemo;
 import io.epona.demo.appserver.ApplicationServerDemoSettings;
 import io.epona.server.BuildVersion;
@@ -79,6 +80,12 @@ final class FailoverDemoCommand implements Callable<Integer> {
             description = "Partition the queues over N - 1 shards, add one more under load, and then kill another.")
     private Integer shards;
 
+    @Option(
+            names = "--standby",
+            description =
+                    "Switch over to a standby site and back, kill the primary, promote the standby, and apply the loss report.")
+    private boolean hasStandby;
+
     @Option(names = "--keep", description = "Keep the data directory.")
     private boolean isKept;
 
@@ -99,6 +106,10 @@ final class FailoverDemoCommand implements Callable<Integer> {
                         spec.commandLine(), "--shards cannot be combined with --cluster or --server");
             }
         }
+        if (hasStandby && (isCluster || shards != null || server != null)) {
+            throw new ParameterException(
+                    spec.commandLine(), "--standby cannot be combined with --cluster, --shards or --server");
+        }
         PrintWriter out = spec.commandLine().getOut();
         out.println("Epona " + BuildVersion.text() + " demo");
         if (server != null) {
@@ -112,6 +123,11 @@ final class FailoverDemoCommand implements Callable<Integer> {
                 isCluster,
                 shards == null ? 0 : shards,
                 isKept);
+        if (hasStandby) {
+            try (StandbyDemo demo = new StandbyDemo(settings, out)) {
+                return run(demo, demo::run);
+            }
+        }
         try (FailoverDemo demo = new FailoverDemo(settings, out)) {
             return run(demo, demo::run);
         }
