@@ -18,7 +18,7 @@ import java.util.List;
 import javax.transaction.xa.XAResource;
 import org.junit.jupiter.api.Test;
 
-/** What a move and the status tell an operator while the move waits. */
+/** What a move and the status report while the move waits. */
 class ShardMoveProgressTest extends ShardedJmsTest {
     private static final EponaQueue ORDERS = new EponaQueue("orders");
     private static final String IN_FLIGHT =
