@@ -156,9 +156,10 @@ public final class StandbyDemo implements Closeable {
                         report.resolve("lost.jsonl").toString()));
     }
 
+    /** Runs a command, and returns its result without the progress lines before it. */
     private String run(String... arguments) throws IOException, InterruptedException {
-        return String.join(
-                " ", sites.run(List.of(arguments)).requireSuccess().lines().toList());
+        String output = sites.run(List.of(arguments)).requireSuccess().strip();
+        return output.substring(output.lastIndexOf('\n') + 1);
     }
 
     /** Drains the queues. A listed message is removed from the list instead of being entered in the ledger. */
