@@ -1,0 +1,219 @@
+package io.epona.server.journal;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.epona.journal.segment.SegmentHeader;
+import io.epona.server.cli.CliRun;
+import io.epona.testing.SeedTests;
+import io.epona.testing.Seeds;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The oracle is the export of each site's own journal: the standby's state, plus the report's messages, less its redeliveries, is the primary's. */
+@Tag("slow")
+class LossReportRandomTest {
+    @TempDir
+    private Path root;
+
+    private enum Dropped {
+        NOTHING,
+        BEFORE_MARK,
+        MARK
+    }
+
+    /** A message in one queue or subscription. */
+    private record Entry(String queue, Object number, Object messageId) {
+        Entry withoutId() {
+            return new Entry(queue, number, null);
+        }
+    }
+
+    @TestFactory
+    Stream<DynamicTest> shouldAccountForEveryMessage() {
+        return SeedTests.of(Seeds.soakOr(Seeds.series(Long.getLong("epona.seedCount", 1))), seed -> {
+            for (Dropped dropped : Dropped.values()) {
+                check(Files.createTempDirectory(root, dropped.name()), new Random(seed + dropped.ordinal()), dropped);
+            }
+        });
+    }
+
+    private static void check(Path directory, Random random, Dropped dropped) throws Exception {
+        int segmentLength = dropped == Dropped.NOTHING ? 8 << 20 : TwoSites.SMALL_SEGMENT;
+        try (TwoSites sites =
+                new TwoSites(directory, segmentLength, dropped == Dropped.MARK ? 2 << 20 : Long.MAX_VALUE, 0)) {
+            diverge(sites, random, dropped);
+            List<Entry> promoted = entries(TwoSites.expect(0, "", "journal", "export", sites.standby.data)
+                    .out());
+            List<Entry> last = entries(TwoSites.expect(0, "", "journal", "export", sites.primary.data)
+                    .out());
+
+            Path both = directory.resolve("both");
+            TwoSites.expect(
+                    dropped == Dropped.MARK ? 4 : 0,
+                    "",
+                    "site",
+                    "loss-report",
+                    sites.primary.data,
+                    "--mark",
+                    sites.mark(),
+                    "--to",
+                    both,
+                    "--new-site",
+                    sites.standby.data);
+            assertBalanced(promoted, last, both, entry -> true, entry -> entry);
+
+            Path alone = directory.resolve("alone");
+            CliRun run = TwoSites.run("site", "loss-report", sites.primary.data, "--mark", sites.mark(), "--to", alone);
+            if (dropped == Dropped.MARK) {
+                assertTrue(run.toString().contains("the mark is dropped"), run::toString);
+                assertTrue(Collections.disjoint(promoted, read(alone, "lost.jsonl")));
+                assertEquals(Set.copyOf(last), Set.copyOf(exported(alone)));
+            } else {
+                assertTrue(run.exitCode() == 0 || dropped == Dropped.BEFORE_MARK, run::toString);
+                assertBalanced(
+                        promoted,
+                        last,
+                        alone,
+                        entry -> isExact(entry, run),
+                        run.toString().contains("only a number") ? Entry::withoutId : entry -> entry);
+                assertTrue(promoted.containsAll(read(alone, "redelivered.jsonl").stream()
+                        .filter(entry -> entry.messageId() != null && isExact(entry, run))
+                        .toList()));
+                if (!run.toString().contains("their prepare is dropped")) {
+                    assertEquals(read(both, "lost.jsonl"), read(alone, "lost.jsonl"));
+                }
+            }
+        }
+    }
+
+    private static boolean isExact(Entry entry, CliRun run) {
+        boolean isDeleted = entry.queue().endsWith(SiteWorkload.DELETED_QUEUE)
+                || entry.queue().equals("null");
+        return !(isDeleted && run.toString().contains("deleted destinations"));
+    }
+
+    private static void diverge(TwoSites sites, Random random, Dropped dropped) throws Exception {
+        sites.start();
+        try (SiteWorkload workload = new SiteWorkload(sites.primary.uri(), random)) {
+            workload.run(50);
+            workload.prepare();
+            if (dropped != Dropped.NOTHING) {
+
+                ballast(sites, true);
+            }
+            workload.sendLarge();
+            workload.prepare();
+            sites.awaitShipped();
+            workload.run(random.nextInt(10));
+            sites.standby.stop();
+            String oldest = segments(sites).first();
+            String newest = segments(sites).last();
+            workload.run(30);
+            if (dropped != Dropped.NOTHING) {
+                workload.commitLarge();
+                ballast(sites, false);
+                TwoSites.await(
+                        () -> {
+                            sites.churn(5, 30_000);
+                            return segments(sites).first().compareTo(dropped == Dropped.MARK ? newest : oldest) > 0;
+                        },
+                        () -> segments(sites));
+            }
+            workload.run(30);
+        }
+        sites.primary.stop();
+    }
+
+    /** Live messages keep compaction from running, until they are purged. */
+    private static void ballast(TwoSites sites, boolean isAdded) {
+        if (isAdded) {
+            for (int i = 0; i < 3; i++) {
+                assertEquals(
+                        0,
+                        CliRun.run(
+                                        ("x".repeat(30_000) + "\n").repeat(30),
+                                        "send",
+                                        "queue://ballast",
+                                        "--url",
+                                        sites.primary.uri())
+                                .exitCode());
+                sites.awaitShipped();
+            }
+        } else {
+            TwoSites.expect(0, "", "messages", "purge", "queue://ballast", "--url", sites.primary.uri());
+        }
+    }
+
+    private static TreeSet<String> segments(TwoSites sites) {
+        return new TreeSet<>(List.of(
+                sites.primary.data.resolve("journal").toFile().list((parent, name) -> SegmentHeader.isFileName(name))));
+    }
+
+    private static void assertBalanced(
+            List<Entry> promoted, List<Entry> last, Path report, Predicate<Entry> isCompared, UnaryOperator<Entry> view)
+            throws IOException {
+        Map<Entry, Integer> balance = new HashMap<>();
+        Stream.concat(promoted.stream(), exported(report).stream())
+                .map(view)
+                .forEach(entry -> balance.merge(entry, 1, Integer::sum));
+        Stream.concat(last.stream(), read(report, "redelivered.jsonl").stream())
+                .map(view)
+                .forEach(entry -> balance.merge(entry, -1, Integer::sum));
+        balance.entrySet().removeIf(each -> each.getValue() == 0 || !isCompared.test(each.getKey()));
+        assertEquals(Map.of(), balance, report::toString);
+        assertTrue(Collections.disjoint(promoted, exported(report)));
+
+        List<Entry> lost = read(report, "lost.jsonl");
+        assertFalse(lost.isEmpty());
+        assertEquals(last.stream().filter(Set.copyOf(lost)::contains).toList(), lost);
+        read(report, "uncertain.jsonl")
+                .forEach(entry -> assertEquals(SiteWorkload.SEEKING_SUBSCRIPTION, entry.queue()));
+    }
+
+    private static List<Entry> exported(Path report) throws IOException {
+        List<Entry> all = new ArrayList<>();
+        for (String file : report.toFile().list((parent, name) -> name.matches("(lost|uncertain|branch-).*"))) {
+            all.addAll(read(report, file));
+        }
+        return all;
+    }
+
+    private static List<Entry> read(Path report, String file) throws IOException {
+        return Files.exists(report.resolve(file)) ? entries(Files.readAllLines(report.resolve(file))) : List.of();
+    }
+
+    /** Only queued messages have a number and are not consumed. */
+    private static List<Entry> entries(List<String> lines) throws IOException {
+        List<Entry> entries = new ArrayList<>();
+        for (Map<String, Object> line : TwoSites.parse(lines)) {
+            if (line.containsKey("number") && !line.containsKey("record") && !line.containsKey("consumed")) {
+                for (Object holder : (List<?>) line.getOrDefault("subscriptions", List.of(line))) {
+                    Object name = ((Map<?, ?>) holder).get("name");
+                    entries.add(new Entry(
+                            String.valueOf(name == null ? line.get("destination") : name),
+                            line.get("number"),
+                            line.get("messageId")));
+                }
+            }
+        }
+        return entries;
+    }
+}
