@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.EponaBroker;
+import io.epona.broker.site.SiteProblem;
 import io.epona.broker.storage.effect.DestinationOrigin;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.site.SiteRole;
@@ -378,11 +379,32 @@ class SiteJournalToolsTest {
                         .out());
     }
 
+    private static void damage(Path data) throws IOException {
+        String content = Files.readString(firstSegment(data), StandardCharsets.ISO_8859_1);
+        Files.writeString(firstSegment(data), content.replace("fragile", "damaged"), StandardCharsets.ISO_8859_1);
+    }
+
+    @Test
+    void shouldCutOffTheStandbyOfARepairedPrimary() throws Exception {
+        stoppedStandby();
+        try (TwoSites sites = new TwoSites(root, LARGE_SEGMENT)) {
+            Path original = Files.move(sites.primary.data, root.resolve("original"));
+            damage(original);
+            expect(4, "cannot follow", "journal", "repair", original, "--to", sites.primary.data);
+            sites.start();
+            TwoSites.await(
+                    () -> sites.standby.status().problem().kind() == SiteProblem.Kind.CUT_OFF, sites.standby::status);
+
+            expect(0, "", "site", "reseed", "--site", sites.standby.address());
+            sites.awaitShipped();
+            assertEquals(bodies(sites.primary.data, "queue://orders"), bodies(sites.standby.data, "queue://orders"));
+        }
+    }
+
     @Test
     void shouldFenceAStandbyWhoseRepairLosesRecords() throws Exception {
         Path standby = stoppedStandby();
-        String content = Files.readString(firstSegment(standby), StandardCharsets.ISO_8859_1);
-        Files.writeString(firstSegment(standby), content.replace("fragile", "damaged"), StandardCharsets.ISO_8859_1);
+        damage(standby);
 
         expect(1, "journal is damaged", "restore", "--until", "-0s", standby, "--data", root.resolve("earlier"));
         try (TwoSites sites = new TwoSites(root.resolve("repaired"), LARGE_SEGMENT)) {

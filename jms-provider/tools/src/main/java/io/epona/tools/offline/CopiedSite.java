@@ -1,6 +1,8 @@
 package io.epona.tools.offline;
 
+import io.epona.broker.storage.site.MarkId;
 import io.epona.broker.storage.site.SiteEpoch;
+import io.epona.broker.storage.site.SiteMark;
 import io.epona.broker.storage.site.SiteRole;
 import io.epona.broker.storage.site.SiteState;
 import io.epona.broker.storage.site.SiteStore;
@@ -59,9 +61,18 @@ public final class CopiedSite {
                     "the copy is fenced, because it differs from the primary; seed it again, or promote it if the primary is lost: role="
                             + site.passiveRole().orElseThrow());
         }
-        return state.role() == SiteRole.PRIMARY
-                ? Optional.of(
-                        "the copy is a primary, and its standby may have the lost records; promote the standby instead, or empty its directory to seed it again")
-                : Optional.empty();
+        if (state.role() != SiteRole.PRIMARY) {
+            return Optional.empty();
+        }
+        cutOffStandby(site.lastMark(), copy);
+        return Optional.of(
+                "the copy is a primary, and its standby cannot follow it; promote the standby instead, which may have the lost records, or reseed it");
+    }
+
+    /** A standby stops at a gap in the marks. It would otherwise keep a lost message queued, and drop its record with the primary's segment. */
+    private static void cutOffStandby(SiteMark last, Journal copy) {
+        MarkId afterGap = new MarkId(last.sequence() + 2, new SecureRandom().nextLong(1, Long.MAX_VALUE));
+        new SiteStore()
+                .append(new SiteMark(afterGap, last.timeMs(), last.droppedSequence(), 0, true, last.shard()), copy);
     }
 }
