@@ -18,6 +18,11 @@ public interface FaultDriver {
     /** Restarts the broker. All clients resume, except those that are replaced by new ones. */
     void restart(RestartKind how, Set<Integer> lostClients);
 
+    /** May stop the broker, promote a standby without lag by force, and replace all clients. Returns whether it has. */
+    default boolean tryPromotion(RestartKind how) {
+        return false;
+    }
+
     /** Makes the broker crash at some point of the next call, which then resumes and repeats its requests. */
     void armCrash();
 

@@ -200,6 +200,12 @@ public final class BrokerReferenceModel {
         return gone;
     }
 
+    /** A standby without lag is promoted by force, and all clients are new. It cannot know which queues had consumers. */
+    public void promote() {
+        topology.sources().forEach(source -> source.hasHadConsumer = true);
+        restart(IntStream.range(0, ModelSessionId.CLIENTS).boxed().collect(Collectors.toSet()));
+    }
+
     /** Whether any message has had to wait. */
     public boolean hasDueTimes() {
         return topology.sources().stream()

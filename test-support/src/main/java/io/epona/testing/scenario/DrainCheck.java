@@ -46,7 +46,7 @@ final class DrainCheck {
             FaultSteps.passTime(run, WAIT_SECONDS + (int) ((behindMs + 999) / 1_000));
             run.verify();
         }
-        FaultSteps.restart(run, RestartKind.POWER_LOSS, Set.of());
+        FaultSteps.restartOrPromote(run, RestartKind.POWER_LOSS, Set.of());
         run.verify();
         setOnAll(run, Collections.singletonMap("paused", null));
         consumeAll(run);

@@ -121,7 +121,16 @@ final class FaultSteps {
                     .filter(client -> run.oneIn(4))
                     .forEach(lost::add);
         }
-        restart(run, run.pick(List.of(RestartKind.values())), lost);
+        restartOrPromote(run, run.pick(List.of(RestartKind.values())), lost);
+    }
+
+    static void restartOrPromote(RunContext run, RestartKind how, Set<Integer> lostClients) {
+        if (run.mayDrift() && run.faults.tryPromotion(how)) {
+            run.note("promote the standby after " + how);
+            run.model.promote();
+        } else {
+            restart(run, how, lostClients);
+        }
     }
 
     static void restart(RunContext run, RestartKind how, Set<Integer> lostClients) {

@@ -19,10 +19,12 @@ import io.epona.testing.model.ModelViolation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.agrona.concurrent.EpochClock;
 
@@ -54,6 +56,7 @@ final class BrokerSimulation implements FaultDriver {
     private final BrokerSetup setup;
     private final WireCoverage coverage;
     private final SimulatedBackups backups;
+    private final Optional<ModelStandby> standby;
     private final List<WireApplication> clients = new ArrayList<>();
     private final List<ObservedDelivery> deliveries = new ArrayList<>();
     private long lastId;
@@ -74,10 +77,23 @@ final class BrokerSimulation implements FaultDriver {
     }
 
     BrokerSimulation(BrokerSetup setup, WireCoverage coverage, Function<EpochClock, SimulatedSettings> settings) {
+        this(setup, coverage, settings, false);
+    }
+
+    static BrokerSimulation withStandby(BrokerSetup setup, WireCoverage coverage) {
+        return new BrokerSimulation(setup, coverage, clock -> SimulatedSettings.draw(setup, clock), true);
+    }
+
+    private BrokerSimulation(
+            BrokerSetup setup,
+            WireCoverage coverage,
+            Function<EpochClock, SimulatedSettings> settings,
+            boolean hasStandby) {
         this.setup = setup;
         this.coverage = coverage;
         broker = new SimulatedNode(setup, settings);
         backups = new SimulatedBackups(broker);
+        standby = hasStandby ? Optional.of(new ModelStandby(broker, setup, coverage.siteEvents)) : Optional.empty();
         for (int client = 0; client <= ADMIN; client++) {
             clients.add(newClient(client));
         }
@@ -126,6 +142,14 @@ final class BrokerSimulation implements FaultDriver {
     void replace(int client) {
         clients.set(client, newClient(client));
         forgetEndedSubscriptions();
+    }
+
+    /** Abandons all clients, and connects new ones to a site, except those whose client id may still be in use there. */
+    void startClientsAt(SimulatedSite site) {
+        broker.moveTo(site);
+        backups.changeDirectory();
+        deliveries.clear();
+        List.of(0, 1, ADMIN).forEach(this::replace);
     }
 
     List<ObservedDelivery> takeDeliveries() {
@@ -203,6 +227,7 @@ final class BrokerSimulation implements FaultDriver {
     @Override
     public void beginOperation(long seed) {
         broker.reseed(seed);
+        standby.ifPresent(ModelStandby::beforeOperation);
         if (Long.hashCode(seed) % REFINE_ONE_IN == 0) {
             // As after a burst of over a million messages per second, which would take too long here.
             coverage.hasFineNumbers |= broker.core().numbers().refine();
@@ -211,10 +236,11 @@ final class BrokerSimulation implements FaultDriver {
 
     @Override
     public void checkHealth() {
-        coverage.isCompactedInRecovery |= broker.recoveryCompactionCount() > 0;
+        coverage.isCompactedInRecovery |= broker.site().recoveryCompactionCount() > 0;
         QueueMemory memory = broker.core().queueMemory();
-        coverage.isCompactedWhileServing |= memory.compactor().compactionCount() > broker.recoveryCompactionCount();
-        coverage.isPagedOutAfterRecovery |= broker.recoveryPageCount() > 0;
+        coverage.isCompactedWhileServing |=
+                memory.compactor().compactionCount() > broker.site().recoveryCompactionCount();
+        coverage.isPagedOutAfterRecovery |= broker.site().recoveryPageCount() > 0;
         coverage.isPagedIn |= memory.isPaged() && memory.pager().readCount() > 0;
         List<String> discrepancies = broker.core().audit();
         ModelViolation.unless(discrepancies.isEmpty(), "audit fails", discrepancies::toString);
@@ -246,13 +272,18 @@ final class BrokerSimulation implements FaultDriver {
         boolean mayBackUp = !broker.isDiskFull() && broker.journal().logLength() <= MAX_BACKUP_LENGTH;
         if (how == RestartKind.RESTORE && mayBackUp) {
             backups.backUpAndRestore(admin().wire);
+            standby.ifPresent(ModelStandby::allowReseed);
         } else {
             if (mayBackUp && broker.random().nextInt(BACKUP_ONE_IN) == 0) {
                 // The next backup then builds on one from before a crash or failover.
                 backups.backUp(admin().wire);
             }
             broker.sync();
-            broker.restart(how);
+            if (standby.isPresent() && standby.get().trySwitchover()) {
+                backups.changeDirectory();
+            } else {
+                broker.restart(how);
+            }
         }
         resumeAllBut(setup.withGateways(lostClients), List.of());
         awaitRecovery();
@@ -265,6 +296,21 @@ final class BrokerSimulation implements FaultDriver {
         broker.idle(SimulatedSettings.GRACE_MS + SETTLE_MS);
         broker.setClock(broker.nowMs() + HOLDER_CHECK_MS);
         broker.idle(CLOCK_CHECK_MS);
+    }
+
+    @Override
+    public boolean tryPromotion(RestartKind how) {
+        if (standby.isEmpty() || how == RestartKind.RESTORE) {
+            return false;
+        }
+        settle();
+        boolean isPromoted = standby.get().tryPromotion(how);
+        if (isPromoted) {
+            backups.changeDirectory();
+            resumeAllBut(IntStream.range(0, ADMIN).boxed().collect(Collectors.toSet()), List.of());
+            awaitRecovery();
+        }
+        return isPromoted;
     }
 
     @Override
@@ -350,6 +396,7 @@ final class BrokerSimulation implements FaultDriver {
 
     @Override
     public boolean setDiskFull(boolean isFull) {
+        standby.ifPresent(ModelStandby::allowReseed);
         boolean isNoticed = broker.setDiskFull(isFull);
         broker.idle(2 * CLOCK_CHECK_MS);
         return isNoticed;
@@ -357,6 +404,7 @@ final class BrokerSimulation implements FaultDriver {
 
     @Override
     public void checkLogIsBounded(long retainedLength) {
+        standby.ifPresent(ModelStandby::catchUp);
         broker.drainPipeline();
         broker.idle(30_000);
         Journal journal = broker.journal();
@@ -393,14 +441,12 @@ final class BrokerSimulation implements FaultDriver {
                         * (journal.liveLength()
                                 + retainedLength
                                 + (setup.has(ModelTestFeature.FAN_OUT) ? SUBSCRIPTIONS_LENGTH : 0))
-                + (long) SPARE_SEGMENTS * journal.segmentLength();
+                + (long) SPARE_SEGMENTS * journal.segmentLength()
+                + (setup.has(ModelTestFeature.MAXIMUM_BODIES) ? Protocol.maxFrameLength(setup.messageLimit()) : 0);
         ModelViolation.unless(
-                journal.logLength()
-                        <= bound
-                                + (setup.has(ModelTestFeature.MAXIMUM_BODIES)
-                                        ? Protocol.maxFrameLength(setup.messageLimit())
-                                        : 0),
+                journal.logLength() <= bound,
                 "log does not shrink",
                 () -> "logLength=" + journal.logLength() + " liveLength=" + journal.liveLength() + " bound=" + bound);
+        standby.ifPresent(site -> site.checkLogLength(bound));
     }
 }

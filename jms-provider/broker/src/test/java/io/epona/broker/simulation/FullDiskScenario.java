@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.settings.Limits;
+import io.epona.broker.settings.SiteSettings;
+import io.epona.broker.site.SiteAgent;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalConfig;
 import io.epona.journal.SegmentJournal;
@@ -25,6 +27,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
@@ -90,6 +93,23 @@ final class FullDiskScenario {
 
     Journal journal() {
         return simulation.broker.journal();
+    }
+
+    /** Seeds a standby whose disk is larger by so many segments. */
+    SimulatedSites addStandby(int extraSegments) {
+        SimulatedSites sites = simulation.broker.addSite(SiteSettings.DEFAULT);
+        simulation.restart(RestartKind.GRACEFUL, Set.of());
+        sites.second.limitDisks(diskLength + (long) extraSegments * SEGMENT_LENGTH);
+        sites.second.start();
+        sites.catchUp(sites.first);
+        return sites;
+    }
+
+    void switchOver(SimulatedSites sites) {
+        sites.catchUp(sites.first);
+        assertEquals(Optional.empty(), sites.first.command(SiteAgent::switchOver));
+        simulation.startClientsAt(sites.second);
+        sites.catchUp(sites.second);
     }
 
     void setMemberBehind(boolean isBehind) {

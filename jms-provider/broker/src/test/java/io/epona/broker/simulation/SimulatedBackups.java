@@ -39,7 +39,11 @@ final class SimulatedBackups implements BackupProgress {
         } catch (IOException | JournalOpenException e) {
             throw new AssertionError("restore fails: " + e, e);
         }
-        // The restored broker or cluster has another id.
+        changeDirectory();
+    }
+
+    /** A restored broker or cluster has another id, and so has another site. */
+    void changeDirectory() {
         disk = new SimulatedBackupDisk();
     }
 

@@ -2,13 +2,11 @@ package io.epona.broker.simulation;
 
 import io.epona.broker.core.BrokerCore;
 import io.epona.broker.replica.SimulatedCluster;
-import io.epona.journal.DurabilityListener;
+import io.epona.broker.settings.SiteSettings;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalOpenException;
 import io.epona.journal.SimulatedCrash;
-import io.epona.journal.SimulatedStore;
 import io.epona.protocol.Durability;
-import io.epona.protocol.ErrorCode;
 import io.epona.testing.driver.BrokerSetup;
 import io.epona.testing.driver.ModelTestFeature;
 import io.epona.testing.driver.RestartKind;
@@ -33,7 +31,7 @@ import org.agrona.concurrent.EpochClock;
  * The real core on the real journal, on one thread. Sockets, event loop, journal writer, segment pipeline and replication take
  * turns in an order that a seed decides, and the process can be ended between any two turns or disk operations.
  */
-final class SimulatedNode implements DurabilityListener {
+final class SimulatedNode {
     /** On a full second, and shortly before a full minute. */
     private static final long START_MS = 1_800_000_050_000L;
 
@@ -50,27 +48,29 @@ final class SimulatedNode implements DurabilityListener {
     private static final long IDLE_WRITE_LENGTH = 40 * 1024 * 1024;
     private static final int UNARMED = -1;
 
-    private final SimulatedLoop loop = new SimulatedLoop();
     private final SimulatedSettings settings;
     private final boolean hasPasswordLogins;
-    private final List<SimulatedStore> nodes = new ArrayList<>();
-    /** Null for a single broker. */
-    private final SimulatedCluster cluster;
 
     private final List<SimulatedPeer> sockets = new ArrayList<>();
     private final Queue<Runnable> toClients = new ArrayDeque<>();
 
     private final Map<Long, String> deliveredIds = new HashMap<>();
     private Random random;
-    private SimulatedStore store;
+
+    /** Null without a second site. */
+    private SimulatedSites sites;
+
+    /** The site that has the clients, with its loop, journal and core. */
+    private SimulatedSite site;
+
+    private SimulatedLoop loop;
     private Journal journal;
     private BrokerCore core;
     private long nowMs = START_MS;
-    private long recoveryCompactionCount;
-    private int recoveryPageCount;
+
     private long mostBufferedBytes;
     private int socketCount;
-    private boolean isDurableDue;
+
     private boolean areCommitsHeld;
     private boolean isPipelineHeld;
     private boolean isDiskFull;
@@ -82,74 +82,73 @@ final class SimulatedNode implements DurabilityListener {
         isModelled = setup.has(ModelTestFeature.FULL_DISK);
         settings = choice.apply(this::nowMs);
         hasPasswordLogins = setup.has(ModelTestFeature.USERS);
-        cluster = setup.has(ModelTestFeature.REPLICATION) ? new SimulatedCluster(this::nowMs, loop::nowNs) : null;
-        for (int node = 0; node < (cluster == null ? 1 : 2); node++) {
-            nodes.add(new SimulatedStore(settings.journal(), loop::nowNs, this::onDiskOperation));
-        }
-        store = nodes.get(0);
-        start();
+        select(new SimulatedSite(settings, this::nowMs, setup.has(ModelTestFeature.REPLICATION), setup.seed()));
+        site.start();
+        attach();
     }
 
-    private void start() {
-        try {
-            core = new BrokerCore(
-                    settings.core(),
-                    handler -> journal =
-                            cluster == null ? store.open(handler, this) : cluster.takeOver(store, handler, this),
-                    loop,
-                    this::nowMs);
-        } catch (JournalOpenException e) {
-            throw new AssertionError("broker does not start: " + e, e);
+    /** Ends a client's call, because the site has stopped its core or crashed by itself. */
+    static final class SiteLostException extends RuntimeException {
+        private static final long serialVersionUID = 1;
+    }
+
+    /** Adds a second site, which is down. The broker learns of it at its next restart. */
+    SimulatedSites addSite(SiteSettings siteSettings) {
+        sites = new SimulatedSites(site, siteSettings, random.nextLong());
+        return sites;
+    }
+
+    private void select(SimulatedSite next) {
+        site = next;
+        loop = next.loop;
+        next.onDiskOperation(this::onDiskOperation);
+    }
+
+    private void attach() {
+        if (sites != null) {
+            sites.await(site::isServing, "a serving site");
         }
-        recoveryCompactionCount = core.queueMemory().compactor().compactionCount();
-        recoveryPageCount =
-                core.queueMemory().isPaged() ? core.queueMemory().pager().pageCount() : 0;
-        core.setReloader((origin, onDone) -> {
-            core.changeUsers(settings.core().users());
-            onDone.accept(null);
-        });
-        core.start();
-        loop.requestCycle();
+        sockets.clear();
+        toClients.clear();
+        core = site.core();
+        journal = site.journal();
+    }
+
+    /** Drops all sockets, and opens further ones at a site, once that serves. */
+    void moveTo(SimulatedSite next) {
+        site.onDiskOperation(() -> {});
+        select(next);
+        nowMs += RESTART_MS;
+        attach();
     }
 
     /** Stops the process and starts a new one; in a cluster, usually on the other node. */
     void restart(RestartKind how) {
+        requireDeliveryCounts();
+        eventsUntilCrash = UNARMED;
+        site.stop(how, random, !isDiskFull);
+        startAgain();
+    }
+
+    /** Called before the core stops. */
+    void requireDeliveryCounts() {
         if (isModelled && core.diskReserve().hasOmittedDeliveryCounts()) {
             // The manual leaves open which counts are lost.
             throw new InconclusiveModelTestException(
                     new ModelViolation("delivery counts are omitted", "disk was full"));
         }
-        eventsUntilCrash = UNARMED;
-        if (how == RestartKind.GRACEFUL) {
-            core.stop(ErrorCode.BROKER_CLOSING, "");
-            journal.close();
-        } else if (how == RestartKind.POWER_LOSS) {
-            store.losePower(random);
-        }
-        if (cluster != null) {
-            cluster.loseLeader(random);
-            store = isDiskFull || random.nextInt(4) == 0 ? store : nodes.get(1 - nodes.indexOf(store));
-        }
-        startAgain();
     }
 
     /** Discards the broker and its disks, and starts one from a backup; a cluster starts anew. */
     void restore(BackupReader backup) throws IOException, JournalOpenException {
-        backup.restoreTo(store.replaceDisk());
-        if (cluster != null) {
-            cluster.restartHistory(store, this);
-            nodes.get(1 - nodes.indexOf(store)).copyDiskOf(store);
-        }
+        site.restore(backup);
         startAgain();
     }
 
     private void startAgain() {
-        loop.clear();
-        sockets.clear();
-        toClients.clear();
-        isDurableDue = false;
         nowMs += RESTART_MS;
-        start();
+        site.start();
+        attach();
     }
 
     /** A number belongs to one message, whatever restarts and clock steps lie between its deliveries. */
@@ -162,7 +161,7 @@ final class SimulatedNode implements DurabilityListener {
 
     /** Picks a kind of crash that the durability level is guaranteed to survive. */
     RestartKind anyCrash() {
-        boolean isSynced = settings.core().durability() == Durability.FSYNC || cluster != null;
+        boolean isSynced = settings.core().durability() == Durability.FSYNC || cluster() != null;
         return isSynced && random.nextInt(4) > 0 ? RestartKind.POWER_LOSS : RestartKind.KILL;
     }
 
@@ -171,7 +170,7 @@ final class SimulatedNode implements DurabilityListener {
      * losing it.
      */
     void sync() {
-        store.sync();
+        site.store().sync();
     }
 
     /** Crashes the process after this many turns and disk operations; never, if negative. */
@@ -239,7 +238,7 @@ final class SimulatedNode implements DurabilityListener {
             } else if (loop.nowNs() >= endNs) {
                 return false;
             } else {
-                loop.skipTo(endNs);
+                loop.skipTo(sites == null ? endNs : Math.min(endNs, loop.nowNs() + SimulatedSites.IDLE_NS));
             }
         }
         return true;
@@ -248,18 +247,23 @@ final class SimulatedNode implements DurabilityListener {
     /** Runs one of the components that have work; returns whether there was one. */
     private boolean turn() {
         if (random.nextInt(settings.pipelineOneIn()) == 0 && !isPipelineHeld) {
-            store.pollPipeline();
+            site.runPipeline();
         }
-        int actors = 5;
+        int actors = sites == null ? 5 : 6;
         int first = random.nextInt(actors);
         for (int i = 0; i < actors; i++) {
+            if (site.core() != core) {
+                throw new SiteLostException();
+            }
             boolean hasWorked =
                     switch ((first + i) % actors) {
                         case 0 -> carryFrames();
                         case 1 -> runLoop();
-                        case 2 -> store.pollWriter();
-                        case 3 -> cluster != null && !areCommitsHeld && cluster.commitNext();
-                        default -> deliverFrames();
+                        case 2 -> site.runWriter();
+                        case 3 ->
+                            cluster() != null && !areCommitsHeld && cluster().commitNext();
+                        case 4 -> deliverFrames();
+                        default -> sites.turn(site);
                     };
             if (hasWorked) {
                 return true;
@@ -287,21 +291,12 @@ final class SimulatedNode implements DurabilityListener {
 
     /** Lets the journal's writer take a turn; returns whether it had work. */
     boolean runWriter() {
-        return store.pollWriter();
+        return site.runWriter();
     }
 
     /** Lets the event loop take a turn; returns whether it had work. */
     boolean runLoop() {
-        if (isDurableDue) {
-            isDurableDue = false;
-            core.onDurable();
-            loop.requestCycle();
-        }
-        boolean isCycleDue = loop.runDueTasks();
-        if (isCycleDue) {
-            core.endCycle();
-        }
-        return isCycleDue;
+        return site.runLoop();
     }
 
     private boolean deliverFrames() {
@@ -314,8 +309,8 @@ final class SimulatedNode implements DurabilityListener {
 
     /** Drains the pipeline, which otherwise runs at random. */
     void drainPipeline() {
-        while (store.pollPipeline()) {
-            store.pollWriter();
+        while (site.runPipeline()) {
+            site.runWriter();
         }
         loop.requestCycle();
     }
@@ -326,31 +321,25 @@ final class SimulatedNode implements DurabilityListener {
 
     /** Gives each disk a size, so that clients can fill it. */
     void limitDisks(long length) {
-        nodes.forEach(node -> node.setCapacity(length));
+        site.limitDisks(length);
         drainPipeline();
     }
 
     boolean setDiskFull(boolean isFull) {
         drainPipeline();
         isDiskFull = isFull;
-        store.setFull(isFull);
+        site.store().setFull(isFull);
         drainPipeline();
         return journal.isFull();
     }
 
-    @Override
-    public void onDurable(long position) {
-        isDurableDue = true;
-    }
-
-    @Override
-    public void onFailed(Throwable cause) {
-        throw new AssertionError("journal has failed: " + cause, cause);
+    SimulatedSite site() {
+        return site;
     }
 
     /** Null for a single broker. */
     SimulatedCluster cluster() {
-        return cluster;
+        return site.cluster();
     }
 
     /** Keeps a cluster's proposals uncommitted, as a slow quorum does. */
@@ -359,7 +348,7 @@ final class SimulatedNode implements DurabilityListener {
     }
 
     int replicatedBatchCount() {
-        return cluster.batchCount();
+        return cluster().batchCount();
     }
 
     void reseed(long seed) {
@@ -389,16 +378,6 @@ final class SimulatedNode implements DurabilityListener {
     /** The most that the journal has held in memory because it was not durable. */
     long mostBufferedBytes() {
         return mostBufferedBytes;
-    }
-
-    /** How many chunks the last recovery has left with a page. */
-    int recoveryPageCount() {
-        return recoveryPageCount;
-    }
-
-    /** How many chunks the last recovery has compacted. */
-    long recoveryCompactionCount() {
-        return recoveryCompactionCount;
     }
 
     Journal journal() {

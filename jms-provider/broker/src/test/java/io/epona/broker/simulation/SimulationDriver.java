@@ -5,6 +5,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxy;
 import ch.qos.logback.core.read.ListAppender;
+import io.epona.journal.SimulatedCrash;
 import io.epona.logging.AsyncLogger;
 import io.epona.testing.driver.AdminDriver;
 import io.epona.testing.driver.BrokerDriver;
@@ -23,7 +24,11 @@ final class SimulationDriver implements BrokerDriver {
     private final WireAdmin admin;
 
     SimulationDriver(BrokerSetup setup, WireCoverage coverage) {
-        simulation = new BrokerSimulation(setup, coverage);
+        this(new BrokerSimulation(setup, coverage));
+    }
+
+    SimulationDriver(BrokerSimulation simulation) {
+        this.simulation = simulation;
         clients = new WireClients(simulation);
         admin = new WireAdmin(simulation);
         // Runs provoke warnings by the thousand.
@@ -59,6 +64,11 @@ final class SimulationDriver implements BrokerDriver {
         AsyncLogger.flush();
         logger.detachAppender(errors);
         logger.setLevel(null);
+        // Each forced promotion ends in this.
+        errors.list.removeIf(error -> error.getFormattedMessage().startsWith("site is fenced"));
+        errors.list.removeIf(error -> error.getThrowableProxy() instanceof ThrowableProxy thrown
+                && (thrown.getThrowable() instanceof SimulatedCrash
+                        || thrown.getThrowable().getCause() instanceof SimulatedCrash));
         if (!errors.list.isEmpty()) {
             ILoggingEvent first = errors.list.get(0);
             throw new AssertionError(

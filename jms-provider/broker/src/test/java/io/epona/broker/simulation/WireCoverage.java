@@ -44,6 +44,7 @@ final class WireCoverage {
     /** The types of the records that were seen in a journal. */
     final Set<Integer> recordTypes = new TreeSet<>();
 
+    final Set<ModelStandby.Event> siteEvents = EnumSet.noneOf(ModelStandby.Event.class);
     final Set<String> properties = new TreeSet<>();
     final Set<BranchVerb> verbs = EnumSet.noneOf(BranchVerb.class);
 

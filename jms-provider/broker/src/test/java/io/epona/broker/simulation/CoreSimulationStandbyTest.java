@@ -1,0 +1,32 @@
+package io.epona.broker.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.epona.testing.SeedTests;
+import io.epona.testing.driver.ModelTestFeature;
+import io.epona.testing.scenario.ModelTestRunner;
+import java.util.EnumSet;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.TestFactory;
+
+/** {@link CoreSimulationTest} with a {@linkplain ModelStandby standby site}, which takes over at most restarts. */
+@Tag("slow")
+class CoreSimulationStandbyTest {
+    private static final int SEED_COUNT = 16;
+
+    private final WireCoverage coverage = new WireCoverage();
+    private final ModelTestRunner check = new ModelTestRunner(
+            setup -> new SimulationDriver(BrokerSimulation.withStandby(setup, coverage)),
+            EnumSet.allOf(ModelTestFeature.class),
+            CoreSimulationTest.OPERATIONS,
+            Integer.getInteger("epona.shrinkRuns", CoreSimulationTest.SHRINK_RUNS));
+
+    @TestFactory
+    Stream<DynamicTest> shouldDoWhatTheModelPredictsAtWhicheverSiteServes() {
+        return SeedTests.withCoverage(
+                check.seedTests(SEED_COUNT),
+                () -> assertEquals(EnumSet.allOf(ModelStandby.Event.class), coverage.siteEvents));
+    }
+}

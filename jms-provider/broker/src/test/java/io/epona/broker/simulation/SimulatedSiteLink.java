@@ -1,0 +1,143 @@
+package io.epona.broker.simulation;
+
+import io.epona.broker.site.LogChunk;
+import io.epona.broker.site.SiteRequest;
+import io.epona.broker.site.SiteResponse;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Queue;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
+
+/** The connection over which one site polls another. Messages keep their order, but may be late, lost, repeated or damaged. */
+final class SimulatedSiteLink {
+
+    private static final int MAX_RESPONSES = 4;
+
+    private final SimulatedSite from;
+    private final SimulatedSite to;
+    private final Random random;
+    private final Queue<Runnable> inTransit = new ArrayDeque<>();
+    private UnaryOperator<LogChunk> alteration = UnaryOperator.identity();
+    private int maxPollMs = 100;
+    private long pollNs;
+    private long stalledUntilNs;
+    private int faultPercent;
+    private boolean areRequestsLost;
+    private boolean areResponsesLost;
+
+    SimulatedSiteLink(SimulatedSite from, SimulatedSite to, Random random) {
+        this.from = from;
+        this.to = to;
+        this.random = random;
+    }
+
+    /** The chance of each kind of fault, for each message. */
+    void setFaultPercent(int percent) {
+        faultPercent = percent;
+    }
+
+    void setMaxPollMs(int ms) {
+        maxPollMs = ms;
+        pollNs = 0;
+    }
+
+    void cut(boolean losesRequests, boolean losesResponses) {
+        areRequestsLost = losesRequests;
+        areResponsesLost = losesResponses;
+    }
+
+    boolean isOpen() {
+        return !areRequestsLost && from.loop.nowNs() >= stalledUntilNs && !areResponsesLost;
+    }
+
+    void stall(long ms) {
+        stalledUntilNs = from.loop.nowNs() + TimeUnit.MILLISECONDS.toNanos(ms);
+    }
+
+    /** Changes each chunk that has records. */
+    void alter(UnaryOperator<LogChunk> newAlteration) {
+        alteration = newAlteration;
+    }
+
+    /** Delivers a message or sends a request; returns whether either was due. */
+    boolean turn() {
+        long nowNs = from.loop.nowNs();
+        if (nowNs < stalledUntilNs || inTransit.isEmpty() && nowNs < pollNs) {
+            return false;
+        } else if (inTransit.isEmpty()) {
+            pollNs = nowNs + TimeUnit.MILLISECONDS.toNanos(1 + random.nextInt(maxPollMs));
+            from.call(agent -> {
+                SiteRequest request = agent.nextRequest();
+                send(areRequestsLost, () -> respond(request));
+            });
+        } else {
+            inTransit.remove().run();
+        }
+        return true;
+    }
+
+    private boolean isFault() {
+        return random.nextInt(100) < faultPercent;
+    }
+
+    private void send(boolean isCut, Runnable delivery) {
+        inTransit.add(isCut || isFault() ? this::fail : delivery);
+        if (!isCut && isFault()) {
+            inTransit.add(delivery);
+        }
+    }
+
+    private void fail() {
+        from.call(agent -> agent.onUnreachable("simulated"));
+    }
+
+    private void respond(SiteRequest request) {
+        if (!to.hasAgent()) {
+            fail();
+        }
+        to.call(agent -> {
+            SiteResponse response = agent.onRequest(request);
+            send(response);
+            for (int left = random.nextInt(MAX_RESPONSES); left > 0 && hasMore(response); left--) {
+                response = agent.nextResponse(response.chunk().orElseThrow());
+                send(response);
+            }
+        });
+    }
+
+    private static boolean hasMore(SiteResponse response) {
+        return response.chunk().filter(LogChunk::hasMore).isPresent();
+    }
+
+    private void send(SiteResponse response) {
+        SiteResponse arriving =
+                new SiteResponse(response.status(), response.chunk().map(this::carry), response.refusal());
+        send(areResponsesLost, () -> {
+            from.call(agent -> agent.onResponse(arriving));
+            if (hasMore(arriving) && !from.status().problem().exists()) {
+                pollNs = 0;
+            }
+        });
+    }
+
+    private LogChunk carry(LogChunk chunk) {
+        if (chunk.records().length == 0) {
+            return chunk;
+        }
+        return isFault() ? damage(chunk) : alteration.apply(chunk);
+    }
+
+    /** Flips a bit of the records, or cuts them short. */
+    LogChunk damage(LogChunk chunk) {
+        byte[] records = chunk.records().clone();
+        int offset = random.nextInt(records.length);
+        records[offset] ^= (byte) (1 << random.nextInt(Byte.SIZE));
+        return withRecords(chunk, random.nextBoolean() ? records : Arrays.copyOf(records, offset), chunk.checksum());
+    }
+
+    static LogChunk withRecords(LogChunk chunk, byte[] records, int checksum) {
+        return new LogChunk(chunk.start(), chunk.end(), chunk.seedSequence(), records, checksum, chunk.hasMore());
+    }
+}

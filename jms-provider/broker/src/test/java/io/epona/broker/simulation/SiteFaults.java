@@ -1,0 +1,219 @@
+package io.epona.broker.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.epona.broker.site.SiteAgent;
+import io.epona.broker.site.SitePhase;
+import io.epona.broker.site.SiteStatus;
+import io.epona.broker.storage.site.SiteRole;
+import io.epona.journal.SimulatedStore;
+import io.epona.testing.driver.RestartKind;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/** Injects overlapping faults and operator commands between any two turns of two sites, and checks their roles there. */
+final class SiteFaults {
+    /** Many polls, since some are lost. */
+    private static final long MEETING_NS = TimeUnit.SECONDS.toNanos(2);
+
+    private static final int FAULT_ONE_IN = 400;
+    private static final int REPAIR_ONE_IN = 150;
+
+    private final SimulatedSites sites;
+    private final SiteLedger ledger;
+    private final Random random;
+    private final Set<String> coverage;
+    private final List<Consumer<SimulatedSite>> faults = new ArrayList<>();
+    private final Map<SimulatedSite, SitePhase> phases = new HashMap<>();
+    private final Map<SimulatedSite, Runnable> rollbacks = new HashMap<>();
+    private boolean isActive;
+    private boolean isForced;
+    private boolean isEmptied;
+    private boolean isRolledBack;
+    private long apartNs;
+
+    SiteFaults(SiteScenario scenario, Random random, Set<String> coverage) {
+        sites = scenario.sites;
+        ledger = scenario.ledger;
+        this.random = random;
+        this.coverage = coverage;
+        sites.beforeEachTurn(this::beforeTurn);
+    }
+
+    /** Starts a round with a random choice of faults. The sites must have converged. */
+    void begin() {
+        isActive = true;
+        isForced = false;
+        isEmptied = false;
+        isRolledBack = false;
+        faults.clear();
+        faults.addAll(List.of(this::stop, this::crashSoon, this::cut, this::stall, this::switchOver, this::switchOver));
+        if (random.nextBoolean()) {
+            faults.addAll(List.of(this::partition, this::promote, this::promote, this::promote, this::reseed));
+        }
+        if (random.nextInt(3) == 0) {
+            faults.addAll(List.of(this::empty, this::rollBack, this::rollBack));
+        }
+        sites.all().forEach(this::growOrCopy);
+        sites.setFaultPercent(random.nextInt(3) * 3);
+    }
+
+    /** Repairs everything, and returns the primary once its standby follows. The operator acts only where the faults call for it. */
+    SimulatedSite converge() {
+        isActive = false;
+        sites.setFaultPercent(0);
+        sites.setPartitioned(false);
+        for (SimulatedSite site : sites.all()) {
+            site.crashAfter(0);
+            sites.linkFrom(site).stall(0);
+            start(site);
+        }
+        sites.idle(500);
+        long promotionNs = sites.nowNs() + TimeUnit.SECONDS.toNanos(20);
+        sites.await(
+                () -> {
+                    sites.all().forEach(this::reseed);
+                    if ((isEmptied || isRolledBack) && sites.nowNs() > promotionNs) {
+                        promote(anySite());
+                    }
+                    return sites.all().stream().anyMatch(sites::isFollowed);
+                },
+                "convergence");
+        return sites.first.isServing() ? sites.first : sites.second;
+    }
+
+    /** Whether this round may have lost confirmed work, or have two primaries. A site cannot know that its disk is an older copy. */
+    boolean mayHaveDiverged() {
+        return isForced || isRolledBack;
+    }
+
+    SimulatedSite anySite() {
+        return random.nextBoolean() ? sites.first : sites.second;
+    }
+
+    private void beforeTurn() {
+        checkPrimaries();
+        boolean isPhaseNew = false;
+        for (SimulatedSite site : sites.all()) {
+            SitePhase phase = site.status().phase();
+            isPhaseNew |= phases.put(site, phase) != phase;
+            assertTrue(
+                    isEmptied || mayHaveDiverged() || !SimulatedSites.needsSeed(site),
+                    () -> "site needs a new seed" + sites);
+        }
+        // The steps of a switchover take only a few turns.
+        if (isActive && random.nextInt(isPhaseNew ? 3 : FAULT_ONE_IN) == 0) {
+            faults.get(random.nextInt(faults.size())).accept(anySite());
+        }
+        if (isActive && random.nextInt(REPAIR_ONE_IN) == 0) {
+            start(anySite());
+            if (random.nextInt(4) == 0) {
+                sites.linkFrom(anySite()).cut(false, false);
+            }
+        }
+    }
+
+    private void checkPrimaries() {
+        boolean isSplit = sites.first.isServing() && sites.second.isServing();
+        if (isSplit) {
+            coverage.add("two primaries");
+            assertTrue(mayHaveDiverged(), () -> "both sites serve" + sites);
+        }
+        if (!isSplit
+                || !sites.linkFrom(sites.first).isOpen()
+                        && !sites.linkFrom(sites.second).isOpen()) {
+            apartNs = sites.nowNs();
+        }
+        assertTrue(sites.nowNs() - apartNs < MEETING_NS, () -> "both sites serve after they have met" + sites);
+    }
+
+    private static void start(SimulatedSite site) {
+        if (!site.isUp()) {
+            site.start();
+        }
+    }
+
+    private void stop(SimulatedSite site) {
+        coverage.add("stop when " + site.status().phase());
+        site.stop(List.of(RestartKind.GRACEFUL, RestartKind.KILL, RestartKind.POWER_LOSS)
+                .get(random.nextInt(3)));
+    }
+
+    private void crashSoon(SimulatedSite site) {
+        site.crashAfter(1 + random.nextInt(1 << random.nextInt(6)));
+    }
+
+    private void cut(SimulatedSite site) {
+        sites.linkFrom(site).cut(random.nextBoolean(), true);
+    }
+
+    private void partition(SimulatedSite site) {
+        sites.linkFrom(sites.partnerOf(site)).cut(true, true);
+        cut(site);
+    }
+
+    private void stall(SimulatedSite site) {
+        sites.linkFrom(site).stall(random.nextInt(1 << random.nextInt(8, 15)));
+    }
+
+    private void switchOver(SimulatedSite site) {
+        (site.isServing() ? site : sites.partnerOf(site)).command(SiteAgent::switchOver);
+    }
+
+    private void promote(SimulatedSite site) {
+        SiteRole role = site.status().role();
+        if (site.command(SiteAgent::promote).isEmpty()) {
+            isForced = true;
+            coverage.add("promotion of " + role);
+        }
+    }
+
+    private void reseed(SimulatedSite site) {
+        if (SimulatedSites.needsSeed(site) && sites.partnerOf(site).isServing()) {
+            coverage.add("reseed when " + site.problem());
+            SimulatedSites.reseed(site);
+        }
+    }
+
+    private static boolean hasData(SimulatedSite site) {
+        SiteStatus status = site.status();
+        return status.state().deploymentId() != 0 && !status.phase().isFinal();
+    }
+
+    private void empty(SimulatedSite site) {
+        if (hasData(sites.partnerOf(site))) {
+            isEmptied = true;
+            site.empty();
+        }
+    }
+
+    private void growOrCopy(SimulatedSite site) {
+        if (site.cluster() != null || !hasData(site)) {
+            return;
+        }
+        if (random.nextInt(5) == 0) {
+            site.growIntoCluster();
+        } else if (!rollbacks.containsKey(site) || random.nextBoolean()) {
+            SimulatedStore copy = site.copyDisk();
+            Set<SiteLedger.Contents> contents = ledger.at(site);
+            rollbacks.put(site, () -> {
+                site.replaceDisk(copy);
+                site.setStartsAsStandby(false);
+                ledger.set(site, contents);
+            });
+        }
+    }
+
+    private void rollBack(SimulatedSite site) {
+        if (rollbacks.containsKey(site)) {
+            isRolledBack = true;
+            rollbacks.get(site).run();
+        }
+    }
+}
