@@ -1,6 +1,5 @@
 package io.epona.broker;
 
-import io.epona.broker.admin.report.ClusterReport;
 import io.epona.broker.replica.Agreement;
 import io.epona.broker.replica.BatchId;
 import io.epona.broker.replica.ClusterView;
@@ -121,7 +120,7 @@ public final class BrokerNode implements AutoCloseable {
                     tls,
                     () -> users().orElseThrow(),
                     port.partner(),
-                    () -> view().map(ClusterReport::rows).orElse(List.of())));
+                    new NodeSiteCluster(consensus())));
         } catch (IOException e) {
             throw new BrokerStartException(
                     BrokerStartException.Reason.ADDRESS_NOT_AVAILABLE,

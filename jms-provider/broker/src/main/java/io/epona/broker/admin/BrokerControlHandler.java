@@ -51,15 +51,7 @@ public final class BrokerControlHandler {
     public void changeMembers(AdminRequest request, long epoch, String target) throws RequestRejectedException {
         request.check(() -> {
             request.authorizer().require(Permission.ADMINISTER, PermissionScope.BROKER);
-            if (leadership.changeMembers(epoch, target)) {
-                request.authorizer()
-                        .audit(
-                                "member change requested",
-                                "epoch",
-                                epoch,
-                                "target",
-                                target.isEmpty() ? "cancel" : target);
-            }
+            leadership.changeMembers(epoch, target, request.authorizer()::audit);
             request.done();
         });
     }

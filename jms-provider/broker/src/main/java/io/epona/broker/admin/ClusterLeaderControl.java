@@ -6,8 +6,9 @@ import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.report.MembershipRow;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 
-/** The broker's access to the cluster that it leads. Event loop only. */
+/** The broker's access to the cluster that it leads. Any thread, after {@link #attach}. */
 public final class ClusterLeaderControl {
     /** Null for a single broker. */
     private Agreement agreement;
@@ -49,13 +50,18 @@ public final class ClusterLeaderControl {
                         new MembershipRow(change.epoch(), change.members(), change.target(), change.waitReason()));
     }
 
-    /** See {@link Agreement#changeMembers}. */
-    boolean changeMembers(long epoch, String target) throws RequestRejectedException {
+    /** See {@link Agreement#changeMembers}. A request that has an effect is audited. */
+    public void changeMembers(long epoch, String target, BiConsumer<String, Object[]> audit)
+            throws RequestRejectedException {
         if (agreement == null) {
             throw rejection("broker is not part of a cluster");
         }
         try {
-            return agreement.changeMembers(epoch, target);
+            if (agreement.changeMembers(epoch, target)) {
+                audit.accept(
+                        "member change requested",
+                        new Object[] {"epoch", epoch, "target", target.isEmpty() ? "cancel" : target});
+            }
         } catch (IllegalArgumentException | IllegalStateException e) {
             throw rejection(e.getMessage());
         }

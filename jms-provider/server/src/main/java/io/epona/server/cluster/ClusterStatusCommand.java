@@ -2,7 +2,6 @@ package io.epona.server.cluster;
 
 import io.epona.broker.replica.ClusterView;
 import io.epona.cluster.ClusterStatus;
-import io.epona.jms.admin.EponaAdmin;
 import io.epona.protocol.report.MembershipRow;
 import io.epona.server.monitor.ClusterStatusRow;
 import io.epona.server.shell.AdminCommandOptions;
@@ -70,14 +69,10 @@ final class ClusterStatusCommand implements Callable<Integer> {
             throw new CommandFailedException(CliExitCode.USAGE, "--data cannot be combined with --url or --user", null);
         }
         ClusterView view;
-        Optional<MembershipRow> change = Optional.empty();
-        if (site.isGiven()) {
-            view = site.read(options.broker());
-        } else {
-            try (EponaAdmin admin = options.connectWithoutRouting()) {
-                view = ClusterStatusQuery.read(admin);
-                change = ClusterStatusQuery.membership(admin).filter(MembershipRow::isChanging);
-            }
+        Optional<MembershipRow> change;
+        try (LeaderConnection leader = LeaderConnection.open(options, site)) {
+            view = leader.view();
+            change = leader.membership().filter(MembershipRow::isChanging);
         }
         PrintWriter out = spec.commandLine().getOut();
         if (options.isJson()) {

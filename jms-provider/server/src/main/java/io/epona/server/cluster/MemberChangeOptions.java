@@ -2,10 +2,12 @@ package io.epona.server.cluster;
 
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandFailedException;
+import io.epona.server.site.ClusterSiteOption;
 import java.util.concurrent.TimeUnit;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** How long a command waits for a change of the members. */
+/** Where a command asks, and how long it waits for a change of the members. */
 final class MemberChangeOptions {
     static final String REJECTED = "1:rejected, cancelled or failed; see standard error";
     static final String INCOMPLETE = "4:not complete in time; the cluster goes on with it";
@@ -18,6 +20,13 @@ final class MemberChangeOptions {
             paramLabel = "MS",
             description = "How long to wait, in milliseconds (default: ${DEFAULT-VALUE}).")
     private long timeoutMs = TimeUnit.HOURS.toMillis(1);
+
+    @Mixin
+    private ClusterSiteOption site;
+
+    ClusterSiteOption site() {
+        return site;
+    }
 
     boolean isNoWait() {
         return isNoWait;

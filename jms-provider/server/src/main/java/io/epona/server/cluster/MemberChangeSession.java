@@ -2,7 +2,6 @@ package io.epona.server.cluster;
 
 import io.epona.broker.replica.ClusterView;
 import io.epona.cluster.ClusterSettings;
-import io.epona.jms.admin.EponaAdmin;
 import io.epona.protocol.report.MembershipRow;
 import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliExitCode;
@@ -19,12 +18,12 @@ import java.util.function.Predicate;
 
 /** Requests a change of the members, and follows it across failovers. The leader carries it out, also if this process ends. */
 final class MemberChangeSession implements AutoCloseable {
-    private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final AdminCommandOptions options;
     private final boolean isNoWait;
     private final long timeoutMs;
-    private final EponaAdmin admin;
+    private final LeaderConnection leader;
     private final long startNs = System.nanoTime();
     private String printed = "";
 
@@ -33,7 +32,7 @@ final class MemberChangeSession implements AutoCloseable {
         this.options = options;
         isNoWait = waiting.isNoWait();
         timeoutMs = waiting.timeoutMs();
-        admin = options.connectWithoutRouting();
+        leader = LeaderConnection.open(options, waiting.site());
     }
 
     /** Splits a list of members, and writes each as the leader does. */
@@ -55,8 +54,8 @@ final class MemberChangeSession implements AutoCloseable {
                 + (state.waitReason().isEmpty() ? "" : "; " + state.waitReason());
     }
 
-    MembershipRow read() throws CommandFailedException, JMSException {
-        return ClusterStatusQuery.membership(admin)
+    MembershipRow read() throws CommandFailedException, JMSException, IOException {
+        return leader.membership()
                 .orElseThrow(() -> new CommandFailedException(
                         CliExitCode.FAILED,
                         "broker is not part of a cluster, or its release is too old to change the members",
@@ -70,11 +69,11 @@ final class MemberChangeSession implements AutoCloseable {
      * @param isJoining whether the command must still wait for a member of the target
      */
     void change(MembershipRow base, List<String> addresses, Predicate<ClusterView.Member> isJoining)
-            throws CommandFailedException, JMSException {
+            throws CommandFailedException, JMSException, IOException {
         String target = String.join(",", addresses);
         MembershipRow state = base;
         while (!state.target().equals(target) && state.epoch() == base.epoch()) {
-            admin.changeMembers(base.epoch(), target);
+            leader.changeMembers(base.epoch(), target);
             state = pause("");
         }
         while (state.target().equals(target)) {
@@ -92,25 +91,25 @@ final class MemberChangeSession implements AutoCloseable {
     }
 
     private Optional<String> joining(Predicate<ClusterView.Member> isJoining)
-            throws CommandFailedException, JMSException {
-        return ClusterStatusQuery.read(admin).members().stream()
+            throws CommandFailedException, JMSException, IOException {
+        return leader.view().members().stream()
                 .filter(isJoining)
                 .findFirst()
                 .map(member -> "node " + member.node() + " is " + member.role().label());
     }
 
     /** Does nothing if no change is under way. */
-    void cancel() throws CommandFailedException, JMSException {
+    void cancel() throws CommandFailedException, JMSException, IOException {
         MembershipRow state = read();
         String cancelled = state.target();
         while (state.isChanging() && (!isNoWait || state.target().equals(cancelled))) {
-            admin.changeMembers(state.epoch(), "");
+            leader.changeMembers(state.epoch(), "");
             state = pause("");
         }
         print(state);
     }
 
-    private MembershipRow pause(String progress) throws CommandFailedException, JMSException {
+    private MembershipRow pause(String progress) throws CommandFailedException, JMSException, IOException {
         if (!progress.isEmpty() && !progress.equals(printed)) {
             printed = progress;
             options.err().println(progress);
@@ -134,6 +133,6 @@ final class MemberChangeSession implements AutoCloseable {
 
     @Override
     public void close() throws JMSException {
-        admin.close();
+        leader.close();
     }
 }

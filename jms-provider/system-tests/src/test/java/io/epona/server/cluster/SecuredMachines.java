@@ -32,6 +32,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Node processes with users and TLS between them. Each machine has a loopback address, a certificate and a file of its own. */
 final class SecuredMachines implements AutoCloseable {
@@ -40,6 +41,7 @@ final class SecuredMachines implements AutoCloseable {
     private final Path directory;
     private final Path secrets;
     private final List<Integer> clientPorts = new ArrayList<>();
+    private final Map<Integer, List<String>> moreSettings = new HashMap<>();
     private final List<String> addresses = new ArrayList<>();
     private final Map<Integer, CliProcess> processes = new HashMap<>();
 
@@ -98,28 +100,56 @@ final class SecuredMachines implements AutoCloseable {
                 .collect(Collectors.joining(",", "epona://", "?connectTimeoutMs=60000"));
     }
 
-    /** Gives these machines their list, and starts those that have never run. */
+    /** Makes the last machine a primary, and the others its standby. Returns their site ports. */
+    String configureSites() {
+        List<Integer> ports = Stream.generate(Ports::next).limit(COUNT).toList();
+        String standby =
+                ports.stream().limit(COUNT - 1).map(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
+        for (int machine = 0; machine < COUNT; machine++) {
+            boolean isStandby = machine < COUNT - 1;
+            moreSettings.put(
+                    machine,
+                    List.of(
+                            "site.port=" + ports.get(machine),
+                            "site.partner=" + (isStandby ? "127.0.0.1:" + ports.get(COUNT - 1) : standby),
+                            "site.standby=" + isStandby,
+                            "site.user=ops",
+                            "site.passwordFile=" + secrets.resolve("password")));
+        }
+        return standby;
+    }
+
+    /** Gives these machines their list, and starts those that are not started. One alone is a single broker. */
     void configureAndStart(List<Integer> machines) throws IOException {
         for (int machine : machines) {
-            Path draft = Files.write(
-                    home(machine).resolve("draft"),
-                    List.of(
-                            "port=" + clientPorts.get(machine),
-                            "data=" + home(machine).resolve("data"),
-                            "audit=" + home(machine).resolve("audit"),
-                            "users=" + secrets.resolve("users"),
-                            "journal.segmentLength=4MB",
-                            "cluster.logLength=64MB",
-                            "cluster.heartbeatTimeoutMs=2s",
-                            "cluster.tls.certificate=" + secrets.resolve(machine + ".p12"),
-                            "cluster.tls.passwordFile=" + secrets.resolve("password"),
-                            "cluster.tls.trust=" + secrets.resolve("trusted.pem"),
-                            "cluster.node=" + machines.indexOf(machine),
-                            "cluster.members=" + members(machines)));
+            List<String> lines = new ArrayList<>(moreSettings.getOrDefault(machine, List.of()));
+            lines.addAll(List.of(
+                    "port=" + clientPorts.get(machine),
+                    "data=" + home(machine).resolve("data"),
+                    "audit=" + home(machine).resolve("audit"),
+                    "users=" + secrets.resolve("users"),
+                    "journal.segmentLength=4MB"));
+            if (machines.size() > 1) {
+                lines.addAll(List.of(
+                        "cluster.logLength=64MB",
+                        "cluster.heartbeatTimeoutMs=2s",
+                        "cluster.tls.certificate=" + secrets.resolve(machine + ".p12"),
+                        "cluster.tls.passwordFile=" + secrets.resolve("password"),
+                        "cluster.tls.trust=" + secrets.resolve("trusted.pem"),
+                        "cluster.node=" + machines.indexOf(machine),
+                        "cluster.members=" + members(machines)));
+            }
+            Path draft = Files.write(home(machine).resolve("draft"), lines);
             Files.move(draft, home(machine).resolve("epona.conf"), StandardCopyOption.ATOMIC_MOVE);
             if (!processes.containsKey(machine)) {
                 start(machine);
             }
+        }
+    }
+
+    void stop(int machine) throws InterruptedException {
+        try (CliProcess process = processes.remove(machine)) {
+            process.terminate();
         }
     }
 

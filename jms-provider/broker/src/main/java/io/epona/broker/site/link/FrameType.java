@@ -26,7 +26,10 @@ enum FrameType {
     /** From an operator, to one shard of the site that is to become the primary. */
     SHARD_STEP,
     /** From that site, to the primary. */
-    RELAYED_SHARD_STEP;
+    RELAYED_SHARD_STEP,
+    /** The report {@code membership}. */
+    MEMBERSHIP,
+    CHANGE_MEMBERS;
 
     static FrameType of(int ordinal) {
         return ordinal >= 0 && ordinal < values().length ? values()[ordinal] : UNKNOWN;

@@ -5,10 +5,12 @@ import io.epona.broker.settings.SiteEndpoint;
 import io.epona.broker.site.SiteStatus;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.report.ClusterMemberRow;
+import io.epona.protocol.report.MembershipRow;
 import io.epona.protocol.report.ReportType;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * An operator's client of a site. Each call connects to the node that speaks for the site, and blocks. After a {@link RequestRejectedException} the roles
@@ -40,6 +42,17 @@ public final class SiteAdmin {
     /** The site's cluster as its leader sees it; empty for a single broker. */
     public List<ClusterMemberRow> cluster() throws IOException, RequestRejectedException {
         return RowCodec.decode(call(FrameType.CLUSTER, new BlockWriter()), ReportType.CLUSTER);
+    }
+
+    /** The members of the site's cluster, and their change; empty for a single broker. */
+    public Optional<MembershipRow> membership() throws IOException, RequestRejectedException {
+        return RowCodec.decode(call(FrameType.MEMBERSHIP, new BlockWriter()), ReportType.MEMBERSHIP).stream()
+                .findFirst();
+    }
+
+    /** See {@code EponaAdmin.changeMembers}. */
+    public void changeMembers(long epoch, String target) throws IOException, RequestRejectedException {
+        call(FrameType.CHANGE_MEMBERS, new BlockWriter().number(epoch).text(target));
     }
 
     /** Makes this site the primary without loss. Does nothing if it is the primary. A cancelled switchover is a rejection. */

@@ -5,12 +5,10 @@ import io.epona.broker.site.LocalSite;
 import io.epona.broker.site.SiteAgent;
 import io.epona.broker.users.Users;
 import io.epona.logging.AsyncLogger;
-import io.epona.protocol.report.ClusterMemberRow;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
-import java.util.List;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 
@@ -27,7 +25,6 @@ public final class SiteLink implements AutoCloseable {
      *
      * @param tls null for none
      * @param users the node's current users
-     * @param cluster the node's report {@code cluster}
      */
     public SiteLink(
             LocalSite site,
@@ -35,7 +32,7 @@ public final class SiteLink implements AutoCloseable {
             SSLContext tls,
             Supplier<Users> users,
             SiteEndpoint partner,
-            Supplier<List<ClusterMemberRow>> cluster)
+            SiteCluster cluster)
             throws IOException {
         port = new ServerSocket(address.getPort(), 0, InetAddress.getByName(address.getHostString()));
         threads = new LinkThreads();

@@ -5,11 +5,8 @@ import io.epona.broker.site.LocalSite;
 import io.epona.broker.site.LogChunk;
 import io.epona.broker.site.SiteRequest;
 import io.epona.broker.site.SiteResponse;
-import io.epona.protocol.report.ClusterMemberRow;
 import java.io.IOException;
 import java.net.ProtocolException;
-import java.util.List;
-import java.util.function.Supplier;
 
 /** Serves the requests of one authenticated connection. Confined to its thread. */
 final class SiteSession {
@@ -17,16 +14,11 @@ final class SiteSession {
     private final SiteCaller caller;
     private final LocalSite site;
     private final RoleCommands commands;
-    private final Supplier<List<ClusterMemberRow>> cluster;
+    private final SiteCluster cluster;
     private final ShardStepHandler shardSteps;
     private final RoundBudget budget = new RoundBudget();
 
-    SiteSession(
-            LinkSocket socket,
-            SiteCaller caller,
-            LocalSite site,
-            RoleCommands commands,
-            Supplier<List<ClusterMemberRow>> cluster) {
+    SiteSession(LinkSocket socket, SiteCaller caller, LocalSite site, RoleCommands commands, SiteCluster cluster) {
         this.socket = socket;
         this.caller = caller;
         this.site = site;
@@ -55,7 +47,7 @@ final class SiteSession {
 
     private void authorize(FrameType type) throws RequestRejectedException {
         switch (type) {
-            case STATUS, CLUSTER -> caller.requireMonitor();
+            case STATUS, CLUSTER, MEMBERSHIP -> caller.requireMonitor();
             case REPLICATE, HAND_OVER, RELAYED_SHARD_STEP -> caller.requirePartner();
             default -> caller.requireAdministrator();
         }
@@ -64,7 +56,12 @@ final class SiteSession {
     private BlockWriter respond(FrameType type, BlockReader request) throws IOException, RequestRejectedException {
         return switch (type) {
             case STATUS -> SiteCodec.encode(commands.status());
-            case CLUSTER -> RowCodec.encode(cluster.get());
+            case CLUSTER -> RowCodec.encode(cluster.members());
+            case MEMBERSHIP -> RowCodec.encode(cluster.membership().stream().toList());
+            case CHANGE_MEMBERS -> {
+                cluster.changeMembers(request.number(), request.text(), caller::audit);
+                yield new BlockWriter();
+            }
             case REPLICATE -> SiteCodec.encode(replicate(SiteCodec.request(request)));
             case SWITCH_OVER -> SiteCodec.encode(commands.switchOver(caller, Deadline.in(request.number())));
             case HAND_OVER -> SiteCodec.encode(commands.handOver(caller, SiteCodec.status(request.block())));
