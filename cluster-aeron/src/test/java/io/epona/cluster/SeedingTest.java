@@ -127,6 +127,29 @@ class SeedingTest {
 
     @Test
     void shouldCompleteTheGrowthIfAllStopRightAfterTheOriginBecameAMember() throws Exception {
+        stopAllOnceTheOriginIsAMember();
+        LocalCluster.copy(seedOf(1), seedOf(2));
+
+        cluster.start(0, 1, 2);
+        assertOnTheNewNodes(List.of("before"));
+    }
+
+    @Test
+    void shouldResyncANodeThatLosesItsCopyBeforeTheFirstElection() throws Exception {
+        stopAllOnceTheOriginIsAMember();
+        cluster.start(0, 1);
+        cluster.await(() -> Files.exists(cluster.data(1).resolve("cluster/node")), "the copy is installed");
+        cluster.stop(0, 1);
+
+        cluster.start(0, 1, 2);
+        cluster.awaitHealthy();
+        cluster.stop(2);
+        NodeToStandaloneConverter.run(cluster.data(2));
+        assertEquals(List.of("before"), LocalCluster.browseAlone(cluster.data(2)));
+    }
+
+    /** Node 1 has its copy, and node 2 nothing. */
+    private void stopAllOnceTheOriginIsAMember() throws IOException {
         cluster.send("before");
         single.close();
         Files.createDirectories(seedOf(2).resolve("draft.tmp"));
@@ -134,13 +157,9 @@ class SeedingTest {
         cluster.await(() -> Files.exists(seedOf(1).resolve("complete")), "one node has all");
         cluster.stop(0, 1, 2);
         NodeDataDirectories.delete(seedOf(2));
-        LocalCluster.copy(seedOf(1), seedOf(2));
         new NodeDataDirectories(
                         0, cluster.settings(0).directory(), cluster.data(0).resolve("journal"))
-                .claim();
-
-        cluster.start(0, 1, 2);
-        assertOnTheNewNodes(List.of("before"));
+                .claimForNewCluster();
     }
 
     @Test

@@ -49,6 +49,9 @@ public final class NodeDataDirectories {
     /** Contains the {@link NodeResyncReason}; earlier releases leave it empty. */
     private static final String RESYNC = "left-behind";
 
+    /** Exists if the node's cluster has started from a journal, whose messages are in no Raft log. */
+    private static final String SEEDED = "seeded";
+
     private final int node;
     private final Path cluster;
     private final Path journal;
@@ -207,6 +210,23 @@ public final class NodeDataDirectories {
         identity = new NodeIdentityFile(node, ResyncJournalFile.NO_JOURNAL, identity.clusterId(), false);
         identity.write(cluster);
         writeOwner();
+    }
+
+    /** Like {@link #claim}, and records whether the cluster starts from this node's journal. */
+    public synchronized void claimForNewCluster() throws IOException {
+        operations.create(cluster);
+        if (ResyncJournalFile.journalId(journal) == ResyncJournalFile.NO_JOURNAL) {
+            Files.deleteIfExists(cluster.resolve(SEEDED));
+        } else {
+            operations.write(cluster.resolve(SEEDED), "");
+        }
+        claim();
+    }
+
+    /** The id of the journal that every node must have to vote in the cluster's first election; 0 if they start empty. */
+    public long originJournalId() throws IOException {
+        boolean isOrigin = !isMember() || Files.exists(cluster.resolve(SEEDED));
+        return isOrigin ? ResyncJournalFile.journalId(journal) : ResyncJournalFile.NO_JOURNAL;
     }
 
     private void writeOwner() throws IOException {

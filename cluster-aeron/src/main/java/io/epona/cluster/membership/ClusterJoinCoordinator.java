@@ -82,8 +82,7 @@ public final class ClusterJoinCoordinator {
         phase = directory.isMember() ? Phase.FOLLOWS : Phase.NEW;
         // Read the journal's id before any peer can ask for this node's state. Otherwise the peers would start a new
         // cluster without this journal.
-        journalId =
-                directory.isMember() ? ResyncJournalFile.NO_JOURNAL : ResyncJournalFile.journalId(directory.journal());
+        journalId = directory.originJournalId();
     }
 
     private void loadMembership() throws IOException {
@@ -295,6 +294,7 @@ public final class ClusterJoinCoordinator {
                 journalId = ResyncJournalFile.journalId(directory.journal());
             }
             case ORIGIN_MISSING -> report("node waits for the broker whose journal it has copied", others);
+            case COPY_LOST -> reportLackOfLeader(others);
             default -> phase = Phase.NEW;
         }
         return outcome == Seeding.Outcome.INSTALLED;
@@ -338,7 +338,7 @@ public final class ClusterJoinCoordinator {
     }
 
     private void claim() throws IOException {
-        directory.claim();
+        directory.claimForNewCluster();
         directory.recordMembers(RecordedMembers.first(settings.memberList()));
         isClaimed = true;
     }

@@ -47,6 +47,8 @@ final class Seeding {
         COPYING,
         /** An empty cluster would hide that the origin was started in the wrong directory. */
         ORIGIN_MISSING,
+        /** The cluster exists, so the node must resync once that has a leader. */
+        COPY_LOST,
         INSTALLED
     }
 
@@ -77,11 +79,7 @@ final class Seeding {
     /** One round of a node without a journal. */
     Outcome follow(List<NodeStatusReport> others) throws IOException {
         boolean isCopied = seed.completedRun().isPresent();
-        // A member that has restarted no longer reports a journal.
-        Optional<NodeStatusReport> origin = origin(others)
-                .or(() -> others.stream()
-                        .filter(other -> isCopied && other.isParticipating())
-                        .findFirst());
+        Optional<NodeStatusReport> origin = origin(others);
         if (origin.isEmpty()) {
             return seed.exists() ? Outcome.ORIGIN_MISSING : Outcome.UNUSED;
         }
@@ -102,7 +100,7 @@ final class Seeding {
         } else if (stage == Stage.OPEN || stage == Stage.CLOSED) {
             copier.update(settings.members().get(origin.get().node()), source.get());
         }
-        return Outcome.COPYING;
+        return stage == Stage.MEMBER ? Outcome.COPY_LOST : Outcome.COPYING;
     }
 
     /** Whether another node has a complete copy of this one's journal as it is now. */
