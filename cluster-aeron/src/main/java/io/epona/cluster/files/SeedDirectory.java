@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -42,7 +43,7 @@ public final class SeedDirectory {
         return run.length == Long.BYTES ? OptionalLong.of(ByteBuffer.wrap(run).getLong()) : OptionalLong.empty();
     }
 
-    /** Deletes all but the verified copies of these files. */
+    /** Deletes the copies of all other files, and the marks of other versions. */
     public void retain(List<SeedFile> wanted) throws IOException {
         if (!Files.exists(files) || !Files.exists(marks)) {
             operations.createPrivate(files);
@@ -53,7 +54,7 @@ public final class SeedDirectory {
         }
         List<SeedFile> kept = wanted.stream().filter(this::has).toList();
         deleteOthers(marks, kept.stream().map(this::mark).collect(Collectors.toSet()));
-        deleteOthers(files, kept.stream().map(this::path).collect(Collectors.toSet()));
+        deleteOthers(files, wanted.stream().map(this::path).collect(Collectors.toSet()));
     }
 
     private void deleteOthers(Path directory, Set<Path> kept) throws IOException {
@@ -77,12 +78,19 @@ public final class SeedDirectory {
         return marks.resolve(file.name() + "-" + Long.toHexString(file.version()));
     }
 
-    /** Where the caller writes the next file. */
-    public Path draft() {
+    /** Where the caller writes a file that has no mark. An earlier copy is moved there. */
+    public Path draftOf(SeedFile file) throws IOException {
+        if (Files.exists(path(file))) {
+            Files.move(path(file), draft(), StandardCopyOption.REPLACE_EXISTING);
+        }
+        return draft();
+    }
+
+    private Path draft() {
         return root.resolve("draft.tmp");
     }
 
-    /** Makes the {@link #draft} the durable copy of a file, and verifies it if it is a finished segment. */
+    /** Makes the draft the durable copy of a file, and verifies it if it is a finished segment. */
     public void add(SeedFile file) throws IOException {
         operations.replace(draft(), path(file));
         if (file.isFinished()) {

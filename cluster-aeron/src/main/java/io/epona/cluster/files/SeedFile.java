@@ -56,6 +56,15 @@ public record SeedFile(String name, long recordEnd, long version) {
         return recordEnd != UNFINISHED;
     }
 
+    public boolean isSegment() {
+        return SegmentHeader.isFileName(name);
+    }
+
+    /** Of a segment. */
+    public long firstRecordPosition() {
+        return SegmentHeader.basePosition(name) + SegmentHeader.LENGTH;
+    }
+
     public void write(DataOutput out) throws IOException {
         out.writeUTF(name);
         out.writeLong(recordEnd);

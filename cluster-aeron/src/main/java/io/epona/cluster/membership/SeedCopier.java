@@ -22,12 +22,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps an empty node's {@link SeedDirectory} up to date with the origin: the finished segments while its journal is open, and
+ * Keeps an empty node's {@link SeedDirectory} up to date with the origin: the segments while its journal is open, and
  * the rest once it is closed. For one thread, except for {@link #status}.
  */
 final class SeedCopier {
     private static final Logger LOGGER = LoggerFactory.getLogger(SeedCopier.class);
-    private static final long OPEN_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final long OPEN_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long FAILURE_PAUSE_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final SeedDirectory seed;
@@ -86,22 +86,22 @@ final class SeedCopier {
         List<SeedFile> files;
         try (PeerConnection call = peers.connect(origin)) {
             files = call.seedFiles().stream()
-                    .filter(file -> isFinal || file.isFinished())
+                    .filter(file -> isFinal || file.isSegment())
                     .toList();
         }
         seed.retain(files);
         for (SeedFile file : files) {
             if (!seed.has(file) && !fetch(origin, file) && isFinal) {
                 throw new IOException("its files have changed during the copy");
-            } else if (file.recordEnd() > status.position()) {
-                status = new SeedStatus(Stage.COPYING, status.run(), file.recordEnd(), "");
+            } else if (file.isSegment() && file.firstRecordPosition() > status.position()) {
+                status = new SeedStatus(Stage.COPYING, status.run(), file.firstRecordPosition(), "");
             }
         }
     }
 
     private boolean fetch(MemberEndpoints origin, SeedFile file) throws IOException {
         try (PeerConnection call = peers.connect(origin)) {
-            boolean isKept = call.fetch(file, seed.draft(), this::onCopied);
+            boolean isKept = call.fetch(file, seed.draftOf(file), this::onCopied);
             if (isKept) {
                 seed.add(file);
             }

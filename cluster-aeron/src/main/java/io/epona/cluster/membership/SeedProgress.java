@@ -27,7 +27,7 @@ public final class SeedProgress {
     private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final long REPORT_INTERVAL_NS = TimeUnit.SECONDS.toNanos(5);
 
-    /** Nodes that need no longer than this for the latest finished segments have caught up. */
+    /** Nodes that need no longer than this for the latest segments have caught up. */
     private static final long CAUGHT_UP_NS = TimeUnit.SECONDS.toNanos(2);
 
     private final NodeSettings settings;
@@ -52,8 +52,8 @@ public final class SeedProgress {
     public void await(Consumer<String> report) throws IOException {
         long reportDueNs = System.nanoTime();
         long startNs;
-        List<SeedFile> next = finishedSegments();
-        List<SeedFile> target;
+        List<Long> next = segmentStarts();
+        List<Long> target;
         do {
             startNs = System.nanoTime();
             target = next;
@@ -67,19 +67,20 @@ public final class SeedProgress {
                     throw new InterruptedIOException("interrupted while the other nodes were copying");
                 }
                 // Segments that the broker has dropped or truncated need no copy.
-                target.retainAll(Set.copyOf(finishedSegments()));
+                target.retainAll(Set.copyOf(segmentStarts()));
             }
-            next = finishedSegments();
+            next = segmentStarts();
         } while (System.nanoTime() - startNs > CAUGHT_UP_NS && !next.equals(target));
     }
 
-    private List<SeedFile> finishedSegments() throws IOException {
+    private List<Long> segmentStarts() throws IOException {
         return SeedFile.list(journal).stream()
-                .filter(SeedFile::isFinished)
+                .filter(SeedFile::isSegment)
+                .map(SeedFile::firstRecordPosition)
                 .collect(Collectors.toCollection(ArrayList::new));
     }
 
-    private List<String> waits(List<SeedFile> target) throws IOException {
+    private List<String> waits(List<Long> target) throws IOException {
         for (NodeStatusReport other : peers.poll(NodeStatusReport.Query.NONE)) {
             if (other.state().phase().hasPast()
                     || other.isParticipating()
@@ -95,7 +96,7 @@ public final class SeedProgress {
                 .toList();
     }
 
-    private Optional<String> waitFor(MemberEndpoints member, List<SeedFile> target) {
+    private Optional<String> waitFor(MemberEndpoints member, List<Long> target) {
         Optional<SeedStatus> status;
         try (PeerConnection call = peers.connect(member)) {
             status = call.seedStatus();
@@ -109,9 +110,8 @@ public final class SeedProgress {
         } else if (!status.get().problem().isEmpty()) {
             return Optional.of("cannot copy, and tries again: " + status.get().problem());
         }
-        long left = target.stream()
-                .filter(file -> file.recordEnd() > status.get().position())
-                .count();
+        long left =
+                target.stream().filter(start -> start > status.get().position()).count();
         return left == 0 ? Optional.empty() : Optional.of("copies: segmentsLeft=" + left);
     }
 }

@@ -14,6 +14,7 @@ import java.io.DataOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.RandomAccessFile;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.SocketException;
@@ -180,13 +181,17 @@ public final class PeerConnection implements PeerClockPoller.Connection {
         return files;
     }
 
-    /** Copies one file. Returns false if the journal has dropped it meanwhile. */
+    /** Copies one file over an earlier copy, if there is one. Returns false if the journal has dropped it meanwhile. */
     public boolean fetch(SeedFile file, Path target, CopyProgress progress) throws IOException {
         socket.setSoTimeout(FILES_TIMEOUT_MS);
         begin(PeerRequestServer.ASK_SEED_FILE);
         file.write(out);
-        out.flush();
-        receive(target, progress);
+        try (RandomAccessFile copy = new RandomAccessFile(target.toFile(), "rw")) {
+            ChangedBlocks blocks = new ChangedBlocks();
+            blocks.describe(copy, out);
+            out.flush();
+            blocks.receive(in, copy, progress);
+        }
         return in.readBoolean();
     }
 

@@ -24,7 +24,6 @@ import java.net.ProtocolException;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.UnknownHostException;
-import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -76,7 +75,7 @@ public final class PeerRequestServer implements AutoCloseable {
     /** The response is a count, and each {@link SeedFile} of the journal. */
     static final int ASK_SEED_FILES = 12;
 
-    /** Followed by a {@link SeedFile}. The response is its length, its content, and whether the journal still has it. */
+    /** Followed by a {@link SeedFile}. The response is its {@link ChangedBlocks}, and whether the journal still has it. */
     static final int ASK_SEED_FILE = 13;
 
     /**
@@ -221,7 +220,7 @@ public final class PeerRequestServer implements AutoCloseable {
                 case ASK_FILES -> give(caller, out);
                 case ASK_SEED -> node.seedStatus().write(out);
                 case ASK_SEED_FILES -> listSeedFiles(out);
-                case ASK_SEED_FILE -> giveSeedFile(SeedFile.read(in), caller, out);
+                case ASK_SEED_FILE -> giveSeedFile(SeedFile.read(in), ChangedBlocks.readDescription(in), caller, out);
                 case ASK_CLOCK -> {
                     out.writeInt(CLOCK_MARK);
                     out.writeLong(node.timeMs());
@@ -282,12 +281,10 @@ public final class PeerRequestServer implements AutoCloseable {
     }
 
     /** Nothing is pinned, since the broker may be another process. It renames a dropped segment before it overwrites it. */
-    private void giveSeedFile(SeedFile file, Socket caller, DataOutputStream out) throws IOException {
+    private void giveSeedFile(SeedFile file, long[] copied, Socket caller, DataOutputStream out) throws IOException {
         Path path = node.journal().resolve(file.name());
         try (FileChannel content = FileChannel.open(path)) {
-            long length = content.size();
-            out.writeLong(length);
-            copy(Channels.newInputStream(content), caller, out, length);
+            new ChangedBlocks().send(content, copied, out, (block, length) -> copy(block, caller, out, length));
             out.writeBoolean(Files.exists(path));
         } catch (NoSuchFileException e) {
             out.writeLong(0);
@@ -312,7 +309,7 @@ public final class PeerRequestServer implements AutoCloseable {
 
     /** A file that ends early reads as if zeros followed. */
     private void copy(InputStream from, Socket caller, DataOutputStream to, long length) throws IOException {
-        byte[] chunk = new byte[CHUNK];
+        byte[] chunk = new byte[(int) Math.min(length, CHUNK)];
         for (long left = length; left > 0; left -= Math.min(left, CHUNK)) {
             int wanted = (int) Math.min(left, CHUNK);
             Arrays.fill(chunk, read(() -> from.readNBytes(chunk, 0, wanted)), wanted, (byte) 0);

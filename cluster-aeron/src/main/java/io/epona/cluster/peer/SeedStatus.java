@@ -9,7 +9,7 @@ import java.util.Optional;
  * A node's part in starting a cluster from the journal of one of them, the origin.
  *
  * @param run a random id of the origin's process: its own, or of the one from which this node has last copied
- * @param position up to where this node has the origin's finished segments
+ * @param position of the first record in the newest segment that this node has copied
  * @param problem why its last attempt to copy has failed, or an empty string
  */
 public record SeedStatus(Stage stage, long run, long position, String problem) {
