@@ -54,7 +54,7 @@ public final class BrokerNode implements AutoCloseable {
         this.cluster = cluster;
         this.site = Optional.ofNullable(config.storage().site())
                 .filter(settings -> config.directory() != null)
-                .map(settings -> new LocalSite(settings, config.directory()));
+                .map(settings -> new LocalSite(settings, config.directory(), config.listeners()::probePorts));
         this.config = config;
         this.onServing = onServing;
     }

@@ -544,8 +544,8 @@ public final class EponaBroker implements AutoCloseable {
     /** A switchover ships the rest of the log before the journal is closed. */
     private void closeSite() {
         try (SiteAgentRunner closing = site) {
-            if (closing != null && transport.hasStopped()) {
-                closing.finish();
+            if (closing != null) {
+                closing.finish(transport::awaitExit);
             }
         } catch (JournalOpenException | RuntimeException e) {
             onFailed(e);

@@ -5,8 +5,14 @@ import io.epona.protocol.gateway.IdleTimeouts;
 import io.epona.protocol.tls.ReloadingSslContext;
 import io.epona.protocol.tls.ServerTls;
 import io.epona.protocol.tls.TlsException;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The addresses at which a broker accepts clients.
@@ -49,6 +55,32 @@ record ListenerConfig(
     /** Whether other processes can connect, to the main port or to a gateway. */
     boolean hasPorts() {
         return usesTcp || !gateways.ports().isEmpty();
+    }
+
+    /** Binds and releases each client port. Returns the first failure. */
+    Optional<String> probePorts() {
+        List<Integer> ports = new ArrayList<>(gateways.ports().values());
+        if (usesTcp) {
+            ports.add(port);
+            if (tls != null && tlsPort != null) {
+                ports.add(tlsPort);
+            }
+        }
+        return probe(ports.iterator());
+    }
+
+    /** Holds each port while it tries the rest, which finds one that is configured twice. */
+    private Optional<String> probe(Iterator<Integer> ports) {
+        if (!ports.hasNext()) {
+            return Optional.empty();
+        }
+        int next = ports.next();
+        try (ServerSocket socket = new ServerSocket()) {
+            socket.bind(new InetSocketAddress(host, next));
+            return probe(ports);
+        } catch (IOException e) {
+            return Optional.of("host=" + host + " port=" + next + " cause=" + e.getMessage());
+        }
     }
 
     /** Whether every port demands a client certificate. */

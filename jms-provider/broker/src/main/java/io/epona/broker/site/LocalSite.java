@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * This process's part of a site. It outlives the brokers and agents that run in it, and is what the link to the other site and the operator's commands call.
@@ -15,6 +16,7 @@ import java.util.function.Function;
 public final class LocalSite implements AutoCloseable {
     private final SiteSettings settings;
     private final SiteDirectory directory;
+    private final Supplier<Optional<String>> portProbe;
 
     /** Null before the first agent, and between two. */
     private volatile SiteAgentRunner runner;
@@ -24,9 +26,15 @@ public final class LocalSite implements AutoCloseable {
 
     private boolean isClosed;
 
-    public LocalSite(SiteSettings settings, Path dataDirectory) {
+    public LocalSite(SiteSettings settings, Path dataDirectory, Supplier<Optional<String>> portProbe) {
         this.settings = settings;
         this.directory = new SiteDirectory(dataDirectory);
+        this.portProbe = portProbe;
+    }
+
+    /** Returns why a broker could not listen for clients now; empty if it could. */
+    public Optional<String> probePorts() {
+        return portProbe.get();
     }
 
     /** The settings for an agent. A journal that was emptied for a seed must not start a deployment. */

@@ -1,5 +1,6 @@
 package io.epona.broker.site;
 
+import io.epona.broker.storage.site.SiteEpoch;
 import io.epona.broker.storage.site.SiteRole;
 import io.epona.broker.storage.site.SiteState;
 import java.util.concurrent.TimeUnit;
@@ -94,6 +95,13 @@ final class PartnerSite {
     /** Whether it is reachable, and has this role. */
     boolean is(SiteRole role) {
         return isReachable() && status.role() == role;
+    }
+
+    /** The last mark that it has applied or spooled; 0 unless it is a reachable standby of this epoch. */
+    long standbySequence(SiteEpoch epoch) {
+        return is(SiteRole.STANDBY) && status.state().epoch().equals(epoch)
+                ? Math.max(status.mark().sequence(), status.shard().stored().sequence())
+                : 0;
     }
 
     /** The problem that a standby reports, if only it can know that. */

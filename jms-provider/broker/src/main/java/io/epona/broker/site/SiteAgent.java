@@ -166,7 +166,7 @@ public final class SiteAgent {
     /**
      * Called while no core runs: after each other call, and at least every 100 ms.
      *
-     * @throws JournalOpenException if this site would have to be seeded and cannot be, or would become a second primary
+     * @throws JournalOpenException if this site would have to be seeded and cannot be, would become a second primary, or is behind its standby
      */
     public void tick() throws JournalOpenException {
         siteJournal.poll();
@@ -214,6 +214,13 @@ public final class SiteAgent {
             throw new JournalOpenException(
                     "the other site is already the primary, and this journal, such as a restored backup, would serve beside it;"
                             + " move the journal away to become the standby, or stop the other site, or correct site.partner",
+                    null);
+        } else if (partner.standbySequence(epoch()) > store.lastMark().sequence()) {
+            throw new JournalOpenException(
+                    "the standby has records that this journal lacks, as after a disk snapshot or a repair;"
+                            + " promote the standby, or stop it to serve this copy and then reseed it: standbyMark="
+                            + partner.standbySequence(epoch()) + " primaryMark="
+                            + store.lastMark().sequence(),
                     null);
         } else if (partner.hasBeenAsked() && !isServedByCopy) {
             transitionTo(SitePhase.SERVING);
@@ -380,6 +387,11 @@ public final class SiteAgent {
     /** An attempt to reach the other site has failed at all of its addresses. */
     public void onUnreachable(String reason) {
         partner.onAsked(reason);
+    }
+
+    /** Whether an attempt to reach the other site has ended. Until then, its silence means nothing. */
+    public boolean hasAskedPartner() {
+        return partner.hasBeenAsked();
     }
 
     private SiteProblem onStatus(SiteStatus heard) {

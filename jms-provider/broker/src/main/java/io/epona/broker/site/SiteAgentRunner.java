@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongPredicate;
 
 /**
  * Runs the calls to one {@link SiteAgent} on whichever thread owns the journal: the one that starts the broker, then the event loop, and last the
@@ -23,6 +24,7 @@ public final class SiteAgentRunner implements AutoCloseable {
     private static final long IDLE_MS = 100;
     private static final long WRITING_MS = 1;
     private static final long CALL_TIMEOUT_MS = 10_000;
+    private static final long LOOP_EXIT_TIMEOUT_MS = 120_000;
 
     private final SiteAgent agent;
 
@@ -146,9 +148,20 @@ public final class SiteAgentRunner implements AutoCloseable {
         wakeUp.run();
     }
 
-    /** Completes a switchover or a fence on this thread, once the event loop has exited. */
-    public void finish() throws JournalOpenException {
-        if (phase == SitePhase.STOPPING) {
+    /**
+     * Completes a switchover or a fence on this thread, once the event loop has exited.
+     *
+     * @param awaitLoopExit waits for at most so many milliseconds, and returns whether it has
+     * @throws JournalOpenException if it does not exit, and so may still write to the journal
+     */
+    public void finish(LongPredicate awaitLoopExit) throws JournalOpenException {
+        if (phase == SitePhase.STOPPING && !isClosed) {
+            if (!awaitLoopExit.test(LOOP_EXIT_TIMEOUT_MS)) {
+                throw new JournalOpenException(
+                        "site cannot change its role, the event loop has not stopped; start the broker again: waitedMs="
+                                + LOOP_EXIT_TIMEOUT_MS,
+                        null);
+            }
             wakeUp = () -> {};
             runWithoutCore(agent::onCoreStopped);
         }

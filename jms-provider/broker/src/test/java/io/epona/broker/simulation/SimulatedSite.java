@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.agrona.concurrent.EpochClock;
 
 /** The disks and the process of a simulated broker or cluster. With site settings, it does what its agent's phase asks, like a {@code BrokerNode}. */
@@ -47,6 +48,7 @@ final class SimulatedSite implements DurabilityListener {
     private BrokerCore core;
     private Runnable onDiskOperation = () -> {};
     private Runnable observer = () -> {};
+    private Predicate<String> isExpectedFailure = message -> false;
     private int effectsVersion = EffectsSchemaVersions.SUPPORTED;
     private int operationsUntilCrash;
     private boolean isCrashing;
@@ -100,6 +102,11 @@ final class SimulatedSite implements DurabilityListener {
     /** The observer runs after each step of a process that has an agent, including the step in which it crashes. */
     void observe(Runnable newObserver) {
         observer = newObserver;
+    }
+
+    /** A failure to start whose message matches ends only the process, and not the test. */
+    void expectStartFailure(Predicate<String> isExpected) {
+        isExpectedFailure = isExpected;
     }
 
     void start() {
@@ -235,7 +242,10 @@ final class SimulatedSite implements DurabilityListener {
         try {
             hasWorked = step.run();
         } catch (JournalOpenException e) {
-            throw new AssertionError("broker does not start: " + e, e);
+            if (!isExpectedFailure.test(e.getMessage())) {
+                throw new AssertionError("broker does not start: " + e, e);
+            }
+            stop(RestartKind.KILL);
         } catch (SimulatedCrash crash) {
             if (!isCrashing) {
                 throw crash;

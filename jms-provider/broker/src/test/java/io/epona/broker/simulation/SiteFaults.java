@@ -44,6 +44,9 @@ final class SiteFaults {
         this.random = random;
         this.coverage = coverage;
         sites.beforeEachTurn(this::beforeTurn);
+        for (SimulatedSite site : sites.all()) {
+            site.expectStartFailure(message -> isRolledBack && message.startsWith("the standby has records"));
+        }
     }
 
     /** Starts a round with a random choice of faults. The sites must have converged. */
@@ -79,6 +82,10 @@ final class SiteFaults {
         sites.await(
                 () -> {
                     sites.all().forEach(this::reseed);
+                    // A primary that is behind its standby stays down until that is promoted.
+                    sites.all().stream()
+                            .filter(site -> sites.partnerOf(site).isServing())
+                            .forEach(SiteFaults::start);
                     if ((isEmptied || isRolledBack) && sites.nowNs() > promotionNs) {
                         promote(anySite());
                     }

@@ -28,12 +28,14 @@ import io.epona.journal.JournalConfig;
 import io.epona.journal.JournalOpenException;
 import io.epona.journal.SegmentJournal;
 import io.epona.protocol.Durability;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -58,6 +60,7 @@ class SiteAgentTest {
     private final List<Journal> journals = new ArrayList<>();
     private long nowMs = 1_800_000_000_000L;
     private long nowNs;
+    private long stepNs;
     private long lastId;
     private Site east;
     private Site west;
@@ -89,7 +92,7 @@ class SiteAgentTest {
                     recovery,
                     () -> EffectsSchemaVersions.SUPPORTED,
                     () -> nowMs,
-                    () -> nowNs,
+                    SiteAgentTest.this::readClock,
                     () -> ++lastId);
         }
 
@@ -129,6 +132,11 @@ class SiteAgentTest {
         public void onFailed(Throwable cause) {
             throw new AssertionError(cause);
         }
+    }
+
+    private long readClock() {
+        nowNs += stepNs;
+        return nowNs;
     }
 
     @BeforeEach
@@ -178,6 +186,51 @@ class SiteAgentTest {
         restored.ask(west);
         restored.turn();
         assertEquals(SitePhase.SERVING, restored.agent.phase());
+    }
+
+    @Test
+    void shouldServeAnOldSnapshotOnlyWithoutTheStandby() throws Exception {
+        east.journal.close();
+        try (Stream<Path> files = Files.list(directory.resolve("east"))) {
+            Path copy = Files.createDirectory(directory.resolve("snapshot"));
+            for (Path file : files.toList()) {
+                Files.copy(file, copy.resolve(file.getFileName()));
+            }
+        }
+        east = new Site("east");
+        runUntil(() -> east.isRecovered, east, west);
+        east.state.effects().numbersGiven(1, 0);
+        catchUp();
+        Site snapshot = new Site("snapshot");
+
+        snapshot.ask(west);
+
+        String message =
+                assertThrows(JournalOpenException.class, snapshot::turn).getMessage();
+        assertTrue(message.contains("promote the standby, or stop it"), message);
+        snapshot.journal.close();
+        Site alone = new Site("snapshot");
+        alone.agent.onUnreachable("down");
+        alone.turn();
+        assertEquals(SitePhase.SERVING, alone.agent.phase());
+    }
+
+    @Test
+    void shouldSealOnlyAfterTheEventLoopHasExitedAndFailIfItNeverDoes() throws Exception {
+        catchUp();
+        east.ask(west);
+        east.agent.switchOver();
+        try (SiteAgentRunner runner = new SiteAgentRunner(east.agent)) {
+            String message = assertThrows(JournalOpenException.class, () -> runner.finish(timeoutMs -> false))
+                    .getMessage();
+            assertTrue(message.contains("the event loop has not stopped"), message);
+            assertEquals(SitePhase.STOPPING, east.agent.phase());
+
+            // The standby is silent, so the seal times out.
+            stepNs = TimeUnit.MINUTES.toNanos(1);
+            runner.finish(timeoutMs -> timeoutMs > TimeUnit.MINUTES.toMillis(1));
+            assertEquals(SitePhase.RESTART, east.agent.phase());
+        }
     }
 
     @Test

@@ -195,6 +195,34 @@ class SiteLinkTest {
     }
 
     @Test
+    void shouldRejectASwitchoverWhileAClientPortIsInUse() throws Exception {
+        startBoth();
+        try (ServerSocket taken = new ServerSocket(west.clientPort, 1, InetAddress.getLoopbackAddress())) {
+            String reason = "cannot listen: host=127.0.0.1 port=" + taken.getLocalPort();
+            assertOutcome(1, reason, west.command("switchover"));
+            assertEquals(SitePhase.SERVING, east.status().phase());
+        }
+        switchTo(west);
+    }
+
+    @Test
+    void shouldAskThePrimaryBeforePromotingARestartedStandby() throws Exception {
+        startBoth();
+        west.close();
+        // Without a response, the first attempt takes its whole timeout.
+        try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+            east.close();
+            String address = "127.0.0.1:" + silent.getLocalPort();
+            west.set("site.partner", address).start();
+
+            assertOutcome(0, "preparedBranches=0", west.command("promote --force"));
+
+            String problem = west.status().problem().message();
+            assertTrue(problem.contains(address), problem);
+        }
+    }
+
+    @Test
     void shouldNotWaitForAnAddressThatNeverResponds() throws Exception {
         try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             String address = "127.0.0.1:" + silent.getLocalPort();

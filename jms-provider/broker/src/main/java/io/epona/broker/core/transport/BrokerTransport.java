@@ -399,9 +399,9 @@ public final class BrokerTransport implements BrokerEventLoop, DurabilityListene
         }
     }
 
-    /** Whether the event loop has exited, which {@link #stop} waits for only so long. */
-    public boolean hasStopped() {
-        return group.terminationFuture().isDone();
+    /** Returns whether the event loop exits within the timeout, which {@link #stop} waits for only so long. */
+    public boolean awaitExit(long timeoutMs) {
+        return group.terminationFuture().awaitUninterruptibly(timeoutMs);
     }
 
     private static void awaitStop(Future<?> step, String what) {

@@ -44,6 +44,7 @@ final class RoleCommands {
             // Clients would otherwise wait while this site reopens its journal.
             throw new NoAgentException();
         } else if (before.role() == SiteRole.STANDBY) {
+            TakeoverChecks.beforeSwitchover(site);
             caller.audit("switchover requested", "epoch", epochOf(before));
             requestHandOver(before, deadline);
         } else if (!before.role().isWritable()) {
@@ -116,6 +117,7 @@ final class RoleCommands {
     }
 
     RoleChange promote(SiteCaller caller, Deadline deadline) throws NoAgentException, RequestRejectedException {
+        TakeoverChecks.beforePromotion(site);
         RoleChange started = call(agent -> {
             SiteStatus before = agent.status();
             agent.promote();

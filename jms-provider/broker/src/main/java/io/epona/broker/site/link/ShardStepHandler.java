@@ -32,6 +32,11 @@ final class ShardStepHandler implements AutoCloseable {
     ShardStep.Result fromOperator(BlockReader request) throws IOException, RequestRejectedException {
         ShardStep step = request.constant(ShardStep.class);
         ShardCut cut = SiteCodec.cut(request);
+        if (step == ShardStep.CHECK_SWITCHOVER) {
+            TakeoverChecks.beforeSwitchover(site);
+        } else if (step == ShardStep.CHECK_PROMOTION || step == ShardStep.FREEZE) {
+            TakeoverChecks.beforePromotion(site);
+        }
         return audit(step, step.isForPrimary() ? relay(step, cut) : call(agent -> step.runOn(agent, cut)));
     }
 

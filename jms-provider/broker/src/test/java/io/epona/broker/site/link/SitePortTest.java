@@ -23,6 +23,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -41,7 +42,7 @@ class SitePortTest {
     @BeforeEach
     void listen(@TempDir Path directory) throws IOException {
         link = new SiteLink(
-                new LocalSite(SiteSettings.DEFAULT, directory),
+                new LocalSite(SiteSettings.DEFAULT, directory, Optional::empty),
                 new InetSocketAddress("127.0.0.1", port),
                 null,
                 Users::none,
