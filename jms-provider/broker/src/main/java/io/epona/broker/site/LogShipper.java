@@ -17,7 +17,12 @@ import java.util.function.LongSupplier;
 /** On the primary: reads the durable log for the standby, one bounded chunk at a time. Confined to the journal's owner. */
 final class LogShipper {
     /** Clients wait while a chunk is read. */
-    private static final int CHUNK_LENGTH = 128 * 1024;
+    private static final int MIN_CHUNK_LENGTH = 128 * 1024;
+
+    private static final int MAX_CHUNK_LENGTH = 1024 * 1024;
+
+    /** A busy event loop reads one chunk in a duty cycle, which must outweigh what its clients append in one. */
+    private static final int RATE_FACTOR = 2;
 
     private static final int REMEMBERED_CHUNKS = 4096;
 
@@ -43,6 +48,9 @@ final class LogShipper {
     private long awaitedPosition = -1;
     private long awaitedNs;
 
+    /** The end of the log at the last request or chunk. */
+    private long seenAppended;
+
     LogShipper(
             Journal journal,
             SiteJournal siteJournal,
@@ -63,6 +71,7 @@ final class LogShipper {
     /** Takes a standby's acknowledgement, and returns the first chunk that it lacks. */
     LogChunk fetch(SiteRequest.Fetch fetch, SiteStatus standby) throws SiteProblemException {
         syncLastMark();
+        seenAppended = journal.appendPosition();
         boolean isSeed = fetch.after().equals(MarkId.NONE);
         boolean isContinued = canContinue(fetch.received());
         SiteRequest.Fetch start = isContinued ? fetch : new SiteRequest.Fetch(fetch.after(), LogOffset.NONE);
@@ -124,11 +133,14 @@ final class LogShipper {
 
     private LogChunk read(SiteRequest.Fetch start, long position, long seedSequence) throws SiteProblemException {
         long limit = siteJournal.durablePosition();
+        long length =
+                Math.min(MAX_CHUNK_LENGTH, MIN_CHUNK_LENGTH + RATE_FACTOR * (journal.appendPosition() - seenAppended));
+        seenAppended = journal.appendPosition();
         JournalCursor reading =
                 cursor != null && cursor.position() == position ? cursor : journal.cursor(position, limit);
         boolean hasNext = true;
         try {
-            while (hasNext && reading.position() - position < CHUNK_LENGTH) {
+            while (hasNext && reading.position() - position < length) {
                 hasNext = reading.next(view);
                 if (hasNext && SiteStore.isShipped(view.type())) {
                     records.add(view);
