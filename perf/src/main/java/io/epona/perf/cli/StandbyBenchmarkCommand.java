@@ -102,7 +102,7 @@ final class StandbyBenchmarkCommand implements Callable<Integer> {
                     "value too low: roundTrip=" + roundTripMs + " backlog=" + backlog + " rounds=" + rounds,
                     null);
         }
-        BenchmarkWorkload unlimited = workload(0, durationS);
+        BenchmarkWorkload unlimited = workload(0, 2 * durationS);
         try (EponaSitePair sites = new EponaSitePair(roundTripMs, standbyData == null ? data : standbyData);
                 BenchmarkTarget alone = BenchmarkTarget.start(PresetRegistry.named("epona"), data);
                 BenchmarkTarget primary = BenchmarkTarget.start(sites, data);
@@ -111,7 +111,7 @@ final class StandbyBenchmarkCommand implements Callable<Integer> {
             double rate = run(alone, unlimited, tick -> {}).throughput().receivedPerS() / 2;
             figures.put("half of the maximum rate, messages/s", rate);
             // Warms up the primary and its standby.
-            run(primary, workload(rate, durationS), tick -> {});
+            run(primary, workload(rate, 3 * durationS), tick -> {});
             compareLatency(alone, primary, lag, workload(rate, durationS / 4));
             measureTraffic(sites, primary, lag);
             measureSwitchover(sites, primary);

@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A primary and its standby on this machine, connected with TLS over a link with a delay. The standby stands for another machine, so it runs at the lowest
- * priority. Starts one {@link BenchmarkTarget}, and is closed after it.
+ * A primary and its standby on this machine, connected with TLS over a link with a delay.
+ * Starts one {@link BenchmarkTarget}, and is closed after it.
  */
 public final class EponaSitePair implements ProviderPreset, AutoCloseable {
     private static final int SITES = 2;
@@ -97,7 +97,6 @@ public final class EponaSitePair implements ProviderPreset, AutoCloseable {
             commands.add(single.with(settings)
                     .command(List.of(), (site == 0 ? directory : standbyDirectory).resolve("data"), port + site));
         }
-        commands.get(1).addAll(0, List.of("nice", "-n", "19"));
         return new BrokerLaunchSpec(commands.get(0), single.settings(), commands.subList(1, SITES), "");
     }
 
