@@ -12,6 +12,7 @@ import io.epona.broker.site.SiteAgent;
 import io.epona.broker.storage.site.SiteRole;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalOpenException;
+import io.epona.logging.AsyncLogger;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
@@ -23,6 +24,8 @@ import org.agrona.concurrent.EpochClock;
  * went on. Confined to the thread that starts the broker.
  */
 public final class CoreRecovery {
+    private static final AsyncLogger LOGGER = AsyncLogger.of(CoreRecovery.class);
+
     final CoreSettings settings;
     final EpochClock clock;
     final DeadlineHeap<QueueEntryChunk> deadlines = new DeadlineHeap<>();
@@ -76,6 +79,11 @@ public final class CoreRecovery {
                     "this is the journal of a site that is not the primary; start it with its site settings: role="
                             + role.label(),
                     null);
+        }
+        if (role == SiteRole.PRIMARY && site == null) {
+            LOGGER.warn(
+                    "this primary runs without its site settings, so it is neither replicated nor fenced: epoch={}",
+                    state.site().state().epoch().number());
         }
         handler.finish(clock.time());
         state.numbers().skipIfClockWentBack();

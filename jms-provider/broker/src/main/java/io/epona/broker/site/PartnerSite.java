@@ -15,6 +15,7 @@ final class PartnerSite {
     private SiteStatus status = SiteStatus.UNKNOWN;
     private long heardNs;
     private boolean hasBeenAsked;
+    private boolean hasResponded;
 
     /** Why the last attempt to reach it has failed, or what it has reached instead. */
     private SiteProblem failure = SiteProblem.Kind.UNREACHABLE.with("");
@@ -54,7 +55,9 @@ final class PartnerSite {
         } else if (other.siteId() == own.siteId()) {
             return SiteProblem.Kind.SAME_SITE.with("site=" + Long.toHexString(own.siteId()));
         }
+        // A fenced site returns from its reseed with another id.
         boolean isThird = isReachable()
+                && status.role() != SiteRole.FENCED
                 && other.siteId() != status.state().siteId()
                 && !other.epoch().supersedes(own.epoch());
         return isThird && own.role() == SiteRole.PRIMARY
@@ -66,13 +69,19 @@ final class PartnerSite {
     /** An attempt to reach it has got a response, or has failed for a reason. */
     void onAsked(String reason) {
         hasBeenAsked = true;
-        if (reason.isEmpty()) {
+        hasResponded = reason.isEmpty();
+        if (hasResponded) {
             respondedNs = nanoTime.getAsLong();
         }
         oneWay = TimeUnit.NANOSECONDS.toMillis(heardNs - respondedNs) >= TIMEOUT_MS
                 ? SiteProblem.Kind.ONE_WAY.with("cause=" + reason)
                 : SiteProblem.NONE;
         failure = SiteProblem.Kind.UNREACHABLE.with(reason.isEmpty() ? "" : "cause=" + reason);
+    }
+
+    /** Whether the last attempt to reach it has got a response. */
+    boolean hasResponded() {
+        return hasResponded;
     }
 
     boolean hasBeenAsked() {
@@ -109,7 +118,7 @@ final class PartnerSite {
         SiteProblem.Kind kind = status.problem().kind();
         return kind == SiteProblem.Kind.UNREACHABLE || kind == SiteProblem.Kind.NO_PRIMARY
                 ? SiteProblem.NONE
-                : status.problem();
+                : status.problem().ofOtherSite();
     }
 
     SiteProblem problem() {

@@ -556,7 +556,7 @@ public final class SiteAgent {
 
     private void logProblem() {
         SiteProblem problem = problem();
-        if (problem.kind() != loggedKind && partner.hasBeenAsked()) {
+        if (problem.kind() != loggedKind && (problem.exists() ? partner.hasBeenAsked() : partner.hasResponded())) {
             loggedKind = problem.kind();
             if (problem.exists()) {
                 LOGGER.warn("site replication has a problem, {}", problem.message());

@@ -62,6 +62,11 @@ public record SiteProblem(Kind kind, String detail) {
         return exists() ? this : other;
     }
 
+    /** This problem, as the other site passes it on. Only the cause of a failed connection does not tell whose it is. */
+    SiteProblem ofOtherSite() {
+        return kind == Kind.ONE_WAY ? kind.with("from=\"the other site\" " + detail) : this;
+    }
+
     /** Empty if there is no problem. */
     public String message() {
         return detail.isEmpty() ? kind.text : kind.text + ": " + detail;
