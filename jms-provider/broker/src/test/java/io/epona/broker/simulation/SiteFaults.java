@@ -86,7 +86,9 @@ final class SiteFaults {
                     sites.all().stream()
                             .filter(site -> sites.partnerOf(site).isServing())
                             .forEach(SiteFaults::start);
-                    if ((isEmptied || isRolledBack) && sites.nowNs() > promotionNs) {
+                    // Promoting a site that was just fenced would fence the other, and so on for ever.
+                    boolean hasPrimary = sites.all().stream().anyMatch(SimulatedSite::isServing);
+                    if ((isEmptied || isRolledBack) && sites.nowNs() > promotionNs && !hasPrimary) {
                         promote(anySite());
                     }
                     return sites.all().stream().anyMatch(sites::isFollowed);
