@@ -10,6 +10,8 @@ import io.epona.broker.site.SitePhase;
 import io.epona.broker.site.SiteProblem;
 import io.epona.broker.site.SiteStatus;
 import io.epona.broker.storage.effect.EffectsSchemaVersions;
+import io.epona.broker.storage.site.SiteState;
+import io.epona.broker.storage.site.SiteStore;
 import io.epona.journal.DurabilityListener;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalOpenException;
@@ -182,10 +184,21 @@ final class SimulatedSite implements DurabilityListener {
     void restore(BackupReader backup) throws IOException, JournalOpenException {
         exit();
         backup.restoreTo(store.replaceDisk());
+        if (siteSettings != null) {
+            leaveDeployment();
+        }
         if (cluster != null) {
             startHistory();
         }
         isDurableDue = false;
+    }
+
+    /** As {@code epona restore} does, and as its operator must. */
+    private void leaveDeployment() throws JournalOpenException {
+        try (Journal restored = store.open(view -> {}, this)) {
+            SiteStore.override(SiteState.NONE, restored);
+        }
+        setStartsAsStandby(false);
     }
 
     private void startHistory() throws JournalOpenException {
