@@ -215,6 +215,13 @@ public final class SiteAgent {
                     "the other site is already the primary, and this journal, such as a restored backup, would serve beside it;"
                             + " move the journal away to become the standby, or stop the other site, or correct site.partner",
                     null);
+        } else if (role() == SiteRole.PRIMARY
+                && partner.servesOtherDeploymentSince(store.lastMark().timeMs())) {
+            // Epochs of two deployments cannot fence. One that served beside this site must not stop its failovers.
+            throw new JournalOpenException(
+                    "the other site has become the primary of another deployment meanwhile, as after a restore;"
+                            + " move this journal away to become the standby, or stop the other site, or correct site.partner",
+                    null);
         } else if (partner.standbySequence(epoch()) > store.lastMark().sequence()) {
             throw new JournalOpenException(
                     "the standby has records that this journal lacks, as after a disk snapshot or a repair;"

@@ -271,8 +271,8 @@ final class BrokerSimulation implements FaultDriver {
         coverage.addRecordsOf(broker.journal());
         boolean mayBackUp = !broker.isDiskFull() && broker.journal().logLength() <= MAX_BACKUP_LENGTH;
         if (how == RestartKind.RESTORE && mayBackUp) {
+            standby.ifPresent(ModelStandby::beforeRestore);
             backups.backUpAndRestore(admin().wire);
-            standby.ifPresent(ModelStandby::allowReseed);
         } else {
             if (mayBackUp && broker.random().nextInt(BACKUP_ONE_IN) == 0) {
                 // The next backup then builds on one from before a crash or failover.

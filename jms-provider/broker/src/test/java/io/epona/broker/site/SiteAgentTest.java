@@ -234,6 +234,21 @@ class SiteAgentTest {
     }
 
     @Test
+    void shouldNotReturnBesideADeploymentThatHasStartedMeanwhile() throws JournalOpenException {
+        east.journal.close();
+        nowMs += HOUR_MS;
+        Site restored = new Site("restored");
+        restored.agent.onUnreachable("down");
+        runUntil(() -> restored.is(SiteRole.PRIMARY), restored);
+        east = new Site("east");
+
+        east.ask(restored);
+
+        String message = assertThrows(JournalOpenException.class, east::turn).getMessage();
+        assertTrue(message.contains("another deployment"), message);
+    }
+
+    @Test
     void shouldEndTheHoldsOnlyAtTheFirstStartAfterAPromotionWhateverTheClock() throws Exception {
         assertNewlyForcedUntilItServes(west, HOUR_MS);
 
