@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -21,6 +22,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
@@ -30,6 +32,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** The oracle is the export of each site's own journal: the standby's state, plus the report's messages, less its redeliveries, is the primary's. */
 @Tag("slow")
 class LossReportRandomTest {
+    /** It consumes non-persistent messages whose records are dropped. */
+    private static final long SEED = 486_204_993_901L;
+
     @TempDir
     private Path root;
 
@@ -48,7 +53,7 @@ class LossReportRandomTest {
 
     @TestFactory
     Stream<DynamicTest> shouldAccountForEveryMessage() {
-        return SeedTests.of(Seeds.soakOr(Seeds.series(Long.getLong("epona.seedCount", 1))), seed -> {
+        return SeedTests.of(Seeds.soakOr(Seeds.each(LongStream.of(SEED))), seed -> {
             for (Dropped dropped : Dropped.values()) {
                 check(Files.createTempDirectory(root, dropped.name()), new Random(seed + dropped.ordinal()), dropped);
             }
@@ -88,11 +93,14 @@ class LossReportRandomTest {
                 assertEquals(Set.copyOf(last), Set.copyOf(exported(alone)));
             } else {
                 assertTrue(run.exitCode() == 0 || dropped == Dropped.BEFORE_MARK, run::toString);
+                Set<Long> spilled =
+                        run.toString().contains("only a number") ? spilledNumbers(sites.standby.data) : Set.of();
                 assertBalanced(
                         promoted,
                         last,
                         alone,
-                        entry -> isExact(entry, run),
+                        entry -> isExact(entry, run)
+                                && !spilled.contains(Long.valueOf(entry.number().toString())),
                         run.toString().contains("only a number") ? Entry::withoutId : entry -> entry);
                 assertTrue(promoted.containsAll(read(alone, "redelivered.jsonl").stream()
                         .filter(entry -> entry.messageId() != null && isExact(entry, run))
@@ -102,6 +110,28 @@ class LossReportRandomTest {
                 }
             }
         }
+    }
+
+    /** The non-persistent messages in a journal. Their removal is journaled too, and only their own record tells them from the others. */
+    private static Set<Long> spilledNumbers(Path data) {
+        Set<Long> numbers = new HashSet<>();
+        Map<Long, List<Long>> ordinals = new HashMap<>();
+        for (String line : TwoSites.expect(0, "", "journal", "dump", data).out()) {
+            if (line.contains(" PendingCommitted ")) {
+                ordinals.getOrDefault(field(line, "transaction"), List.of())
+                        .forEach(ordinal -> numbers.add(field(line, "shift") + ordinal));
+            } else if (line.contains(" PendingAdded ") && line.contains(" spilled=true")) {
+                ordinals.computeIfAbsent(field(line, "transaction"), key -> new ArrayList<>())
+                        .add(field(line, "place"));
+            } else if (line.contains(" spilled=true")) {
+                numbers.add(field(line, "number"));
+            }
+        }
+        return numbers;
+    }
+
+    private static long field(String line, String name) {
+        return Long.parseLong(line.split(" " + name + "=")[1].split(" ")[0]);
     }
 
     private static boolean isExact(Entry entry, CliRun run) {

@@ -174,7 +174,7 @@ public final class LossReport {
         }
         add(
                 notes,
-                "redeliveries have only a number, since their records are dropped: messages=",
+                "redeliveries have only a number, since their records are dropped; any that were non-persistent do not return: messages=",
                 redeliveries.unidentifiedCount());
         if (!promoted.isComplete()) {
             add(
