@@ -33,9 +33,9 @@ final class AeronInstrumenter extends ClassVisitor {
             AERON + "Election",
             "io/epona/consensus/CorrectedElection",
             AERON + "ConsensusAdapter",
-            "io/epona/consensus/EpochAdapter",
+            "io/epona/consensus/VersionedAdapter",
             PUBLISHER,
-            "io/epona/consensus/EpochPublisher",
+            "io/epona/consensus/VersionedPublisher",
             AERON + "service/ClusteredServiceAgent",
             "io/epona/consensus/CorrectedServiceAgent");
 

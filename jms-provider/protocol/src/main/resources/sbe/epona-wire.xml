@@ -724,7 +724,7 @@
 
     <sbe:message name="ChangeMembers" id="105" sinceVersion="27">
         <field name="request" id="1" type="uint32" />
-        <field name="epoch" id="2" type="int64" />
+        <field name="membershipVersion" id="2" type="int64" />
         <!-- as in cluster.members; empty to cancel -->
         <data name="target" id="3" type="shortText" />
     </sbe:message>

@@ -246,16 +246,16 @@ public final class AeronAgreement implements Agreement {
     }
 
     @Override
-    public boolean changeMembers(long epoch, String target) {
+    public boolean changeMembers(long version, String target) {
         MemberList wanted = target.isEmpty() ? null : ClusterSettings.target(target);
-        return changes != null && changes.request(epoch, wanted);
+        return changes != null && changes.request(version, wanted);
     }
 
     @Override
     public Optional<MemberChange> memberChange() {
         Membership current = settings.membership().current();
         return Optional.of(new MemberChange(
-                current.epoch(),
+                current.version(),
                 current.members().toString(),
                 current.target().toString(),
                 changes == null ? "" : changes.waitReason()));
@@ -368,7 +368,7 @@ public final class AeronAgreement implements Agreement {
 
         @Override
         public MembershipReport membershipReport() {
-            // Read first, so that the state of the files is never older than the epoch.
+            // Read first, so that the state of the files is never older than the version.
             Membership current = settings.membership().current();
             NodeStatusReport own = report(NodeStatusReport.Query.NONE);
             Optional<List<ClusterMember>> next = current.isChanging() ? nextMembers.get() : Optional.empty();

@@ -51,12 +51,12 @@ class InterruptedResizeTest {
             NodeDataDirectories.delete(cluster.data(2));
             cluster.start(0, 1, 2);
             assertEquals(List.of("1", "2"), cluster.browse());
-            assertEquals(0, epoch(cluster, 0));
+            assertEquals(0, version(cluster, 0));
         }
     }
 
-    private static long epoch(LocalCluster cluster, int node) {
-        return cluster.agreement(node).memberChange().orElseThrow().epoch();
+    private static long version(LocalCluster cluster, int node) {
+        return cluster.agreement(node).memberChange().orElseThrow().version();
     }
 
     private static void beginGrowth(LocalCluster cluster) {
@@ -72,7 +72,7 @@ class InterruptedResizeTest {
         assertThrows(IllegalArgumentException.class, () -> leader.changeMembers(0, "a|" + target));
         assertThrows(IllegalStateException.class, () -> leader.changeMembers(1, target));
         assertTrue(leader.changeMembers(0, target));
-        cluster.await(() -> IntStream.range(0, 3).allMatch(node -> epoch(cluster, node) == 1), "it has begun");
-        assertFalse(leader.changeMembers(0, ""), "a request of an earlier epoch");
+        cluster.await(() -> IntStream.range(0, 3).allMatch(node -> version(cluster, node) == 1), "it has begun");
+        assertFalse(leader.changeMembers(0, ""), "a request of an earlier version");
     }
 }

@@ -11,7 +11,7 @@ public final class CorrectedContext extends ConsensusModule.Context {
     private final TruncationListener truncations;
     private Set<Integer> preferredLeaders = Set.of();
     private CorrectedAgent agent;
-    private long epoch;
+    private long membershipVersion;
 
     /** @param committedPosition how far the node knows from earlier runs that its log is committed */
     public CorrectedContext(Set<Correction> corrections, long committedPosition, TruncationListener truncations) {
@@ -55,18 +55,18 @@ public final class CorrectedContext extends ConsensusModule.Context {
     }
 
     /**
-     * Sets the members, from the module's next duty cycle on. It then hears only nodes in the same epoch.
+     * Sets the members, from the module's next duty cycle on. It then hears only nodes in the same version.
      *
      * @param members in Aeron's form, with this node among them
      */
-    public void changeMembers(long nextEpoch, String members) {
-        epoch = nextEpoch;
+    public void changeMembers(long nextVersion, String members) {
+        membershipVersion = nextVersion;
         clusterMembers(members);
     }
 
-    /** The epoch of the last {@link #changeMembers}, or 0. */
-    public long epoch() {
-        return epoch;
+    /** The version of the last {@link #changeMembers}, or 0. */
+    public long membershipVersion() {
+        return membershipVersion;
     }
 
     boolean has(Correction correction) {

@@ -15,17 +15,17 @@ final class MemberListSwitch {
 
     private final CorrectedAgent agent;
     private final CorrectedContext context;
-    private final EpochPublisher publisher;
+    private final VersionedPublisher publisher;
 
     MemberListSwitch(CorrectedAgent agent, CorrectedContext context) {
         this.agent = agent;
         this.context = context;
-        publisher = (EpochPublisher) agent.consensusPublisher;
+        publisher = (VersionedPublisher) agent.consensusPublisher;
     }
 
-    /** Installs the context's list if that is of another epoch. Only between duty cycles. */
+    /** Installs the context's list if that is of another version. Only between duty cycles. */
     void poll() {
-        if (publisher.epoch() != context.epoch()) {
+        if (publisher.version() != context.membershipVersion()) {
             install();
         }
     }
@@ -35,7 +35,7 @@ final class MemberListSwitch {
         List<ClusterMember> next = Stream.of(ClusterMember.parse(context.clusterMembers()))
                 .map(this::knownOrNew)
                 .toList();
-        publisher.setEpoch(context.epoch());
+        publisher.setVersion(context.membershipVersion());
         agent.activeMembers = next.toArray(ClusterMember[]::new);
         agent.rankedPositions = new long[ClusterMember.quorumThreshold(next.size())];
         agent.clusterMemberByIdMap.clear();

@@ -6,19 +6,20 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * A cluster's members, and the change that is under way. Each epoch after 0 was committed through the Raft log, so a node may take
+ * A cluster's members, and the change that is under way. Each version after 0 was committed through the Raft log, so a node may take
  * a later one from any peer.
  *
- * @param epoch 0 while {@code cluster.members} defines the members
- * @param clusterId of the cluster that has committed it; 0 in epoch 0
+ * @param version 0 while {@code cluster.members} defines the members
+ * @param clusterId of the cluster that has committed it; 0 in version 0
  * @param members the nodes that vote
  * @param target the members when the change is complete; equal to them if there is none
  * @param formerHosts of the machines that have left most recently, which may still ask whether they are members
  */
-public record Membership(long epoch, long clusterId, MemberList members, MemberList target, List<String> formerHosts) {
+public record Membership(
+        long version, long clusterId, MemberList members, MemberList target, List<String> formerHosts) {
     private static final int MAX_FORMER_HOSTS = 32;
     private static final Pattern TEXT =
-            Pattern.compile("epoch=(\\d+)\ncluster=(-?\\d+)\nmembers=(\\S+)\ntarget=(\\S+)\nformer=(\\S*)\n");
+            Pattern.compile("version=(\\d+)\ncluster=(-?\\d+)\nmembers=(\\S+)\ntarget=(\\S+)\nformer=(\\S*)\n");
 
     /** Of a cluster whose members no command has changed. */
     public static Membership configured(MemberList members) {
@@ -27,7 +28,7 @@ public record Membership(long epoch, long clusterId, MemberList members, MemberL
 
     /** Whether it has taken the place of {@code cluster.members}. */
     public boolean isCommitted() {
-        return epoch > 0;
+        return version > 0;
     }
 
     public boolean isChanging() {
@@ -40,12 +41,12 @@ public record Membership(long epoch, long clusterId, MemberList members, MemberL
                 .distinct();
     }
 
-    /** The next epoch, which begins or cancels a change. */
+    /** The next version, which begins or cancels a change. */
     public Membership withTarget(MemberList next, long ownClusterId) {
         return next(ownClusterId, members, next);
     }
 
-    /** The next epoch, which is a step of the change. */
+    /** The next version, which is a step of the change. */
     public Membership withMembers(MemberList next) {
         return next(clusterId, next, target);
     }
@@ -59,13 +60,13 @@ public record Membership(long epoch, long clusterId, MemberList members, MemberL
                 .distinct()
                 .limit(MAX_FORMER_HOSTS)
                 .toList();
-        return new Membership(epoch + 1, nextClusterId, nextMembers, nextTarget, former);
+        return new Membership(version + 1, nextClusterId, nextMembers, nextTarget, former);
     }
 
     /** The form in the Raft log, on disk and between nodes. */
     public String text() {
-        return "epoch=" + epoch + "\ncluster=" + clusterId + "\nmembers=" + members + "\ntarget=" + target + "\nformer="
-                + String.join(",", formerHosts) + "\n";
+        return "version=" + version + "\ncluster=" + clusterId + "\nmembers=" + members + "\ntarget=" + target
+                + "\nformer=" + String.join(",", formerHosts) + "\n";
     }
 
     /** @throws IllegalArgumentException unless it is the result of {@link #text} */

@@ -28,7 +28,7 @@ public final class MembershipStore {
         current = Membership.configured(configured);
     }
 
-    /** The file in a cluster directory. It does not exist in epoch 0. */
+    /** The file in a cluster directory. It does not exist in version 0. */
     public static Path file(Path directory) {
         return directory.resolve("agreement").resolve("membership");
     }
@@ -69,7 +69,7 @@ public final class MembershipStore {
     }
 
     /**
-     * Keeps a resync from taking the node back to an earlier epoch. {@link #load} follows once the copy is accepted.
+     * Keeps a resync from taking the node back to an earlier version. {@link #load} follows once the copy is accepted.
      *
      * @throws NodeResyncRequiredException if the copy's file is damaged
      */
@@ -80,14 +80,14 @@ public final class MembershipStore {
     }
 
     private boolean isLater(Membership other) {
-        return other.epoch() > current.epoch();
+        return other.version() > current.version();
     }
 
     private void publish(Membership next) {
         current = next;
         LOGGER.info(
-                "membership is in force: epoch={} members={} target={}",
-                next.epoch(),
+                "membership is in force: version={} members={} target={}",
+                next.version(),
                 next.members(),
                 next.isChanging() ? next.target() : "none");
         onChange.run();

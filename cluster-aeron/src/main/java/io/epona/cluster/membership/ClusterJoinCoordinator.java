@@ -178,13 +178,13 @@ public final class ClusterJoinCoordinator {
         return !other.state().members().equals(settings.describe());
     }
 
-    /** Returns whether another node had a later epoch. */
+    /** Returns whether another node had a later version. */
     private boolean learnMembership() throws IOException {
         Membership known = settings.membership().current();
         memberships = peers.pollMemberships();
         Membership latest = MemberAdmission.latest(known, directory.clusterId(), memberships.values());
         settings.membership().adopt(latest);
-        return latest.epoch() > known.epoch();
+        return latest.version() > known.version();
     }
 
     /** Whether the member list lets the node go on to start Aeron, or to resync. */

@@ -16,7 +16,7 @@ public enum MemberAdmission {
     PROCEED,
     /** It is in the target, and waits for the leader to make it a member. */
     AWAIT_STEP,
-    /** It needs a copy, but an earlier epoch may still commit entries that the copy would lack. */
+    /** It needs a copy, but an earlier version may still commit entries that the copy would lack. */
     AWAIT_LEADER,
     /** It is no member, but may be the only node that knows, and stays for the others to ask. */
     LINGER,
@@ -30,7 +30,7 @@ public enum MemberAdmission {
             MemberEndpoints own,
             RaftState state,
             Map<MemberEndpoints, MembershipReport> others) {
-        EpochReports known = new EpochReports(current, others);
+        MembershipReports known = new MembershipReports(current, others);
         boolean isVoter = current.members().has(node, own);
         if (!isVoter && !current.target().has(node, own)) {
             return known.hasQuorum() ? EXIT : LINGER;
@@ -50,8 +50,9 @@ public enum MemberAdmission {
         long ownId = own.isCommitted() ? own.clusterId() : clusterId;
         return reports.stream()
                 .map(MembershipReport::membership)
-                .filter(other -> other.epoch() > own.epoch() && MemberListRule.isSameCluster(ownId, other.clusterId()))
-                .max(Comparator.comparing(Membership::epoch))
+                .filter(other ->
+                        other.version() > own.version() && MemberListRule.isSameCluster(ownId, other.clusterId()))
+                .max(Comparator.comparing(Membership::version))
                 .orElse(own);
     }
 

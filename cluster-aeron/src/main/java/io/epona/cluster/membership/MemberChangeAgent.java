@@ -39,9 +39,9 @@ public final class MemberChangeAgent implements AutoCloseable {
     private final Supplier<MembershipReport> ownReports;
     private final Thread thread = ClusterNodeThreads.daemon("epona-members", this::run);
     private final ChangedConditionLogger conditions = new ChangedConditionLogger();
-    private long polledEpoch;
+    private long polledVersion;
 
-    /** The epoch that an operator has asked this leader for, or null. */
+    /** The version that an operator has asked this leader for, or null. */
     private Membership requested;
 
     private volatile String waitReason = "";
@@ -79,14 +79,15 @@ public final class MemberChangeAgent implements AutoCloseable {
      *
      * @param target null to cancel
      */
-    public synchronized boolean request(long epoch, MemberList target) {
+    public synchronized boolean request(long version, MemberList target) {
         Membership current = settings.membership().current();
         ClusterView view = views.get();
         MemberChangeRule rule = rule(current, view);
         MemberList wanted = target == null ? rule.cancellation() : target;
-        if (epoch > current.epoch()) {
-            throw new IllegalStateException("epoch has not begun: epoch=" + epoch + " current=" + current.epoch());
-        } else if (epoch < current.epoch() || wanted.equals(current.target()) || pendingRequest(current) != null) {
+        if (version > current.version()) {
+            throw new IllegalStateException(
+                    "membership version has not begun: version=" + version + " current=" + current.version());
+        } else if (version < current.version() || wanted.equals(current.target()) || pendingRequest(current) != null) {
             return false;
         }
         Optional<String> rejection = target == null
@@ -100,9 +101,9 @@ public final class MemberChangeAgent implements AutoCloseable {
         return true;
     }
 
-    /** A request ends with its epoch, or with this node's leadership. */
+    /** A request ends with its version, or with this node's leadership. */
     private synchronized Membership pendingRequest(Membership current) {
-        if (requested != null && (requested.epoch() <= current.epoch() || role() != Role.LEADER)) {
+        if (requested != null && (requested.version() <= current.version() || role() != Role.LEADER)) {
             requested = null;
         }
         return requested;
@@ -141,11 +142,11 @@ public final class MemberChangeAgent implements AutoCloseable {
         if (!isDriving) {
             waitReason = "";
         }
-        // One poll in each epoch also resolves the new members' names, before Aeron needs them.
-        if (!isDriving && role().isHealthy() && polledEpoch == current.epoch()) {
+        // One poll in each version also resolves the new members' names, before Aeron needs them.
+        if (!isDriving && role().isHealthy() && polledVersion == current.version()) {
             return;
         }
-        polledEpoch = current.epoch();
+        polledVersion = current.version();
         Map<MemberEndpoints, MembershipReport> reports = new HashMap<>(peers.pollMemberships());
         settings.membership()
                 .adopt(MemberAdmission.latest(current, runner.member().head().clusterId(), reports.values()));

@@ -16,8 +16,8 @@ import java.util.stream.IntStream;
 
 /**
  * The leader's decisions in a change of the members: which targets it accepts, and the next step towards one. A step adds, removes or
- * replaces one member, so that quorums of consecutive epochs overlap. It waits until a quorum is in the current epoch, which leaves
- * no quorum to the one before. The cluster serves in every epoch, so a change that waits is no outage.
+ * replaces one member, so that quorums of consecutive versions overlap. It waits until a quorum is in the current version, which leaves
+ * no quorum to the one before. The cluster serves in every version, so a change that waits is no outage.
  *
  * <p>Immutable, and without effects.
  */
@@ -33,7 +33,7 @@ public final class MemberChangeRule {
     /** What the leader does next. */
     public sealed interface Step {}
 
-    /** The leader proposes this epoch. */
+    /** The leader proposes this version. */
     public record Propose(Membership next) implements Step {}
 
     /** @param reason what the change waits for, and what an operator can do */
@@ -89,13 +89,13 @@ public final class MemberChangeRule {
     /**
      * For a leader that has a request, or whose members are changing.
      *
-     * @param requested the next epoch with the target that an operator has asked for; null if there is none
+     * @param requested the next version with the target that an operator has asked for; null if there is none
      * @param reports by address, with the leader's own
      */
     public Step next(Membership requested, Map<MemberEndpoints, MembershipReport> reports) {
-        EpochReports known = new EpochReports(current, reports);
+        MembershipReports known = new MembershipReports(current, reports);
         if (!known.hasQuorum()) {
-            return new Wait("no quorum has confirmed the last step yet: epoch=" + current.epoch());
+            return new Wait("no quorum has confirmed the last step yet: version=" + current.version());
         } else if (requested != null) {
             return new Propose(requested);
         }
@@ -165,7 +165,7 @@ public final class MemberChangeRule {
      * Empty nodes that are all of their {@code cluster.members} start a new cluster. If they are a minority, as three are of seven, the
      * others would serve beside them. One node with a longer list prevents that.
      */
-    private Optional<String> staleSetting(EpochReports known) {
+    private Optional<String> staleSetting(MembershipReports known) {
         int minority = current.target().size() - current.target().quorum();
         boolean isStale = current.target().size() > members.size()
                 && minority >= MemberList.MIN_SIZE

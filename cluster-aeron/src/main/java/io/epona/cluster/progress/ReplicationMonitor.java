@@ -38,7 +38,7 @@ public final class ReplicationMonitor {
     private final long unconfirmedNs;
     private final NanoClock clock;
     private long probeDueNs;
-    private long epoch;
+    private long membershipVersion;
     private List<String> endpoints = List.of();
     private List<FollowerProgress> followers = List.of();
 
@@ -67,7 +67,7 @@ public final class ReplicationMonitor {
     }
 
     /** Keeps the evidence of the members that stay. */
-    public void changeMembers(long nextEpoch, MemberList members) {
+    public void changeMembers(long nextVersion, MemberList members) {
         List<String> next =
                 members.addresses().stream().map(MemberEndpoints::consensus).toList();
         followers = next.stream()
@@ -75,7 +75,7 @@ public final class ReplicationMonitor {
                 .map(index -> index < 0 ? new FollowerProgress() : followers.get(index))
                 .toList();
         endpoints = next;
-        epoch = nextEpoch;
+        membershipVersion = nextVersion;
     }
 
     /** Must be called in each duty cycle, or flow control would stall the consensus stream. */
@@ -85,7 +85,7 @@ public final class ReplicationMonitor {
 
     private void onFragment(DirectBuffer buffer, int offset, int length, Header frame) {
         header.wrap(buffer, offset);
-        if (frame.reservedValue() == epoch
+        if (frame.reservedValue() == membershipVersion
                 && header.schemaId() == AppendPositionDecoder.SCHEMA_ID
                 && header.templateId() == AppendPositionDecoder.TEMPLATE_ID) {
             int follower = ack.wrapAndApplyHeader(buffer, offset, header).followerMemberId();

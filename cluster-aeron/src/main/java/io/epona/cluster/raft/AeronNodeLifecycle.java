@@ -226,13 +226,13 @@ public final class AeronNodeLifecycle implements AutoCloseable {
     /** Ends this run if the node is no longer a member. */
     private void followMembership() {
         Membership current = settings.membership().current();
-        if (current.epoch() == module.epoch()) {
+        if (current.version() == module.membershipVersion()) {
             return;
         }
         hasLeft |= !current.members().has(settings.node(), settings.own());
         if (!hasLeft) {
-            module.changeMembers(current.epoch(), current.members().describe());
-            replication.changeMembers(current.epoch(), current.members());
+            module.changeMembers(current.version(), current.members().describe());
+            replication.changeMembers(current.version(), current.members());
         }
     }
 
@@ -330,14 +330,14 @@ public final class AeronNodeLifecycle implements AutoCloseable {
     }
 
     /**
-     * Proposes the next epoch. Does nothing unless this node leads and has applied all earlier terms, which may hold another
-     * proposal for that epoch.
+     * Proposes the next version. Does nothing unless this node leads and has applied all earlier terms, which may hold another
+     * proposal for that version.
      */
     public void propose(Membership next) {
         tasks.submit(() -> {
             if (leaderTerm != NOT_LEADER
                     && receiver.appliedTerm() == leaderTerm
-                    && next.epoch() == settings.membership().current().epoch() + 1) {
+                    && next.version() == settings.membership().current().version() + 1) {
                 proposals.add(next, leaderTerm);
             }
         });

@@ -76,9 +76,9 @@ final class PendingRaftProposals {
         incoming.add(new Proposal(batchId, batch));
     }
 
-    /** Keeps the first proposal for an epoch, so that the log never has two different ones. */
+    /** Keeps the first proposal for a version, so that the log never has two different ones. */
     void add(Membership next, long leaderTerm) {
-        if (leaderTerm == term && (membership == null || membership.epoch() < next.epoch())) {
+        if (leaderTerm == term && (membership == null || membership.version() < next.version())) {
             membership = next;
             isMembershipDue = true;
         }

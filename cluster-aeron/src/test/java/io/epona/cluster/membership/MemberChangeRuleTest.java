@@ -168,7 +168,7 @@ class MemberChangeRuleTest {
     }
 
     @Test
-    void shouldNeitherStepNorLetARemovedNodeExitBeforeAQuorumHasTheEpoch() {
+    void shouldNeitherStepNorLetARemovedNodeExitBeforeAQuorumHasTheVersion() {
         begin("abcde", "abc");
         current = current.withMembers(list("abcd"));
         report('a', 0, Role.LEADER, RaftState.INTACT);

@@ -37,7 +37,7 @@ final class SimulatedMembers {
     private final Random random;
     private final Set<String> coverage;
     private final List<SimulatedMachine> machines;
-    private final Map<Long, Membership> byEpoch = new HashMap<>();
+    private final Map<Long, Membership> byVersion = new HashMap<>();
     private Membership latest;
     private long dueNs;
     private boolean hasProposed;
@@ -141,14 +141,16 @@ final class SimulatedMembers {
 
     private void observe(Membership seen) throws IOException {
         if (seen.isCommitted()) {
-            assertEquals(byEpoch.computeIfAbsent(seen.epoch(), epoch -> seen), seen, "an epoch has two memberships");
+            assertEquals(
+                    byVersion.computeIfAbsent(seen.version(), version -> seen), seen, "a version has two memberships");
         }
-        if (seen.epoch() <= latest.epoch()) {
+        if (seen.version() <= latest.version()) {
             return;
         }
         Membership former = latest;
         latest = seen;
-        cluster.trace(0, "epoch=" + seen.epoch() + " members=" + ids(seen.members()) + " target=" + ids(seen.target()));
+        cluster.trace(
+                0, "version=" + seen.version() + " members=" + ids(seen.members()) + " target=" + ids(seen.target()));
         if (!seen.members().equals(former.members())) {
             coverage.add(
                     seen.members().size() == former.members().size()
@@ -218,7 +220,7 @@ final class SimulatedMembers {
         return Optional.of(target).filter(list -> rule.rejection(list).isEmpty());
     }
 
-    /** Ends just as a leader proposes an epoch, so that a fault can hit that. Returns whether one has. */
+    /** Ends just as a leader proposes a version, so that a fault can hit that. Returns whether one has. */
     boolean runUntilProposal() throws Exception {
         hasProposed = false;
         for (int round = 0; round < CALM_ROUNDS && !hasProposed; round++) {

@@ -30,8 +30,8 @@ final class NodeSiteCluster implements SiteCluster {
     }
 
     @Override
-    public void changeMembers(long epoch, String target, BiConsumer<String, Object[]> audit)
+    public void changeMembers(long version, String target, BiConsumer<String, Object[]> audit)
             throws RequestRejectedException {
-        control.changeMembers(epoch, target, audit);
+        control.changeMembers(version, target, audit);
     }
 }

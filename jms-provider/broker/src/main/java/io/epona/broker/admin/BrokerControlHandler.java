@@ -48,10 +48,10 @@ public final class BrokerControlHandler {
     }
 
     /** Begins a change of the cluster's members, or cancels it if the target is empty. */
-    public void changeMembers(AdminRequest request, long epoch, String target) throws RequestRejectedException {
+    public void changeMembers(AdminRequest request, long version, String target) throws RequestRejectedException {
         request.check(() -> {
             request.authorizer().require(Permission.ADMINISTER, PermissionScope.BROKER);
-            leadership.changeMembers(epoch, target, request.authorizer()::audit);
+            leadership.changeMembers(version, target, request.authorizer()::audit);
             request.done();
         });
     }

@@ -47,20 +47,20 @@ public final class ClusterLeaderControl {
         return Optional.ofNullable(agreement)
                 .flatMap(Agreement::memberChange)
                 .map(change ->
-                        new MembershipRow(change.epoch(), change.members(), change.target(), change.waitReason()));
+                        new MembershipRow(change.version(), change.members(), change.target(), change.waitReason()));
     }
 
     /** See {@link Agreement#changeMembers}. A request that has an effect is audited. */
-    public void changeMembers(long epoch, String target, BiConsumer<String, Object[]> audit)
+    public void changeMembers(long version, String target, BiConsumer<String, Object[]> audit)
             throws RequestRejectedException {
         if (agreement == null) {
             throw rejection("broker is not part of a cluster");
         }
         try {
-            if (agreement.changeMembers(epoch, target)) {
+            if (agreement.changeMembers(version, target)) {
                 audit.accept(
                         "member change requested",
-                        new Object[] {"epoch", epoch, "target", target.isEmpty() ? "cancel" : target});
+                        new Object[] {"version", version, "target", target.isEmpty() ? "cancel" : target});
             }
         } catch (IllegalArgumentException | IllegalStateException e) {
             throw rejection(e.getMessage());

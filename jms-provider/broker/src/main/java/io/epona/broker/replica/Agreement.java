@@ -118,13 +118,13 @@ public interface Agreement extends AutoCloseable {
      * Asks the leader to change the members. The request is lost with its leadership, until {@link #memberChange} shows the target.
      * Any thread; never blocks.
      *
-     * @param epoch of the {@link MemberChange} on which the request is based
+     * @param version of the {@link MemberChange} on which the request is based
      * @param target in the form of {@code cluster.members}; empty to cancel the change that is under way
-     * @return false if it has no effect: the epoch has ended, has that target, or has a request already
+     * @return false if it has no effect: the version has ended, has that target, or has a request already
      * @throws IllegalArgumentException if the target is no valid list
      * @throws IllegalStateException if the change is unsafe now
      */
-    default boolean changeMembers(long epoch, String target) {
+    default boolean changeMembers(long version, String target) {
         throw new IllegalStateException("this cluster cannot change its members");
     }
 

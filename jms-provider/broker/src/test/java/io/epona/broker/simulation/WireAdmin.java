@@ -442,7 +442,7 @@ final class WireAdmin implements AdminDriver {
         String rejection = wire.ask(request -> new ChangeMembersEncoder()
                         .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
                         .request(request)
-                        .epoch(0)
+                        .membershipVersion(0)
                         .target("")
                         .limit())
                 .error();

@@ -47,17 +47,17 @@ final class BrokerRequests {
                         .encodedLength());
     }
 
-    static AdminRequest<Void> changeMembers(long epoch, String target) {
+    static AdminRequest<Void> changeMembers(long version, String target) {
         return new AdminRequest<>(
                 MinVersion.of(Protocol.CHANGE_MEMBERS_VERSION),
                 ShardRouting.ENTRY,
                 Void.class,
-                "change members epoch=" + epoch,
+                "change members version=" + version,
                 List.of(target),
                 (request, buffer, offset, header) -> new ChangeMembersEncoder()
                         .wrapAndApplyHeader(buffer, offset, header)
                         .request(request)
-                        .epoch(epoch)
+                        .membershipVersion(version)
                         .target(target)
                         .encodedLength());
     }

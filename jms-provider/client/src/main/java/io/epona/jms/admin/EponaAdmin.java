@@ -245,14 +245,14 @@ public final class EponaAdmin implements AutoCloseable {
 
     /**
      * Asks the leader of a cluster to replace one member, or to add or remove the last ones. Repeat it until the report
-     * {@code membership} has a later epoch: a failover before that loses the request.
+     * {@code membership} has a later version: a failover before that loses the request.
      *
-     * @param epoch from that report; the call does nothing if the epoch has ended
+     * @param version from that report; the call does nothing if the version has ended
      * @param target the new {@code cluster.members}, or an empty string to cancel the change that is under way
      * @throws JMSException with code {@code EPONA-5003} if the change is invalid or unsafe, or the broker is not clustered
      */
-    public void changeMembers(long epoch, String target) throws JMSException {
-        shards.call(BrokerRequests.changeMembers(epoch, target));
+    public void changeMembers(long version, String target) throws JMSException {
+        shards.call(BrokerRequests.changeMembers(version, target));
     }
 
     /** Creates a queue, unless it exists. */

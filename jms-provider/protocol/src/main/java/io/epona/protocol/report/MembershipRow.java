@@ -8,7 +8,7 @@ import io.epona.protocol.row.Row;
  * @param target equal to the members unless they are changing
  * @param waitReason what the next step waits for, or empty
  */
-public record MembershipRow(long epoch, String members, String target, String waitReason) implements Row {
+public record MembershipRow(long version, String members, String target, String waitReason) implements Row {
     public boolean isChanging() {
         return !members.equals(target);
     }

@@ -23,7 +23,7 @@ interface LeaderConnection extends AutoCloseable {
     /** Empty for a single broker, and for a release that has no such report. */
     Optional<MembershipRow> membership() throws CommandFailedException, JMSException, IOException;
 
-    void changeMembers(long epoch, String target) throws CommandFailedException, JMSException, IOException;
+    void changeMembers(long version, String target) throws CommandFailedException, JMSException, IOException;
 
     @Override
     void close() throws JMSException;
@@ -41,8 +41,8 @@ interface LeaderConnection extends AutoCloseable {
         }
 
         @Override
-        public void changeMembers(long epoch, String target) throws JMSException {
-            admin.changeMembers(epoch, target);
+        public void changeMembers(long version, String target) throws JMSException {
+            admin.changeMembers(version, target);
         }
 
         @Override
@@ -64,8 +64,8 @@ interface LeaderConnection extends AutoCloseable {
         }
 
         @Override
-        public void changeMembers(long epoch, String target) throws CommandFailedException, IOException {
-            site.changeMembers(login, epoch, target);
+        public void changeMembers(long version, String target) throws CommandFailedException, IOException {
+            site.changeMembers(login, version, target);
         }
 
         @Override

@@ -72,8 +72,8 @@ final class MemberChangeSession implements AutoCloseable {
             throws CommandFailedException, JMSException, IOException {
         String target = String.join(",", addresses);
         MembershipRow state = base;
-        while (!state.target().equals(target) && state.epoch() == base.epoch()) {
-            leader.changeMembers(base.epoch(), target);
+        while (!state.target().equals(target) && state.version() == base.version()) {
+            leader.changeMembers(base.version(), target);
             state = pause("");
         }
         while (state.target().equals(target)) {
@@ -103,7 +103,7 @@ final class MemberChangeSession implements AutoCloseable {
         MembershipRow state = read();
         String cancelled = state.target();
         while (state.isChanging() && (!isNoWait || state.target().equals(cancelled))) {
-            leader.changeMembers(state.epoch(), "");
+            leader.changeMembers(state.version(), "");
             state = pause("");
         }
         print(state);

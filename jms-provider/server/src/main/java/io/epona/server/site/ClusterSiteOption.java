@@ -41,10 +41,10 @@ public final class ClusterSiteOption {
     }
 
     /** See {@link SiteAdmin#changeMembers}. */
-    public void changeMembers(BrokerLoginOptions login, long epoch, String target)
+    public void changeMembers(BrokerLoginOptions login, long version, String target)
             throws CommandFailedException, IOException {
         call(login, admin -> {
-            admin.changeMembers(epoch, target);
+            admin.changeMembers(version, target);
             return null;
         });
     }

@@ -358,7 +358,10 @@ public final class AdminRequestDecoder {
     }
 
     private void decode(BrokerConnection connection, ChangeMembersDecoder frame) {
-        run(connection, frame.request(), request -> control.changeMembers(request, frame.epoch(), frame.target()));
+        run(
+                connection,
+                frame.request(),
+                request -> control.changeMembers(request, frame.membershipVersion(), frame.target()));
     }
 
     private void decode(BrokerConnection connection, StepDownDecoder frame) {

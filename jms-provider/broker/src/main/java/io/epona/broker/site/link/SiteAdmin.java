@@ -51,8 +51,8 @@ public final class SiteAdmin {
     }
 
     /** See {@code EponaAdmin.changeMembers}. */
-    public void changeMembers(long epoch, String target) throws IOException, RequestRejectedException {
-        call(FrameType.CHANGE_MEMBERS, new BlockWriter().number(epoch).text(target));
+    public void changeMembers(long version, String target) throws IOException, RequestRejectedException {
+        call(FrameType.CHANGE_MEMBERS, new BlockWriter().number(version).text(target));
     }
 
     /** Makes this site the primary without loss. Does nothing if it is the primary. A cancelled switchover is a rejection. */

@@ -19,7 +19,7 @@ public interface SiteCluster {
     }
 
     /** Handles the request {@code ChangeMembers}, and gives the event and its details to the audit log if it has an effect. */
-    default void changeMembers(long epoch, String target, BiConsumer<String, Object[]> audit)
+    default void changeMembers(long version, String target, BiConsumer<String, Object[]> audit)
             throws RequestRejectedException {
         throw new RequestRejectedException(ErrorCode.ILLEGAL_STATE, "broker is not part of a cluster");
     }

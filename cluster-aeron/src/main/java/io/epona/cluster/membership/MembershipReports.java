@@ -12,18 +12,18 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The reports of the nodes that are in one epoch.
+ * The reports of the nodes that are in one version.
  *
- * @param all by address, of any epoch
+ * @param all by address, of any version
  */
-record EpochReports(Membership membership, Map<MemberEndpoints, MembershipReport> all) {
-    /** Empty unless that member responds under its number, and is in the epoch. */
+record MembershipReports(Membership membership, Map<MemberEndpoints, MembershipReport> all) {
+    /** Empty unless that member responds under its number, and is in the version. */
     Optional<MembershipReport> of(MemberList list, int node) {
         return Optional.ofNullable(all.get(list.address(node)))
                 .filter(report -> report.node() == node && report.membership().equals(membership));
     }
 
-    /** Whether a quorum of the members has the epoch on disk, and so never returns to an earlier one. */
+    /** Whether a quorum of the members has the version on disk, and so never returns to an earlier one. */
     boolean hasQuorum() {
         return members()
                         .filter(report -> report.raftState() == MemberListReport.RaftState.INTACT)
