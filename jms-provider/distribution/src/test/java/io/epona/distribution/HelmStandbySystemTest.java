@@ -37,8 +37,8 @@ class HelmStandbySystemTest {
         Files.copy(secrets.resolve("password"), login.resolve("password"));
         primary = new SandboxRelease(directory, image, secrets, COMMON + "site.partner={" + STANDBY_NODES + "}");
         standby = new SandboxRelease(primary, STANDBY);
-        primary.startAll();
         standby.startAll();
+        primary.startAll();
         succeed(primary, "send queue://orders --count 2");
         awaitFollowing(standby);
     }

@@ -10,6 +10,7 @@ import io.epona.broker.runtime.CoreSettings;
 import io.epona.broker.settings.SiteSettings;
 import io.epona.broker.site.SiteAgent;
 import io.epona.broker.storage.site.SiteRole;
+import io.epona.broker.storage.site.SiteState;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalOpenException;
 import io.epona.logging.AsyncLogger;
@@ -73,7 +74,8 @@ public final class CoreRecovery {
 
     /** @throws JournalOpenException if the journal is a standby's or a fenced site's, whose messages the primary delivers */
     void finish() throws JournalOpenException {
-        SiteRole role = state.site().state().role();
+        SiteState siteState = state.siteState();
+        SiteRole role = siteState.role();
         if (!role.isWritable()) {
             throw new JournalOpenException(
                     "this is the journal of a site that is not the primary; start it with its site settings: role="
@@ -83,7 +85,7 @@ public final class CoreRecovery {
         if (role == SiteRole.PRIMARY && site == null) {
             LOGGER.warn(
                     "this primary runs without its site settings, so it is neither replicated nor fenced: epoch={}",
-                    state.site().state().epoch().number());
+                    siteState.epoch().number());
         }
         handler.finish(clock.time());
         state.numbers().skipIfClockWentBack();

@@ -28,6 +28,7 @@ import io.epona.broker.storage.memory.InMemoryMessageStore;
 import io.epona.broker.storage.memory.JournalReferenceCounts;
 import io.epona.broker.storage.producer.DuplicateSendDetector;
 import io.epona.broker.storage.site.SiteRole;
+import io.epona.broker.storage.site.SiteState;
 import io.epona.broker.storage.site.SiteStore;
 import io.epona.broker.transaction.large.LargeTransactionStore;
 import io.epona.broker.transaction.xa.XaBranchStore;
@@ -122,11 +123,15 @@ public record BrokerState(
     public void open(Journal journal) {
         effects.open(journal);
         history.open(journal);
-        if (site.state().role() != SiteRole.NONE) {
+        if (site.role() != SiteRole.NONE) {
             history.segments().setDroppedElsewhere(history.gaps().lastDroppedByLeaders());
         }
         bodies.open(journal);
         retainAll(journal);
+    }
+
+    public SiteState siteState() {
+        return site.state();
     }
 
     /** The schema version of the effects that may be written. */

@@ -6,17 +6,14 @@ import io.epona.broker.storage.site.SiteState;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/** What a site knows of the other one. Confined to the journal's owner. */
+/** The last known status of the deployment's other site. Confined to the journal's owner. */
 final class PartnerSite {
     /** A site counts as reachable for this long after it was heard. */
-    private static final long TIMEOUT_MS = 3_000;
+    static final long TIMEOUT_MS = 3_000;
 
     private final LongSupplier nanoTime;
     private SiteStatus status = SiteStatus.UNKNOWN;
     private long heardNs;
-
-    /** The last state that was heard from another deployment. */
-    private SiteState foreign = SiteState.NONE;
 
     private boolean hasBeenAsked;
     private boolean hasResponded;
@@ -37,7 +34,6 @@ final class PartnerSite {
     /** Notes the status in a request or response. Returns a problem if that is not from this site's partner, and so is ignored. */
     SiteProblem onStatus(SiteStatus heard, SiteState own) {
         SiteProblem mismatch = mismatch(heard.state(), own);
-        foreign = mismatch.kind() == SiteProblem.Kind.OTHER_DEPLOYMENT ? heard.state() : SiteState.NONE;
         if (mismatch.exists()) {
             failure = mismatch;
         } else {
@@ -116,11 +112,6 @@ final class PartnerSite {
         return is(SiteRole.STANDBY) && status.state().epoch().equals(epoch)
                 ? Math.max(status.mark().sequence(), status.shard().stored().sequence())
                 : 0;
-    }
-
-    /** Whether it has become the primary of another deployment at or after a time. */
-    boolean servesOtherDeploymentSince(long timeMs) {
-        return foreign.role() == SiteRole.PRIMARY && foreign.epoch().startedMs() >= timeMs;
     }
 
     /** The problem that a standby reports, if only it can know that. */

@@ -18,6 +18,7 @@ import io.epona.journal.JournalOpenException;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.shard.ShardCut;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -30,7 +31,7 @@ import org.agrona.concurrent.EpochClock;
  * messages and the operator's commands, and its {@linkplain #phase phase} tells the broker what to do. Confined to the journal's owner.
  *
  * <p>A switchover cannot leave two primaries, because the old one writes the next epoch itself, after its core has stopped, and names the standby
- * in it. Only {@link #promote} can, until the sites meet and the lower epoch is fenced.
+ * in it. Only {@link #promote} can, until the sites meet and the earlier epoch is fenced.
  */
 public final class SiteAgent {
     private static final AsyncLogger LOGGER = AsyncLogger.of(SiteAgent.class);
@@ -42,7 +43,6 @@ public final class SiteAgent {
     private static final long TAKEOVER_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
     private static final long CHECK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    private final SiteSettings settings;
     private final Journal journal;
     private final BrokerRecovery recovery;
     private final SiteStore store;
@@ -53,7 +53,6 @@ public final class SiteAgent {
     private final EpochClock clock;
     private final LongSupplier nanoTime;
     private final LongSupplier randomIds;
-    private final boolean isEmpty;
     private final SiteJournal siteJournal;
     private final PartnerSite partner;
     private final StandbyProgress progress;
@@ -61,17 +60,12 @@ public final class SiteAgent {
     private final LogShipper shipper;
     private final LogReceiver receiver;
     private final ShardSite shard;
+    private final DialedSite dialed;
+    private final SiteStartup startup;
+    private final SiteDiagnosis diagnosis;
     private SitePhase phase = SitePhase.STARTING;
     private long phaseNs;
     private long checkedNs;
-
-    /** Whether a copy of this journal serves at the other site, so that this one must not. */
-    private boolean isServedByCopy;
-
-    /** The outcome of the last fetch, on either side. */
-    private SiteProblem streamProblem = SiteProblem.NONE;
-
-    private SiteProblem.Kind loggedKind = SiteProblem.Kind.NONE;
 
     /**
      * Takes over a journal that has been read, but whose recovery has not been finished.
@@ -90,7 +84,6 @@ public final class SiteAgent {
             LongSupplier nanoTime,
             LongSupplier randomIds)
             throws JournalOpenException {
-        this.settings = settings;
         this.journal = journal;
         this.recovery = recovery;
         this.store = state.site();
@@ -101,13 +94,6 @@ public final class SiteAgent {
         this.clock = clock;
         this.nanoTime = nanoTime;
         this.randomIds = randomIds;
-        isEmpty = !recovery.hasEffects();
-        if (settings.startsAsStandby() && !isEmpty && role().isWritable() && epoch().number() <= 1) {
-            throw new JournalOpenException(
-                    "a standby must start with an empty data directory, and this one has a primary's journal;"
-                            + " move it away, or remove site.standby to serve it",
-                    null);
-        }
         long runId = randomIds.getAsLong();
         siteJournal = new SiteJournal(journal, store);
         partner = new PartnerSite(nanoTime);
@@ -123,6 +109,9 @@ public final class SiteAgent {
                 new StandbyRetention(journal, siteJournal, store, settings.historyMs()));
         shard = new ShardSite(
                 state, journal, siteJournal, recovery, new PrimaryCuts(state, marks, partner, runId), nanoTime);
+        dialed = new DialedSite(store, shard, nanoTime);
+        startup = new SiteStartup(settings, recovery, journal, store, partner, dialed);
+        diagnosis = new SiteDiagnosis(store, partner, progress, shard);
         checkedNs = nanoTime.getAsLong();
         if (!role().isWritable()) {
             transitionTo(role() == SiteRole.SEEDING ? SitePhase.DISCARD : SitePhase.PASSIVE);
@@ -149,24 +138,24 @@ public final class SiteAgent {
         phase = next;
         phaseNs = nanoTime.getAsLong();
         if (next == SitePhase.SERVING) {
-            streamProblem = SiteProblem.NONE;
+            diagnosis.setStreamProblem(SiteProblem.NONE);
             shard.beforeServing(clock.time());
             progress.recover();
         }
     }
 
     private SiteRole role() {
-        return store.state().role();
+        return store.role();
     }
 
     private SiteEpoch epoch() {
-        return store.state().epoch();
+        return store.epoch();
     }
 
     /**
      * Called while no core runs: after each other call, and at least every 100 ms.
      *
-     * @throws JournalOpenException if this site would have to be seeded and cannot be, would become a second primary, or is behind its standby
+     * @throws JournalOpenException if this site would have to be seeded and cannot be, or is behind its standby
      */
     public void tick() throws JournalOpenException {
         siteJournal.poll();
@@ -176,7 +165,7 @@ public final class SiteAgent {
         // A cluster's journal does its upkeep here.
         journal.mayDeliver();
         long elapsedNs = nanoTime.getAsLong() - phaseNs;
-        if (phase == SitePhase.STARTING) {
+        if (phase.isUndecided()) {
             start();
         } else if (phase == SitePhase.PASSIVE && role() == SiteRole.PRIMARY && siteJournal.isSettled()) {
             transitionTo(SitePhase.SERVING);
@@ -188,7 +177,7 @@ public final class SiteAgent {
                 && (siteJournal.isSettled() && partner.is(SiteRole.PRIMARY) || elapsedNs >= TAKEOVER_TIMEOUT_NS)) {
             transitionTo(SitePhase.RESTART);
         }
-        logProblem();
+        diagnosis.logChange(phase);
     }
 
     private void applySpooled() {
@@ -196,41 +185,19 @@ public final class SiteAgent {
         try {
             receiver.applySpooled();
         } catch (SiteProblemException e) {
-            streamProblem = e.problem();
+            diagnosis.setStreamProblem(e.problem());
         }
     }
 
     private void start() throws JournalOpenException {
-        if (isEmpty && (settings.startsAsStandby() || partner.status().state().deploymentId() != 0)) {
-            if (journal.isReplicated()) {
-                throw new JournalOpenException(
-                        "an empty cluster cannot be seeded as a standby; seed a single broker, and turn that into a cluster",
-                        null);
-            }
+        SiteStartup.Decision decision = startup.decide();
+        if (decision == SiteStartup.Decision.SEED) {
             siteJournal.write(new SiteState(0, randomIds.getAsLong(), SiteRole.SEEDING, SiteEpoch.NONE, 0));
             transitionTo(SitePhase.PASSIVE);
-        } else if (role() == SiteRole.NONE && partner.is(SiteRole.PRIMARY)) {
-            // It would start another deployment, which the other site never fences.
-            throw new JournalOpenException(
-                    "the other site is already the primary, and this journal, such as a restored backup, would serve beside it;"
-                            + " move the journal away to become the standby, or stop the other site, or correct site.partner",
-                    null);
-        } else if (role() == SiteRole.PRIMARY
-                && partner.servesOtherDeploymentSince(store.lastMark().timeMs())) {
-            // Epochs of two deployments cannot fence. One that served beside this site must not stop its failovers.
-            throw new JournalOpenException(
-                    "the other site has become the primary of another deployment meanwhile, as after a restore;"
-                            + " move this journal away to become the standby, or stop the other site, or correct site.partner",
-                    null);
-        } else if (partner.standbySequence(epoch()) > store.lastMark().sequence()) {
-            throw new JournalOpenException(
-                    "the standby has records that this journal lacks, as after a disk snapshot or a repair;"
-                            + " promote the standby, or stop it to serve this copy and then reseed it: standbyMark="
-                            + partner.standbySequence(epoch()) + " primaryMark="
-                            + store.lastMark().sequence(),
-                    null);
-        } else if (partner.hasBeenAsked() && !isServedByCopy) {
+        } else if (decision == SiteStartup.Decision.SERVE) {
             transitionTo(SitePhase.SERVING);
+        } else if (phase == SitePhase.STARTING && partner.hasBeenAsked()) {
+            transitionTo(SitePhase.WAITING);
         }
     }
 
@@ -245,7 +212,7 @@ public final class SiteAgent {
                     randomIds.getAsLong(),
                     siteId,
                     SiteRole.PRIMARY,
-                    new SiteEpoch(1, siteId, clock.time(), SiteEpoch.ForcedPromotion.NONE),
+                    new SiteEpoch(1, siteId, nextEpochStartMs(), SiteEpoch.ForcedPromotion.NONE),
                     0));
         }
         if (role() == SiteRole.PRIMARY) {
@@ -254,8 +221,13 @@ public final class SiteAgent {
         if (nanoTime.getAsLong() - checkedNs >= CHECK_INTERVAL_NS) {
             checkedNs = nanoTime.getAsLong();
             progress.updatePin();
-            logProblem();
+            diagnosis.logChange(phase);
         }
+    }
+
+    /** Start times order the epochs of different deployments, so they rise even if the clock has gone back. */
+    private long nextEpochStartMs() {
+        return Math.max(clock.time(), epoch().startedMs() + 1);
     }
 
     /** Called in the phase {@link SitePhase#STOPPING}, once the core can write nothing more. */
@@ -273,7 +245,7 @@ public final class SiteAgent {
                 && partner.is(SiteRole.STANDBY)
                 && partner.status().mark().equals(store.lastMark().id())) {
             SiteEpoch next = new SiteEpoch(
-                    epoch().number() + 1, partner.status().state().siteId(), clock.time(), epoch().forced());
+                    epoch().number() + 1, partner.status().state().siteId(), nextEpochStartMs(), epoch().forced());
             siteJournal.write(store.state()
                     .as(SiteRole.STANDBY, next)
                     .restorableFrom(store.lastMark().sequence()));
@@ -317,6 +289,7 @@ public final class SiteAgent {
     /** Responds to the other site. While a response's chunk has more after it, {@link #nextResponse} saves a round trip. */
     public SiteResponse onRequest(SiteRequest request) {
         SiteStatus standby = request.status();
+        dialed.onRequest(standby);
         SiteProblem mismatch = standby.role() == SiteRole.NONE ? SiteProblem.NONE : onStatus(standby);
         if (mismatch.exists() || standby.role().isWritable() || request.fetch().isEmpty() || !isShipping()) {
             return new SiteResponse(status(), Optional.empty(), mismatch);
@@ -342,30 +315,30 @@ public final class SiteAgent {
 
     private SiteResponse ship(ChunkSource source) {
         Optional<LogChunk> chunk = Optional.empty();
+        SiteProblem refusal = SiteProblem.NONE;
         try {
             chunk = source.read();
-            streamProblem = SiteProblem.NONE;
         } catch (SiteProblemException e) {
-            streamProblem = e.problem();
+            refusal = e.problem();
         }
-        return new SiteResponse(status(), chunk, streamProblem);
+        diagnosis.setStreamProblem(refusal);
+        return new SiteResponse(status(), chunk, refusal);
     }
 
     /** Handles a response of the other site. */
     public void onResponse(SiteResponse response) {
         partner.onAsked("");
+        dialed.onResponse(response.status());
         SiteProblem mismatch = onStatus(response.status());
-        // A copy stays one while the original restarts. A cluster that lists its own nodes has only heard its former
-        // leader.
-        isServedByCopy &= !journal.isReplicated();
-        isServedByCopy |= mismatch.kind() == SiteProblem.Kind.SAME_SITE
-                && response.status().phase() == SitePhase.SERVING;
+        startup.onResponse(response.status(), mismatch);
         SiteState primary = response.status().state();
         if (mismatch.exists() || !isFollowing() || epoch().supersedes(primary.epoch())) {
             return;
         }
         if (response.chunk().isEmpty()) {
-            streamProblem = response.refusal().or(streamProblem);
+            if (response.refusal().exists()) {
+                diagnosis.setStreamProblem(response.refusal());
+            }
         } else if (receiver.restartsSeed(response.chunk().get())) {
             transitionTo(SitePhase.DISCARD);
         } else {
@@ -379,11 +352,11 @@ public final class SiteAgent {
         }
         try {
             if (receiver.accept(chunk, primary, storableVersion())) {
-                streamProblem = SiteProblem.NONE;
+                diagnosis.setStreamProblem(SiteProblem.NONE);
             }
             recovery.onLogStart(journal.oldestPosition());
         } catch (SiteProblemException e) {
-            streamProblem = e.problem();
+            diagnosis.setStreamProblem(e.problem());
         }
     }
 
@@ -404,10 +377,17 @@ public final class SiteAgent {
     private SiteProblem onStatus(SiteStatus heard) {
         SiteProblem mismatch = partner.onStatus(heard, store.state());
         SiteEpoch theirs = heard.state().epoch();
+        if (!phase.isFinal() && role() == SiteRole.PRIMARY && dialed.isRival() && dialed.isLaterPrimary()) {
+            fenceAsReplaced(dialed.state().epoch().startedMs());
+        }
         if (mismatch.exists() || phase.isFinal()) {
             return mismatch;
         }
         if (role() == SiteRole.PRIMARY && theirs.supersedes(epoch())) {
+            LOGGER.error(
+                    "site is fenced, the other site has a later epoch: epoch={} laterEpoch={}",
+                    epoch().number(),
+                    theirs.number());
             fence(theirs);
         } else if (role() == SiteRole.PRIMARY && heard.role() == SiteRole.FENCED) {
             progress.forget();
@@ -426,13 +406,17 @@ public final class SiteAgent {
                 && heard.mark().equals(store.lastMark().id());
     }
 
-    private void fence(SiteEpoch later) {
+    /** Another deployment's numbers and marks mean nothing here. Its start is kept, so that a promotion of this site is later still. */
+    private void fenceAsReplaced(long startedMs) {
         LOGGER.error(
-                "site is fenced, the other site has a later epoch: epoch={} laterEpoch={}",
-                epoch().number(),
-                later.number());
+                "site is fenced, the other site has replaced it with another deployment: since={}",
+                Instant.ofEpochMilli(startedMs));
+        fence(epoch().withStart(startedMs));
+    }
+
+    private void fence(SiteEpoch later) {
         siteJournal.write(store.state().as(SiteRole.FENCED, later));
-        if (phase == SitePhase.STARTING) {
+        if (phase.isUndecided()) {
             transitionTo(SitePhase.PASSIVE);
         } else if (phase == SitePhase.SERVING) {
             transitionTo(SitePhase.STOPPING);
@@ -471,21 +455,35 @@ public final class SiteAgent {
         }
     }
 
-    /** Makes this site the primary without the other one, whose records after this site's last mark are lost. */
+    /** Makes this site the primary without the other one, whose records after this site's last mark are lost. A site without a role begins a deployment. */
     public void promote() throws RequestRejectedException {
-        checkPromotion(false);
-        shard.requireAlone();
-        forcePromotion();
+        if (phase.isUndecided() && role() == SiteRole.NONE) {
+            requireSilentPrimary();
+            startup.force();
+        } else {
+            checkPromotion(false);
+            shard.requireAlone();
+            forcePromotion();
+        }
+    }
+
+    private void requireSilentPrimary() throws RequestRejectedException {
+        if (partner.is(SiteRole.PRIMARY) || dialed.isRival()) {
+            throw rejection("cannot force a promotion while the primary responds; switch over, or stop it first");
+        }
     }
 
     void checkPromotion(boolean mayPrimaryRespond) throws RequestRejectedException {
-        if (role().isWritable()) {
+        if (phase.isUndecided() && role() == SiteRole.NONE) {
+            throw rejection("a shard without a role is promoted by itself, with one --site");
+        } else if (role().isWritable()) {
             throw rejection("site is already the primary");
         } else if (role() == SiteRole.SEEDING) {
             throw rejection("cannot promote a standby whose seed is incomplete");
-        } else if (partner.is(SiteRole.PRIMARY) && !mayPrimaryRespond) {
-            throw rejection("cannot force a promotion while the primary responds; switch over, or stop it first");
-        } else if (phase != SitePhase.PASSIVE) {
+        } else if (!mayPrimaryRespond) {
+            requireSilentPrimary();
+        }
+        if (phase != SitePhase.PASSIVE) {
             throw rejection("site is changing its role, try again");
         }
     }
@@ -493,7 +491,7 @@ public final class SiteAgent {
     void forcePromotion() {
         long number =
                 Math.max(epoch().number(), partner.status().state().epoch().number()) + 1;
-        long nowMs = Math.max(clock.time(), epoch().forced().timeMs() + 1);
+        long nowMs = nextEpochStartMs();
         // A fenced site has gone its own way since the promotion that fenced it.
         MarkId common = role() == SiteRole.FENCED
                 ? epoch().forced().mark()
@@ -511,11 +509,13 @@ public final class SiteAgent {
         return shard.branchesInDoubt();
     }
 
-    /** Has the journal of a fenced site, or of a standby that cannot follow, set aside for a new seed. */
+    /** Sets aside the journal of a fenced site, or of a standby that cannot follow, for a new seed. */
     public void reseed() throws RequestRejectedException {
-        if (phase != SitePhase.PASSIVE || role().isWritable() || !problem().exists()) {
+        if (phase != SitePhase.PASSIVE
+                || role().isWritable()
+                || !diagnosis.problem(phase).exists()) {
             throw rejection("only a fenced site, or a standby that cannot follow, is reseeded");
-        } else if (!partner.is(SiteRole.PRIMARY) && problem().kind() != SiteProblem.Kind.OTHER_DEPLOYMENT) {
+        } else if (!partner.is(SiteRole.PRIMARY) && partner.problem().kind() != SiteProblem.Kind.OTHER_DEPLOYMENT) {
             throw rejection("cannot reseed without a primary");
         } else if (journal.isReplicated()) {
             throw rejection(
@@ -541,35 +541,7 @@ public final class SiteAgent {
                 isPrimary ? versions.active() : storableVersion(),
                 isShipping() ? progress.lag() : partner.status().lag(),
                 partner.silentMs(),
-                problem(),
+                diagnosis.problem(phase),
                 shard.status());
-    }
-
-    private SiteProblem problem() {
-        if (role() == SiteRole.FENCED || partner.is(SiteRole.FENCED)) {
-            return SiteProblem.Kind.FENCED.with("epoch=" + epoch().number());
-        } else if (shard.unfinishedChange(phase).exists()) {
-            return shard.unfinishedChange(phase);
-        } else if (partner.is(SiteRole.STANDBY) && partner.ownProblem().kind() == SiteProblem.Kind.NO_CUTS) {
-            // The standby has spooled the log that may no longer be kept for it.
-            return partner.ownProblem();
-        } else if (role().isWritable()) {
-            return progress.problem().or(partner.problem()).or(streamProblem).or(partner.ownProblem());
-        }
-        boolean hasPrimary = partner.is(SiteRole.PRIMARY) || phase == SitePhase.DEMOTED;
-        return partner.problem()
-                .or(hasPrimary ? streamProblem.or(shard.lackOfCuts()) : SiteProblem.Kind.NO_PRIMARY.with(""));
-    }
-
-    private void logProblem() {
-        SiteProblem problem = problem();
-        if (problem.kind() != loggedKind && (problem.exists() ? partner.hasBeenAsked() : partner.hasResponded())) {
-            loggedKind = problem.kind();
-            if (problem.exists()) {
-                LOGGER.warn("site replication has a problem, {}", problem.message());
-            } else {
-                LOGGER.info("site replication works: role={} epoch={}", role().label(), epoch().number());
-            }
-        }
     }
 }

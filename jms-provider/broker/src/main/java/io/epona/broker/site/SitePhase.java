@@ -1,9 +1,11 @@
 package io.epona.broker.site;
 
-/** What a {@link SiteAgent} needs its broker to do. The ordinals are sent to the other site. */
+/** The action that a {@link SiteAgent} requires of its broker. The ordinals are sent to the other site. */
 public enum SitePhase {
     /** The core must not start before one attempt to reach the other site, which may have been promoted. */
     STARTING,
+    /** The core must not start until the other site or an operator allows it; see {@link SiteStartup}. */
+    WAITING,
     /** The core must not start: the site is a standby, or fenced. */
     PASSIVE,
     /** The core must run. */
@@ -28,12 +30,17 @@ public enum SitePhase {
 
     /** Whether the site leaves this phase by itself, within seconds. */
     public boolean isTransient() {
-        return this != SERVING && this != PASSIVE;
+        return this != SERVING && this != PASSIVE && this != WAITING;
+    }
+
+    boolean isUndecided() {
+        return this == STARTING || this == WAITING;
     }
 
     boolean permits(SitePhase next) {
         return switch (this) {
-            case STARTING -> next == PASSIVE || next == SERVING || next == DISCARD;
+            case STARTING -> next == WAITING || next == PASSIVE || next == SERVING || next == DISCARD;
+            case WAITING -> next == PASSIVE || next == SERVING;
             case PASSIVE -> next == SERVING || next == DISCARD || next == RESEED;
             case SERVING -> next == STOPPING;
             case STOPPING -> next == SEALED || next == DEMOTED;

@@ -18,6 +18,8 @@ public record SiteProblem(Kind kind, String detail) {
         OTHER_DEPLOYMENT("the other site belongs to another deployment"),
         SAME_SITE("the other site is this one, or runs on a copy of its data; a standby must start empty"),
         SECOND_STANDBY("the primary already has a standby"),
+        NO_ROLE(
+                "this site has no role, and does not serve; start the other site as an empty standby, or force a promotion here"),
         NO_PRIMARY("neither site is the primary"),
         NO_STANDBY("the other site is not a standby yet"),
         FENCED("the former primary is fenced; take its loss report, and reseed it"),

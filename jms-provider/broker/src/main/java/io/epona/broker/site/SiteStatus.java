@@ -7,7 +7,7 @@ import io.epona.protocol.report.SiteRow;
 import io.epona.protocol.shard.ShardCut;
 
 /**
- * What a site reports to the other site and to operators.
+ * A site's report to the other site and to operators.
  *
  * @param state always durable, since the other site acts on it
  * @param mark the last one; on a standby the last that it has durably applied, which this acknowledges
@@ -56,6 +56,11 @@ public record SiteStatus(
     public boolean canReach(ShardCut cut) {
         long id = state.deploymentId();
         return StandbyCuts.canReach(cut.sequenceOf(id), shard.cut().sequenceOf(id), mark, shard.stored());
+    }
+
+    /** Whether the site serves no clients until the other site or an operator acts. */
+    public boolean isPassive() {
+        return !role().isWritable() || phase == SitePhase.WAITING;
     }
 
     public SiteRole role() {

@@ -271,7 +271,7 @@ final class BrokerSimulation implements FaultDriver {
         coverage.addRecordsOf(broker.journal());
         boolean mayBackUp = !broker.isDiskFull() && broker.journal().logLength() <= MAX_BACKUP_LENGTH;
         if (how == RestartKind.RESTORE && mayBackUp) {
-            standby.ifPresent(ModelStandby::beforeRestore);
+            standby.ifPresent(ModelStandby::allowReseed);
             backups.backUpAndRestore(admin().wire);
         } else {
             if (mayBackUp && broker.random().nextInt(BACKUP_ONE_IN) == 0) {

@@ -32,9 +32,6 @@ final class ModelStandby {
     /** Whether the standby has a complete seed, which must last. */
     private boolean isSeeded;
 
-    /** Whether the former primary has yet to learn of a forced promotion. */
-    private boolean isUnfenced;
-
     /** What the runs must reach together. */
     enum Event {
         SEED_OF_COMPACTED_LOG,
@@ -82,15 +79,6 @@ final class ModelStandby {
         }
     }
 
-    /** A restore starts a new deployment, which fences nobody, so the manual has the operator empty an unfenced site. */
-    void beforeRestore() {
-        if (isUnfenced) {
-            standby().empty();
-            isUnfenced = false;
-        }
-        allowReseed();
-    }
-
     /** After a restore or with a full disk, the primary may lack the standby's mark. */
     void allowReseed() {
         isSeeded = false;
@@ -98,7 +86,6 @@ final class ModelStandby {
 
     private void reseedIfNeeded() {
         SiteStatus status = standby().status();
-        isUnfenced &= status.role().isWritable();
         if (SimulatedSites.needsSeed(standby())) {
             ModelViolation.unless(!isSeeded, "standby needs a new seed", sites::toString);
             note(Event.RESEED, SimulatedSites.reseed(standby()));
@@ -143,7 +130,6 @@ final class ModelStandby {
             sites.catchUp(broker.site());
             broker.site().stop(how);
             sites.await(() -> standby().command(SiteAgent::promote).isEmpty(), "a promotion");
-            isUnfenced = true;
             allowReseed();
         });
     }

@@ -106,7 +106,7 @@ final class SimulatedNode {
 
     private void attach() {
         if (sites != null) {
-            sites.await(site::isServing, "a serving site");
+            sites.awaitServing(site);
         }
         sockets.clear();
         toClients.clear();

@@ -182,10 +182,11 @@ final class SimulatedSite implements DurabilityListener {
 
     /** Discards the process and its disks, and restores a backup; a cluster starts anew. */
     void restore(BackupReader backup) throws IOException, JournalOpenException {
+        SiteState original = status().state();
         exit();
         backup.restoreTo(store.replaceDisk());
         if (siteSettings != null) {
-            leaveDeployment();
+            leaveDeployment(original);
         }
         if (cluster != null) {
             startHistory();
@@ -194,9 +195,9 @@ final class SimulatedSite implements DurabilityListener {
     }
 
     /** As {@code epona restore} does, and as its operator must. */
-    private void leaveDeployment() throws JournalOpenException {
+    private void leaveDeployment(SiteState original) throws JournalOpenException {
         try (Journal restored = store.open(view -> {}, this)) {
-            SiteStore.override(SiteState.NONE, restored);
+            SiteStore.override(original.restored(), restored);
         }
         setStartsAsStandby(false);
     }

@@ -3,6 +3,7 @@ package io.epona.broker.simulation;
 import io.epona.broker.site.LogChunk;
 import io.epona.broker.site.SiteRequest;
 import io.epona.broker.site.SiteResponse;
+import io.epona.broker.site.link.SiteCodecRoundTrip;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Queue;
@@ -69,7 +70,7 @@ final class SimulatedSiteLink {
         } else if (inTransit.isEmpty()) {
             pollNs = nowNs + TimeUnit.MILLISECONDS.toNanos(1 + random.nextInt(maxPollMs));
             from.call(agent -> {
-                SiteRequest request = agent.nextRequest();
+                SiteRequest request = SiteCodecRoundTrip.of(agent.nextRequest());
                 send(areRequestsLost, () -> respond(request));
             });
         } else {
@@ -112,8 +113,8 @@ final class SimulatedSiteLink {
     }
 
     private void send(SiteResponse response) {
-        SiteResponse arriving =
-                new SiteResponse(response.status(), response.chunk().map(this::carry), response.refusal());
+        SiteResponse arriving = SiteCodecRoundTrip.of(
+                new SiteResponse(response.status(), response.chunk().map(this::carry), response.refusal()));
         send(areResponsesLost, () -> {
             from.call(agent -> agent.onResponse(arriving));
             if (hasMore(arriving) && !from.status().problem().exists()) {

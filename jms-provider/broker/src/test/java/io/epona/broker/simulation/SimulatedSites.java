@@ -7,6 +7,7 @@ import io.epona.broker.site.SiteProblem;
 import io.epona.broker.site.SiteStatus;
 import io.epona.broker.storage.site.MarkId;
 import io.epona.broker.storage.site.SiteRole;
+import io.epona.testing.driver.RestartKind;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -118,6 +119,20 @@ final class SimulatedSites {
                 advanceTo(nowNs() + IDLE_NS);
             }
         }
+    }
+
+    /** Follows the manual for a site without a role: stops a primary that responds, and forces a promotion. */
+    void awaitServing(SimulatedSite site) {
+        await(
+                () -> {
+                    if (site.problem() == SiteProblem.Kind.NO_ROLE
+                            && site.command(SiteAgent::promote).isPresent()
+                            && partnerOf(site).isUp()) {
+                        partnerOf(site).stop(RestartKind.KILL);
+                    }
+                    return site.isServing();
+                },
+                "a serving site");
     }
 
     void idle(long ms) {

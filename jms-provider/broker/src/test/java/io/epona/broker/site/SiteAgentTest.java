@@ -11,6 +11,7 @@ import io.epona.broker.message.collections.DeadlineHeap;
 import io.epona.broker.recovery.BrokerRecovery;
 import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.runtime.CoreSettings;
+import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.settings.DestinationSettings;
 import io.epona.broker.settings.Limits;
 import io.epona.broker.settings.SiteSettings;
@@ -78,6 +79,10 @@ class SiteAgentTest {
         private boolean isRecovered;
 
         Site(String name) throws JournalOpenException {
+            this(name, false);
+        }
+
+        Site(String name, boolean startsAsStandby) throws JournalOpenException {
             journal = SegmentJournal.open(
                     JournalConfig.builder(directory.resolve(name))
                             .segmentLength(SEGMENT_LENGTH)
@@ -86,7 +91,7 @@ class SiteAgentTest {
                     this);
             journals.add(journal);
             agent = new SiteAgent(
-                    new SiteSettings(false, Long.MAX_VALUE, 0),
+                    new SiteSettings(startsAsStandby, Long.MAX_VALUE, 0),
                     journal,
                     state,
                     recovery,
@@ -142,9 +147,7 @@ class SiteAgentTest {
     @BeforeEach
     void seedStandby() throws JournalOpenException {
         east = new Site("east");
-        east.agent.onUnreachable("down");
-        runUntil(() -> east.is(SiteRole.PRIMARY), east);
-        west = new Site("west");
+        west = new Site("west", true);
         runUntil(() -> west.is(SiteRole.STANDBY), east, west);
     }
 
@@ -172,20 +175,40 @@ class SiteAgentTest {
     }
 
     @Test
-    void shouldNotStartAnotherDeploymentBesideAPrimary() throws JournalOpenException {
+    void shouldServeARestoredJournalOnlyByForceAndWithoutAPrimary() throws Exception {
         Site backup = new Site("restored");
         backup.finishRecovery();
         backup.journal.close();
         Site restored = new Site("restored");
-
+        restored.agent.onUnreachable("down");
+        assertWaits(restored, "cause=down");
         restored.ask(east);
-
-        String message =
-                assertThrows(JournalOpenException.class, restored::turn).getMessage();
-        assertTrue(message.contains("already the primary"), message);
+        assertWaits(restored, "otherRole=primary");
+        assertThrows(RequestRejectedException.class, restored.agent::promote);
         restored.ask(west);
-        restored.turn();
-        assertEquals(SitePhase.SERVING, restored.agent.phase());
+        assertWaits(restored, "otherRole=standby");
+
+        restored.agent.promote();
+
+        runUntil(() -> restored.is(SiteRole.PRIMARY), restored);
+    }
+
+    private static void assertWaits(Site site, String reason) throws JournalOpenException {
+        site.turn();
+        assertEquals(SitePhase.WAITING, site.agent.phase());
+        String message = site.agent.status().problem().message();
+        assertTrue(message.contains(reason), message);
+    }
+
+    @Test
+    void shouldKeepAnEmptiedSiteWaitingUntilItFindsThePrimary() throws JournalOpenException {
+        Site emptied = new Site("emptied");
+        emptied.agent.onUnreachable("down");
+        assertWaits(emptied, "has no role");
+        emptied.ask(new Site("other"));
+        assertWaits(emptied, "not a standby yet");
+
+        runUntil(() -> emptied.is(SiteRole.STANDBY), emptied, east);
     }
 
     @Test
@@ -234,18 +257,72 @@ class SiteAgentTest {
     }
 
     @Test
-    void shouldNotReturnBesideADeploymentThatHasStartedMeanwhile() throws JournalOpenException {
+    void shouldFenceAReturningPrimaryBeforeItServesBesideItsReplacement() throws Exception {
         east.journal.close();
-        nowMs += HOUR_MS;
-        Site restored = new Site("restored");
-        restored.agent.onUnreachable("down");
-        runUntil(() -> restored.is(SiteRole.PRIMARY), restored);
+        Site replacement = forceNewDeployment();
         east = new Site("east");
+        east.ask(replacement);
+        assertWaits(east, "another deployment");
 
-        east.ask(restored);
+        runUntil(() -> east.is(SiteRole.FENCED), east, replacement);
 
-        String message = assertThrows(JournalOpenException.class, east::turn).getMessage();
-        assertTrue(message.contains("another deployment"), message);
+        assertFalse(east.isRecovered);
+        assertEquals(SitePhase.SERVING, replacement.agent.phase());
+        east.agent.reseed();
+        assertEquals(SitePhase.RESEED, east.agent.phase());
+    }
+
+    private Site forceNewDeployment() throws Exception {
+        nowMs += HOUR_MS;
+        Site site = new Site("forced");
+        site.agent.promote();
+        runUntil(() -> site.is(SiteRole.PRIMARY), site);
+        nowNs += TimeUnit.MINUTES.toNanos(1);
+        return site;
+    }
+
+    @Test
+    void shouldLetTheLastForcedPromotionWinBetweenTwoDeployments() throws Exception {
+        Site replacement = forceNewDeployment();
+        runUntil(() -> east.agent.phase() == SitePhase.STOPPING, east, replacement);
+        east.journal.close();
+        east = new Site("east");
+        east.ask(replacement);
+        replacement.ask(east);
+        assertThrows(RequestRejectedException.class, east.agent::promote);
+        nowNs += TimeUnit.MINUTES.toNanos(1);
+        nowMs -= HOUR_MS;
+
+        east.agent.promote();
+
+        runUntil(() -> replacement.is(SiteRole.FENCED) && east.isRecovered, east, replacement);
+        assertEquals(SitePhase.SERVING, east.agent.phase());
+    }
+
+    @Test
+    void shouldNeitherFenceNorDelayAPrimaryThatAnotherDeploymentNamesByMistake() throws Exception {
+        Site unrelated = forceNewDeployment();
+        east.journal.close();
+        east = new Site("east");
+        east.agent.onUnreachable("down");
+        unrelated.ask(east);
+        east.turn();
+        east.ask(west);
+        unrelated.ask(east);
+
+        assertEquals(SitePhase.SERVING, east.agent.phase());
+        assertEquals(SitePhase.SERVING, unrelated.agent.phase());
+    }
+
+    @Test
+    void shouldNotFenceAPrimaryThatNamesAnotherDeploymentByMistake() throws Exception {
+        Site unrelated = forceNewDeployment();
+        east.ask(unrelated);
+        west.ask(east);
+        east.ask(unrelated);
+
+        assertEquals(SitePhase.SERVING, east.agent.phase());
+        assertEquals(SitePhase.SERVING, unrelated.agent.phase());
     }
 
     @Test

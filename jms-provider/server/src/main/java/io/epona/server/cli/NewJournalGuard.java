@@ -68,7 +68,7 @@ final class NewJournalGuard {
                     data);
         } else if (configuration.has(ConfigKey.SITE_PARTNER)) {
             LOGGER.warn(
-                    "no journal found; this site is seeded if the other one responds and has data, and otherwise starts as a NEW, EMPTY primary: directory={}",
+                    "no journal found; this site is seeded if the other one has data, and starts as a NEW, EMPTY primary if that is an empty standby: directory={}",
                     data);
         } else {
             LOGGER.warn(

@@ -44,12 +44,13 @@ final class HttpHealthProbes {
     }
 
     /**
-     * Reports whether the node counts towards the quorum. A single broker must be ready, unless its site is not the primary. The other site plays no part,
+     * Reports whether the node counts towards the quorum. A single broker must be ready, unless it is a standby or fenced. The other site plays no part,
      * or its outage would stop a rolling update here.
      */
     private HttpHandlerResponse member(HttpHandlerRequest request) {
         if (!local.isClustered()) {
             return local.passiveSite()
+                    .filter(site -> !local.isSiteWaiting())
                     .map(site -> local.isStuck(BUSY_MS)
                             ? unavailable("site does not respond: role=" + site.role())
                             : status(site.role()))

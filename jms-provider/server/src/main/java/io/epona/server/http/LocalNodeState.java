@@ -3,6 +3,7 @@ package io.epona.server.http;
 import io.epona.broker.BrokerNode;
 import io.epona.broker.EponaBroker;
 import io.epona.broker.replica.ClusterView;
+import io.epona.broker.site.SitePhase;
 import io.epona.broker.site.SiteStatus;
 import io.epona.broker.users.Users;
 import io.epona.protocol.report.SiteRow;
@@ -80,18 +81,28 @@ final class LocalNodeState {
         return Optional.ofNullable(node).flatMap(BrokerNode::users);
     }
 
-    /** Empty unless this node speaks for a site that is not the primary. */
+    /** Empty unless this node speaks for a site that is not the primary, or that waits. */
     Optional<SiteRow> passiveSite() {
         return Optional.ofNullable(node)
                 .flatMap(BrokerNode::siteStatus)
-                .filter(status -> !status.role().isWritable())
+                .filter(SiteStatus::isPassive)
                 .map(SiteStatus::row);
+    }
+
+    /** Whether the site is meant to serve, but waits for the other site or an operator. */
+    boolean isSiteWaiting() {
+        return Optional.ofNullable(node)
+                .flatMap(BrokerNode::siteStatus)
+                .filter(status -> status.phase() == SitePhase.WAITING)
+                .isPresent();
     }
 
     /** Describes why no broker is serving here. */
     String unavailability() {
         Optional<SiteRow> site = passiveSite();
-        if (site.isPresent()) {
+        if (site.isPresent() && isSiteWaiting()) {
+            return "site waits: problem=" + site.get().problem();
+        } else if (site.isPresent()) {
             return "site is not the primary: role=" + site.get().role() + " epoch="
                     + site.get().epoch();
         } else if (isPassive()) {

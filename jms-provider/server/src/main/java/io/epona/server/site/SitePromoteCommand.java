@@ -2,6 +2,7 @@ package io.epona.server.site;
 
 import io.epona.broker.site.link.RoleChange;
 import io.epona.broker.site.link.SiteAdmin;
+import io.epona.broker.storage.site.SiteRole;
 import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandFailedException;
@@ -52,7 +53,7 @@ final class SitePromoteCommand implements Callable<Integer> {
                     null);
         }
         List<SiteAdmin> named = sites.all(options.broker());
-        if (SiteOptions.areShards(named)) {
+        if (SiteOptions.areShards(named) && !isOneWithoutRole(named)) {
             List<RoleChange> changes =
                     SiteOptions.send(() -> sites.together(named).promote(isAlone));
             for (int i = 0; i < named.size(); i++) {
@@ -65,6 +66,11 @@ final class SitePromoteCommand implements Callable<Integer> {
         print(site, change);
         sites.requireComplete(change);
         return CliExitCode.OK;
+    }
+
+    /** A shard without a role has no cut in common with others. */
+    private static boolean isOneWithoutRole(List<SiteAdmin> named) throws CommandFailedException {
+        return named.size() == 1 && SiteOptions.send(named.get(0)::status).role() == SiteRole.NONE;
     }
 
     private void print(SiteAdmin site, RoleChange change) {

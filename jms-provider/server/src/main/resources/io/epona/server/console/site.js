@@ -3,6 +3,7 @@ import { me } from "./access.js";
 import { age, bytes, callApi, count, findingList, h, render, tile } from "./page.js";
 
 const passiveRoles = {
+    none: "This site has no role yet. It serves no clients.",
     standby: "This site is the standby. It serves no clients; use the primary's console for the other pages.",
     seeding: "This site is copying the primary's data. It cannot be promoted until that is complete.",
     fenced: "This site was the primary until the other one was promoted. It serves no clients.",

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.epona.broker.BrokerNode;
+import io.epona.broker.EponaBroker;
 import io.epona.broker.settings.SiteEndpoint;
 import io.epona.broker.settings.SiteSettings;
 import io.epona.broker.users.UsersFile;
@@ -99,12 +101,22 @@ class ClusterMonitoringTest {
     @Test
     void shouldReportTheClusterOnTheSitePort() throws Exception {
         List<String> addresses = new ArrayList<>();
-        SiteEndpoint partner = SiteEndpoint.of("127.0.0.1:" + Ports.next());
-        try (MonitoredNodes nodes = new MonitoredNodes(directory, null, builder -> {
-            int port = Ports.next();
-            addresses.add("127.0.0.1:" + port);
-            return builder.site(SiteSettings.DEFAULT).siteLink(port, partner);
-        })) {
+        int standbyPort = Ports.next();
+        SiteEndpoint partner = SiteEndpoint.of("127.0.0.1:" + standbyPort);
+        BrokerNode standby = BrokerNode.start(
+                EponaBroker.builder()
+                        .dataDirectory(directory.resolve("standby"))
+                        .port(0)
+                        .journal(journal -> journal.segmentLength(1 << 20))
+                        .site(new SiteSettings(true, 1L << 30, 0))
+                        .siteLink(standbyPort, SiteEndpoint.of("127.0.0.1:" + Ports.next())),
+                broker -> {});
+        try (standby;
+                MonitoredNodes nodes = new MonitoredNodes(directory, null, builder -> {
+                    int port = Ports.next();
+                    addresses.add("127.0.0.1:" + port);
+                    return builder.site(SiteSettings.DEFAULT).siteLink(port, partner);
+                })) {
             String site = "--site=" + String.join(",", addresses);
             nodes.elect(1);
             assertFollows(nodes, 0, 1);

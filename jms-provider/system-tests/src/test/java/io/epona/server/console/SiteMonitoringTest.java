@@ -40,6 +40,9 @@ class SiteMonitoringTest {
         HttpBrokerFixture.addUser(users, "app");
         Files.writeString(directory.resolve("password"), HttpBrokerFixture.PASSWORD);
         first = new MonitoredSite(directory, firstPort, secondPort, false);
+        first.await("/health/member", 503, "problem=no_role");
+        first.await("/metrics", 200, "epona_site_problem{problem=\"no_role\"} 1");
+        assertEquals(200, first.get("/health/live", null).statusCode());
         second = new MonitoredSite(directory, secondPort, firstPort, true);
         awaitRoles(first, second, 1);
     }

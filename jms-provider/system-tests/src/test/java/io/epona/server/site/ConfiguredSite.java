@@ -118,6 +118,14 @@ final class ConfiguredSite implements AutoCloseable {
                 status -> status.role() == SiteRole.PRIMARY && node.serving().isPresent());
     }
 
+    /** Starts a deployment without the other site. */
+    void startAlone() throws Exception {
+        start();
+        awaitProblem("has no role");
+        assertOutcome(0, "role=primary", command("promote --force"));
+        awaitServing();
+    }
+
     void awaitFollowing() throws Exception {
         await(this::status, ConfiguredSite::isFollowing);
     }

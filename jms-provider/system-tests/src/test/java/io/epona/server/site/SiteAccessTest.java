@@ -132,7 +132,7 @@ class SiteAccessTest {
             return new UserDirectory.Account(user, Set.of("ops"));
         };
         east.start(east.builder().directoryLogins(new DirectorySettings(ldap, null, Map.of(), Duration.ZERO)));
-        east.awaitServing();
+        assertOutcome(0, "role=primary", east.command("promote --force" + as("carol") + "&authentication=ldap"));
 
         assertOutcome(4, "role=primary", east.command("status" + as("carol") + "&authentication=ldap"));
         assertOutcome(1, "user or password wrong", east.command("status" + as("dave") + "&authentication=ldap"));
@@ -142,6 +142,7 @@ class SiteAccessTest {
     @ValueSource(strings = {"monitor", "ops", "partial"})
     void shouldShipNothingWithoutThePermissionsOfABackup(String user) throws Exception {
         east.set("site.user", user).start();
+        assertOutcome(0, "role=primary", east.command("promote --force" + as("ops")));
         west.set("site.user", user).start();
 
         west.awaitProblem("not allowed");

@@ -82,8 +82,7 @@ class SiteLinkTest {
 
     @Test
     void shouldSeedRestartAndSwitchOverUnderLoadWithoutLossOrANewSeed() throws Exception {
-        east.start();
-        east.awaitServing();
+        east.startAlone();
         try (LedgerLoad load = new LedgerLoad(factory(east, west), "")) {
             awaitProgress(load);
             west.start();
@@ -116,8 +115,7 @@ class SiteLinkTest {
         for (int i = 0; i < body.length; i++) {
             body[i] = (byte) (i % 251);
         }
-        east.start();
-        east.awaitServing();
+        east.startAlone();
         send(body);
         AtomicInteger reads = new AtomicInteger();
         toEast.set((bytes, length) -> {
@@ -167,8 +165,7 @@ class SiteLinkTest {
     @Test
     void shouldListPreparedBranchesAndFenceAPrimaryThatStillServes() throws Exception {
         BranchXid xid = BranchXid.of(7, new byte[] {1}, new byte[] {2});
-        east.set("site.partner", "127.0.0.1:" + Ports.next()).start();
-        east.awaitServing();
+        east.set("site.partner", "127.0.0.1:" + Ports.next()).startAlone();
         try (XAJMSContext context =
                 new EponaXAConnectionFactory("epona://127.0.0.1:" + east.clientPort).createXAContext()) {
             context.getXAResource().start(xid, XAResource.TMNOFLAGS);
@@ -192,6 +189,23 @@ class SiteLinkTest {
         assertEquals(Optional.empty(), east.node().serving());
         assertOutcome(4, "problem=fenced", east.command("status"));
         assertOutcome(1, "role=fenced", east.command("switchover"));
+    }
+
+    @Test
+    void shouldFenceAndReseedAPrimaryThatAnEmptySiteHasReplacedByForce() throws Exception {
+        east.startAlone();
+        east.close();
+        west.set("site.standby", null).start();
+        west.awaitProblem("has no role");
+        assertOutcome(4, "problem=no_role", west.command("status"));
+        assertOutcome(1, "role=none", west.command("switchover"));
+        assertOutcome(0, "role=primary", west.command("promote --force"));
+
+        east.start();
+
+        await(east::status, status -> status.role() == SiteRole.FENCED);
+        await(() -> east.command("reseed"), run -> run.exitCode() == 0);
+        east.awaitFollowing();
     }
 
     @Test
@@ -229,15 +243,16 @@ class SiteLinkTest {
             east.set("site.partner", address);
             // In turn, their timeouts would exceed that of the test.
             west.set("site.partner", (address + ",").repeat(12) + east.address());
-            startBoth();
+            east.startAlone();
+            west.start();
+            west.awaitFollowing();
             assertOutcome(0, "role=standby", west.command("status"));
         }
     }
 
     @Test
     void shouldExplainAConnectionToTheWrongPort() throws Exception {
-        east.start();
-        east.awaitServing();
+        east.startAlone();
         west.set("site.partner", "127.0.0.1:" + east.clientPort).start();
 
         west.awaitProblem("this is a broker's client port, use its site.port");

@@ -84,8 +84,8 @@ class StandbyRunbooksSystemTest {
             send("before the standby");
         }
         shell(nextBlock()).requireSuccess();
-        startWith(east.set("site.port", east.sitePort), nextBlock());
         startWith(west, nextBlock());
+        startWith(east.set("site.port", east.sitePort), nextBlock());
         String status = nextBlock();
         exports = status.lines().findFirst().orElseThrow();
         awaitSuccess(status, "role=standby");

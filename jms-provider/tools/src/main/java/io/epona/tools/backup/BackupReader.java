@@ -1,6 +1,6 @@
 package io.epona.tools.backup;
 
-import io.epona.broker.storage.site.SiteRole;
+import io.epona.broker.storage.site.SiteState;
 import io.epona.journal.JournalOpenException;
 import io.epona.journal.ReadOnlyJournalInspector;
 import io.epona.journal.disk.StorageDirectory;
@@ -26,7 +26,7 @@ public final class BackupReader {
     }
 
     /** @param inDoubt the prepared XA branches that a transaction manager decides */
-    record Recovered(BackupSummary summary, List<BranchXid> inDoubt, SiteRole role) {}
+    record Recovered(BackupSummary summary, List<BranchXid> inDoubt, SiteState site) {}
 
     BackupReader(StorageDirectory backup, BackupManifest manifest, BackupProgress progress) {
         this(backup, manifest, progress, () -> BackupManifest.read(backup));
@@ -135,6 +135,6 @@ public final class BackupReader {
         }
         BackupSummary summary = new BackupSummary(
                 manifest.origin(), manifest.time(), recovery.messageCount(), length(), recovery.problems());
-        return new Recovered(summary, recovery.inDoubt(), recovery.role());
+        return new Recovered(summary, recovery.inDoubt(), recovery.site());
     }
 }

@@ -38,8 +38,8 @@ public final class DataDirectoryRestore {
             BackupReader reader = backup.open();
             requireSpace(journal, reader.length());
             BackupReader.Recovered restored = reader.copyTo(FileSystemDirectory.withPrivateFiles(journal));
-            if (restored.role() != SiteRole.NONE) {
-                CopiedSite.leaveDeployment(journal);
+            if (restored.site().role() != SiteRole.NONE) {
+                CopiedSite.leaveDeployment(journal, restored.site());
             }
             amendment.applyTo(journal);
             return restored.summary();

@@ -5,6 +5,7 @@ import io.epona.broker.recovery.BrokerRecovery;
 import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.recovery.ConsistencyCheck;
 import io.epona.broker.storage.site.SiteRole;
+import io.epona.broker.storage.site.SiteState;
 import io.epona.broker.transaction.xa.XaBranch;
 import io.epona.journal.JournalCorruptException;
 import io.epona.journal.JournalOpenException;
@@ -87,7 +88,7 @@ public record OfflineConsistencyCheck(boolean isConclusive, List<String> problem
      * @param inDoubt the prepared XA branches that a transaction manager decides
      */
     public record Recovery(
-            long endPosition, long messageCount, List<String> problems, List<BranchXid> inDoubt, SiteRole role) {}
+            long endPosition, long messageCount, List<String> problems, List<BranchXid> inDoubt, SiteState site) {}
 
     /** Recovers a journal that is not in use, once. Blocks, and throws what a starting broker would. */
     public static Recovery recover(ReadOnlyJournalInspector inspection, boolean usesCheckpoint)
@@ -101,9 +102,9 @@ public record OfflineConsistencyCheck(boolean isConclusive, List<String> problem
             throws IOException, JournalOpenException {
         BrokerRecovery recovery = new BrokerRecovery(state);
         long endPosition = inspection.recover(usesCheckpoint ? recovery : new WholeLog(recovery));
-        SiteRole role = state.site().state().role();
-        if (role == SiteRole.SEEDING) {
-            return new Recovery(endPosition, 0, List.of(INCOMPLETE_SEED), List.of(), role);
+        SiteState site = state.siteState();
+        if (site.role() == SiteRole.SEEDING) {
+            return new Recovery(endPosition, 0, List.of(INCOMPLETE_SEED), List.of(), site);
         }
         recovery.finish(NOW_MS);
         ReadOnlySegmentReferenceCounts log = new ReadOnlySegmentReferenceCounts(inspection.segments(), endPosition);
@@ -126,7 +127,7 @@ public record OfflineConsistencyCheck(boolean isConclusive, List<String> problem
                 .filter(branch -> branch.shards() == 0)
                 .map(XaBranch::xid)
                 .toList();
-        return new Recovery(endPosition, messageCount, problems, inDoubt, role);
+        return new Recovery(endPosition, messageCount, problems, inDoubt, site);
     }
 
     /** Recovers from the whole log, ignoring the checkpoint. */

@@ -26,10 +26,10 @@ public final class CopiedSite {
      *
      * @param directory the directory of the segments
      */
-    public static void leaveDeployment(Path directory) throws IOException {
+    public static void leaveDeployment(Path directory, SiteState original) throws IOException {
         try (BlockingJournalWriter writer =
                 BlockingJournalWriter.open(JournalConfig.builder(directory).build(), view -> {})) {
-            SiteStore.override(SiteState.NONE, writer.journal());
+            SiteStore.override(original.restored(), writer.journal());
             writer.sync();
         } catch (JournalOpenException | JournalFailedException e) {
             throw new IOException(e.getMessage(), e);

@@ -93,7 +93,7 @@ public final class OfflineMessageImporter implements AutoCloseable {
 
             @Override
             public void onEnd(JournalSegment oldest) {
-                SiteRole role = state.site().state().role();
+                SiteRole role = state.siteState().role();
                 if (!role.isWritable()) {
                     offline.close();
                     throw new IllegalStateException(

@@ -47,7 +47,7 @@ final class RoleCommands {
             TakeoverChecks.beforeSwitchover(site);
             caller.audit("switchover requested", "epoch", epochOf(before));
             requestHandOver(before, deadline);
-        } else if (!before.role().isWritable()) {
+        } else if (before.isPassive()) {
             throw rejection("only a standby that is seeded can take over: role="
                     + before.role().label());
         }
@@ -142,12 +142,12 @@ final class RoleCommands {
         return before;
     }
 
-    /** A serving agent takes calls only once the client ports are open. */
+    /** A serving agent takes calls only once the client ports are open. A first role is journaled after that. */
     private SiteStatus awaitServing(Deadline deadline) {
         SiteStatus status;
         do {
             status = site.query(SiteAgent::status).orElse(SiteStatus.UNKNOWN);
-        } while (status.phase() != SitePhase.SERVING && pause(deadline));
+        } while ((status.phase() != SitePhase.SERVING || status.role() == SiteRole.NONE) && pause(deadline));
         return status;
     }
 

@@ -85,6 +85,8 @@ final class SiteDialer implements Runnable {
         SiteStatus own = site.lastStatus();
         if (last.refusal().exists() || last.chunk().isPresent() && own.problem().exists()) {
             return SLOW_MS;
+        } else if (own.phase() == SitePhase.WAITING) {
+            return IDLE_MS;
         } else if (request.fetch().isEmpty()) {
             return own.role() != SiteRole.NONE && own.phase().isTransient() ? BUSY_MS : SLOW_MS;
         } else if (last.chunk().filter(LogChunk::hasMore).isPresent()) {

@@ -25,6 +25,15 @@ public record SiteEpoch(long number, long primarySiteId, long startedMs, ForcedP
         public static final ForcedPromotion NONE = new ForcedPromotion(0, MarkId.NONE);
     }
 
+    /** Orders the epochs of two deployments, whose numbers are unrelated. */
+    public boolean startedAfter(SiteEpoch other) {
+        return startedMs == other.startedMs ? primarySiteId > other.primarySiteId : startedMs > other.startedMs;
+    }
+
+    public SiteEpoch withStart(long timeMs) {
+        return new SiteEpoch(number, primarySiteId, timeMs, forced);
+    }
+
     /**
      * Whether this epoch ends another. It does not if both give the same number to the same site, as when an operator has forced the
      * promotion that an interrupted switchover had granted.

@@ -4,7 +4,7 @@ import java.util.Locale;
 
 /** The role of a site. The ordinals are stored. */
 public enum SiteRole {
-    /** The journal has never had a second site. */
+    /** The journal belongs to no deployment: it is empty, restored, or has never had a second site. */
     NONE,
     PRIMARY,
     /** A standby whose first copy is incomplete, and so not a consistent state. */

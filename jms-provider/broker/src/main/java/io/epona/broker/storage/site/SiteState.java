@@ -24,6 +24,11 @@ public record SiteState(long deploymentId, long siteId, SiteRole role, SiteEpoch
         return new SiteState(deploymentId, siteId, newRole, newEpoch, restorableSequence);
     }
 
+    /** The state of a restored copy. It keeps only the start of the epoch, so that its own deployment begins later on any clock. */
+    public SiteState restored() {
+        return NONE.as(SiteRole.NONE, SiteEpoch.NONE.withStart(epoch.startedMs()));
+    }
+
     public SiteState restorableFrom(long sequence) {
         return new SiteState(deploymentId, siteId, role, epoch, Math.max(restorableSequence, sequence));
     }

@@ -47,6 +47,14 @@ public final class SiteStore implements JournaledState {
         return state;
     }
 
+    public SiteRole role() {
+        return state.role();
+    }
+
+    public SiteEpoch epoch() {
+        return state.epoch();
+    }
+
     public MarkIndex marks() {
         return marks;
     }

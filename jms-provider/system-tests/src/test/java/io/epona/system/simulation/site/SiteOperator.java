@@ -89,7 +89,10 @@ public final class SiteOperator {
                 "shard=" + pairs.indexOf(pair) + " site=" + pair.sites().indexOf(site) + " role=" + status.role()
                         + " epoch=" + status.state().epoch().number();
         events.accept("site " + phase, details);
-        if (phase == SitePhase.STOPPING) {
+        if (phase == SitePhase.WAITING) {
+            // The standby may start much later, so that it is seeded under load.
+            site.command(SiteAgent::promote, reason -> events.accept("first start not forced", reason));
+        } else if (phase == SitePhase.STOPPING) {
             beforeCoreStops.accept(site.broker());
         } else if (phase == SitePhase.SERVING && status.state().epoch().forced().timeMs() == 0) {
             assertFalse(pair.partnerOf(site).broker().isServing(), "two primaries: " + details);

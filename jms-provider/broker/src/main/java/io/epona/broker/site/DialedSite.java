@@ -1,0 +1,77 @@
+package io.epona.broker.site;
+
+import io.epona.broker.storage.site.SiteRole;
+import io.epona.broker.storage.site.SiteState;
+import io.epona.broker.storage.site.SiteStore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/**
+ * The site that responds at {@code site.partner}, of whichever deployment. Any site with a mistyped address may send requests here, so a request alone
+ * starts, delays and fences no other deployment. Confined to the journal's owner.
+ */
+final class DialedSite {
+    private static final long TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(PartnerSite.TIMEOUT_MS);
+
+    private final SiteStore store;
+    private final ShardSite shard;
+    private final LongSupplier nanoTime;
+    private SiteStatus last = SiteStatus.UNKNOWN;
+    private long respondedNs;
+
+    /** The id of the last responding site that has also sent a request. */
+    private long mutualSiteId;
+
+    private long requestedNs;
+
+    DialedSite(SiteStore store, ShardSite shard, LongSupplier nanoTime) {
+        this.store = store;
+        this.shard = shard;
+        this.nanoTime = nanoTime;
+    }
+
+    void onResponse(SiteStatus status) {
+        last = status;
+        respondedNs = nanoTime.getAsLong();
+    }
+
+    void onRequest(SiteStatus status) {
+        if (status.state().siteId() == last.state().siteId()) {
+            mutualSiteId = status.state().siteId();
+            requestedNs = nanoTime.getAsLong();
+        }
+    }
+
+    /** {@link SiteState#NONE} unless it has responded recently. */
+    SiteState state() {
+        return isRecent(respondedNs) ? last.state() : SiteState.NONE;
+    }
+
+    private boolean isRecent(long ns) {
+        return nanoTime.getAsLong() - ns < TIMEOUT_NS;
+    }
+
+    /** Whether it is the primary of another deployment, and the two sites name each other, as after a restore. */
+    boolean isRival() {
+        return isForeignPrimary() && mutualSiteId == last.state().siteId() && isRecent(requestedNs);
+    }
+
+    /** Whether it is the primary of another deployment, and has become that after this site's epoch began. */
+    boolean isLaterPrimary() {
+        return isForeignPrimary() && last.state().epoch().startedAfter(store.epoch());
+    }
+
+    private boolean isForeignPrimary() {
+        return last.state().deploymentId() != store.state().deploymentId()
+                && state().role() == SiteRole.PRIMARY
+                && !isOtherShard();
+    }
+
+    /** Two shards whose partners are swapped name each other too. */
+    private boolean isOtherShard() {
+        ShardSiteStatus own = shard.status();
+        return own.exists()
+                && last.shard().exists()
+                && own.number() != last.shard().number();
+    }
+}

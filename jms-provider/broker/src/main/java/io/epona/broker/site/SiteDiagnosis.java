@@ -1,0 +1,68 @@
+package io.epona.broker.site;
+
+import io.epona.broker.storage.site.SiteRole;
+import io.epona.broker.storage.site.SiteStore;
+import io.epona.logging.AsyncLogger;
+
+/** Selects the one problem that a site reports, and logs its changes. Confined to the journal's owner. */
+final class SiteDiagnosis {
+    private static final AsyncLogger LOGGER = AsyncLogger.of(SiteDiagnosis.class);
+
+    private final SiteStore store;
+    private final PartnerSite partner;
+    private final StandbyProgress progress;
+    private final ShardSite shard;
+
+    /** The outcome of the last fetch, on either side. */
+    private SiteProblem streamProblem = SiteProblem.NONE;
+
+    private SiteProblem.Kind loggedKind = SiteProblem.Kind.NONE;
+
+    SiteDiagnosis(SiteStore store, PartnerSite partner, StandbyProgress progress, ShardSite shard) {
+        this.store = store;
+        this.partner = partner;
+        this.progress = progress;
+        this.shard = shard;
+    }
+
+    void setStreamProblem(SiteProblem problem) {
+        streamProblem = problem;
+    }
+
+    SiteProblem problem(SitePhase phase) {
+        if (phase == SitePhase.WAITING && store.role() == SiteRole.NONE) {
+            SiteProblem link = partner.problem();
+            return SiteProblem.Kind.NO_ROLE.with(
+                    link.exists()
+                            ? link.message()
+                            : "otherRole=" + partner.status().role().label());
+        } else if (store.role() == SiteRole.FENCED || partner.is(SiteRole.FENCED)) {
+            return SiteProblem.Kind.FENCED.with("epoch=" + store.epoch().number());
+        } else if (shard.unfinishedChange(phase).exists()) {
+            return shard.unfinishedChange(phase);
+        } else if (partner.is(SiteRole.STANDBY) && partner.ownProblem().kind() == SiteProblem.Kind.NO_CUTS) {
+            // The standby has spooled the log that may no longer be kept for it.
+            return partner.ownProblem();
+        } else if (store.role().isWritable()) {
+            return progress.problem().or(partner.problem()).or(streamProblem).or(partner.ownProblem());
+        }
+        boolean hasPrimary = partner.is(SiteRole.PRIMARY) || phase == SitePhase.DEMOTED;
+        return partner.problem()
+                .or(hasPrimary ? streamProblem.or(shard.lackOfCuts()) : SiteProblem.Kind.NO_PRIMARY.with(""));
+    }
+
+    void logChange(SitePhase phase) {
+        SiteProblem problem = problem(phase);
+        if (problem.kind() != loggedKind && (problem.exists() ? partner.hasBeenAsked() : partner.hasResponded())) {
+            loggedKind = problem.kind();
+            if (problem.exists()) {
+                LOGGER.warn("site replication has a problem, {}", problem.message());
+            } else {
+                LOGGER.info(
+                        "site replication works: role={} epoch={}",
+                        store.role().label(),
+                        store.epoch().number());
+            }
+        }
+    }
+}
