@@ -2,11 +2,17 @@ package io.epona.server.http;
 
 import io.epona.broker.BrokerNode;
 import io.epona.broker.EponaBroker;
+import io.epona.broker.admin.backup.DataDirectoryLayout;
 import io.epona.broker.replica.ClusterView;
 import io.epona.broker.site.SitePhase;
 import io.epona.broker.site.SiteStatus;
 import io.epona.broker.users.Users;
 import io.epona.protocol.report.SiteRow;
+import io.epona.server.config.ConfigKey;
+import io.epona.server.config.ServerConfiguration;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Optional;
 
 /**
@@ -15,13 +21,19 @@ import java.util.Optional;
  */
 final class LocalNodeState {
     private final boolean isConfiguredAsNode;
+
+    /** Empty without a second site. */
+    private final Optional<Path> siteJournal;
     /** Null for a single broker, and while the node starts. */
     private volatile BrokerNode node;
     /** The most recently started broker; null before the first. */
     private volatile EponaBroker broker;
 
-    LocalNodeState(boolean isConfiguredAsNode) {
-        this.isConfiguredAsNode = isConfiguredAsNode;
+    LocalNodeState(ServerConfiguration configuration) {
+        isConfiguredAsNode = configuration.has(ConfigKey.CLUSTER_MEMBERS);
+        siteJournal = configuration.has(ConfigKey.SITE_PARTNER)
+                ? Optional.of(Path.of(configuration.text(ConfigKey.DATA), DataDirectoryLayout.JOURNAL))
+                : Optional.empty();
     }
 
     void onStarted(BrokerNode started) {
@@ -95,6 +107,17 @@ final class LocalNodeState {
                 .flatMap(BrokerNode::siteStatus)
                 .filter(status -> status.phase() == SitePhase.WAITING)
                 .isPresent();
+    }
+
+    /** The free space on the journal's disk. Empty without a second site, and while a reseed has removed the journal. */
+    Optional<Long> siteDiskFreeBytes() {
+        try {
+            return siteJournal.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(Files.getFileStore(siteJournal.get()).getUsableSpace());
+        } catch (IOException e) {
+            return Optional.empty();
+        }
     }
 
     /** Describes why no broker is serving here. */

@@ -65,7 +65,7 @@ public final class ManagementHttpServer implements AutoCloseable {
 
     private ManagementHttpServer(ServerConfiguration configuration, long timeoutMs) {
         this.timeoutMs = timeoutMs;
-        local = new LocalNodeState(configuration.has(ConfigKey.CLUSTER_MEMBERS));
+        local = new LocalNodeState(configuration);
         connections = new HttpUserConnectionCache(vmName, local);
         process = new ProcessMetrics(BrokerConfigurer.certificates(configuration));
     }

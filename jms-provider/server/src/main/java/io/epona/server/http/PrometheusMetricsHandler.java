@@ -66,6 +66,7 @@ final class PrometheusMetricsHandler implements HttpRequestHandler {
             List<MetricSnapshot> metrics = new ArrayList<>();
             local.view().map(PrometheusCollector::ofPassive).ifPresent(metrics::addAll);
             local.passiveSite().map(PrometheusCollector::ofSite).ifPresent(metrics::addAll);
+            local.siteDiskFreeBytes().map(PrometheusCollector::ofFreeDisk).ifPresent(metrics::add);
             return metrics;
         }
     }

@@ -42,6 +42,7 @@ public final class PrometheusCollector {
     public static final String STAGE_SECONDS = "epona_message_stage_seconds";
 
     private static final String RELOAD_FAILED = "epona_reload_failed";
+    private static final String DISK_FREE = "epona_disk_free_bytes";
     private static final double NS_PER_SECOND = TimeUnit.SECONDS.toNanos(1);
 
     private PrometheusCollector() {}
@@ -87,10 +88,20 @@ public final class PrometheusCollector {
         // Of a broker's status, such a node has only the result of its last reload.
         StatusRow status =
                 ReportType.STATUS.read(Map.of("reloadError", view.self().reloadError()));
-        MetricGroup.STATUS.snapshots(List.of(status), row -> Labels.EMPTY).stream()
-                .filter(metric -> metric.getMetadata().getName().equals(RELOAD_FAILED))
-                .forEach(snapshots::add);
+        snapshots.add(statusMetric(RELOAD_FAILED, status));
         return snapshots;
+    }
+
+    /** The broker's metric of free disk space, for a node that stores a journal without a broker. */
+    public static MetricSnapshot ofFreeDisk(long bytes) {
+        return statusMetric(DISK_FREE, ReportType.STATUS.read(Map.of("diskFreeBytes", bytes)));
+    }
+
+    private static MetricSnapshot statusMetric(String name, StatusRow status) {
+        return MetricGroup.STATUS.snapshots(List.of(status), row -> Labels.EMPTY).stream()
+                .filter(metric -> metric.getMetadata().getName().equals(name))
+                .findFirst()
+                .orElseThrow();
     }
 
     /** The metrics that every node of a cluster has, with or without a broker. */

@@ -69,6 +69,8 @@ class SiteMonitoringTest {
         assertEquals(200, site.get("/health/live", null).statusCode());
         site.await("/health/ready", 503, "site is not the primary: role=" + role);
         site.await("/metrics", 200, "epona_site_role{role=\"" + role + "\"} 1");
+        String metrics = site.await("/metrics", 200).body();
+        assertTrue(metrics.lines().anyMatch(line -> line.matches("epona_disk_free_bytes [1-9].*")), metrics);
         site.await("/api/cluster", 404);
     }
 
