@@ -26,6 +26,7 @@ import io.epona.broker.users.User;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import java.util.HashSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 
@@ -192,8 +193,9 @@ public final class ConnectionAuthorizer implements DestinationAuthorizer, Report
     /** Rejects the request unless the client may copy the whole journal, which has the messages of all destinations. */
     public void requireBackup() throws RequestRejectedException {
         require(Permission.ADMINISTER, PermissionScope.BROKER);
-        if (!access.users().mayReadAllMessages(user)) {
-            String reason = "a backup requires browse on queue://# and receive on topic://#, with no exception";
+        Optional<String> refusal = access.users().refusalToCopyJournal(user, "a backup");
+        if (refusal.isPresent()) {
+            String reason = refusal.get();
             auditDenial(Permission.BROWSE, PermissionScope.BROKER, new AuthorizationDecision(false, 0, reason));
             throw new RequestRejectedException(
                     ErrorCode.NOT_AUTHORIZED, "not allowed, " + reason + ": user=" + userName());

@@ -229,8 +229,7 @@ public final class Users {
      * @param user null for an anonymous client
      */
     public boolean isMonitor(User user) {
-        return user != null && user.has(User.MONITOR)
-                || decide(user, Permission.ADMINISTER, PermissionScope.BROKER).isAllowed();
+        return user != null && user.has(User.MONITOR) || administersBroker(user);
     }
 
     /**
@@ -244,6 +243,32 @@ public final class Users {
                 || roles.contains(User.ADMIN)
                 || permissionRules.allowsAll(roles, Permission.BROWSE, PermissionScope.Kind.QUEUE)
                         && permissionRules.allowsAll(roles, Permission.RECEIVE, PermissionScope.Kind.TOPIC);
+    }
+
+    /**
+     * Decides whether the user may copy the whole journal, which has the messages of all destinations.
+     *
+     * @param user null for an anonymous client
+     * @param copier names the requester in the reason, such as "a backup"
+     * @return the reason for a refusal, or empty
+     */
+    public Optional<String> refusalToCopyJournal(User user, String copier) {
+        if (!administersBroker(user)) {
+            return Optional.of(copier + " requires administer on the broker");
+        }
+        return mayReadAllMessages(user)
+                ? Optional.empty()
+                : Optional.of(copier + " requires browse on queue://# and receive on topic://#, with no exception");
+    }
+
+    /** @param user null for an anonymous client */
+    public boolean administersBroker(User user) {
+        return decide(user, Permission.ADMINISTER, PermissionScope.BROKER).isAllowed();
+    }
+
+    /** Returns a user of the users file as it is now; empty if it was removed, or its password has changed, since the login. */
+    public Optional<User> current(User loggedIn) {
+        return Optional.ofNullable(user(loggedIn.name())).filter(now -> now.hasPasswordOf(loggedIn));
     }
 
     /**

@@ -4,11 +4,13 @@ import io.epona.broker.runtime.ProtocolViolationException;
 import io.epona.broker.security.access.AccessControl;
 import io.epona.broker.session.ConnectionRegistry;
 import io.epona.broker.storage.effect.ConnectionId;
+import io.epona.broker.users.LoginRefusals;
 import io.epona.broker.users.User;
 import io.epona.broker.users.Users;
 import io.epona.protocol.DirectoryLoginRequest;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.LoginMechanism;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -34,13 +36,9 @@ final class DirectoryLogin {
             boolean isConfidential,
             AccessControl access,
             ConnectionRegistry connections) {
-        if (!access.users().supports(request.mechanism())) {
-            throw new ProtocolViolationException(
-                    ErrorCode.AUTHENTICATION_FAILED,
-                    "broker has no such directory: authentication="
-                            + request.mechanism().label());
-        } else if (!isConfidential) {
-            throw new ProtocolViolationException(ErrorCode.AUTHENTICATION_FAILED, "directory login requires TLS");
+        Optional<String> refusal = LoginRefusals.ofDirectoryLogin(access.users(), request.mechanism(), isConfidential);
+        if (refusal.isPresent()) {
+            throw new ProtocolViolationException(ErrorCode.AUTHENTICATION_FAILED, refusal.get());
         }
         this.request = request;
         this.connectionId = new ConnectionId(
@@ -87,6 +85,6 @@ final class DirectoryLogin {
 
     /** The error text for the client, which is the same for every reason of a refusal. */
     String refusal() {
-        return isToken ? "token is invalid or has expired" : "user or password wrong: user=" + request.user();
+        return isToken ? LoginRefusals.INVALID_TOKEN : LoginRefusals.wrongPassword(request.user());
     }
 }

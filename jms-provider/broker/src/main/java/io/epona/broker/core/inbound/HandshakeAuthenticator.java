@@ -8,6 +8,7 @@ import io.epona.broker.session.outbound.ClientSocket;
 import io.epona.broker.storage.effect.ConnectionId;
 import io.epona.broker.users.BuiltInMonitor;
 import io.epona.broker.users.DirectoryAuthenticator;
+import io.epona.broker.users.LoginRefusals;
 import io.epona.broker.users.User;
 import io.epona.protocol.BearerToken;
 import io.epona.protocol.DirectoryLoginRequest;
@@ -74,8 +75,7 @@ final class HandshakeAuthenticator {
                     ErrorCode.PROTOCOL_VIOLATION, "authentication has already started on this socket");
         }
         if (!access.users().isConfigured()) {
-            throw new ProtocolViolationException(
-                    ErrorCode.AUTHENTICATION_FAILED, "broker has no users, connect without user and password");
+            throw new ProtocolViolationException(ErrorCode.AUTHENTICATION_FAILED, LoginRefusals.NO_USERS);
         }
         try {
             Optional<DirectoryLoginRequest> request = DirectoryLoginRequest.parse(clientFirst);
@@ -140,7 +140,7 @@ final class HandshakeAuthenticator {
             throw malformed(e);
         }
         if (signature == null || access.users().user(server.user()) == null) {
-            String reason = "user or password wrong: user=" + claimedUser;
+            String reason = LoginRefusals.wrongPassword(claimedUser);
             refuse(reason + directoryHint(), reason);
         } else {
             accept(signature);
@@ -161,7 +161,7 @@ final class HandshakeAuthenticator {
         } else if (DirectoryAuthenticator.isRefusal(failure)) {
             refuse(directoryLogin.refusal(), failure.getCause().getMessage());
         } else {
-            String reason = "directory is unavailable, see the broker's log";
+            String reason = LoginRefusals.DIRECTORY_UNAVAILABLE;
             onRejected.accept(new Rejection(ErrorCode.DIRECTORY_UNAVAILABLE, UNAVAILABLE_DELAY_MS, reason, reason));
         }
     }
@@ -199,12 +199,10 @@ final class HandshakeAuthenticator {
 
     /** The users may have been reloaded since the proof was verified. */
     private User fileUser() {
-        User now = access.users().user(claimedUser);
-        if (now == null || !now.hasPasswordOf(challengedUser)) {
-            throw new ProtocolViolationException(
-                    ErrorCode.AUTHENTICATION_FAILED, "user or password wrong: user=" + claimedUser);
-        }
-        return now;
+        return Optional.ofNullable(challengedUser)
+                .flatMap(access.users()::current)
+                .orElseThrow(() -> new ProtocolViolationException(
+                        ErrorCode.AUTHENTICATION_FAILED, LoginRefusals.wrongPassword(claimedUser)));
     }
 
     /** Returns the first user that the client's certificate names. */
@@ -212,11 +210,9 @@ final class HandshakeAuthenticator {
         List<String> names = socket.certificateNames();
         User named = access.users().ofCertificate(names);
         if (named == null && !access.users().isAnonymousAllowed()) {
-            throw names.isEmpty()
-                    ? new ProtocolViolationException(
-                            ErrorCode.AUTHENTICATION_REQUIRED, "connect with user and password")
-                    : new ProtocolViolationException(
-                            ErrorCode.AUTHENTICATION_FAILED, "certificate matches no user: names=" + names);
+            throw new ProtocolViolationException(
+                    names.isEmpty() ? ErrorCode.AUTHENTICATION_REQUIRED : ErrorCode.AUTHENTICATION_FAILED,
+                    LoginRefusals.anonymous(names));
         }
         return named;
     }

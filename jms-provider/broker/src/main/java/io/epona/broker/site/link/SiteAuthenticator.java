@@ -3,6 +3,7 @@ package io.epona.broker.site.link;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.security.access.LoginFailureBackoff;
 import io.epona.broker.users.DirectoryAuthenticator;
+import io.epona.broker.users.LoginRefusals;
 import io.epona.broker.users.SecurityAuditLog;
 import io.epona.broker.users.User;
 import io.epona.broker.users.Users;
@@ -14,6 +15,7 @@ import io.epona.protocol.scram.ScramServer;
 import java.io.IOException;
 import java.net.ProtocolException;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -45,7 +47,7 @@ final class SiteAuthenticator {
             } else if (mechanism.isEmpty()) {
                 return byCertificate(socket);
             } else if (!users.get().isConfigured()) {
-                throw refusal(socket, null, "broker has no users, connect without user and password");
+                throw refusal(socket, null, LoginRefusals.NO_USERS);
             } else if (mechanism.equals(LoginMechanism.SCRAM.label())) {
                 return byScram(socket, ScramServer.begin(request.text()));
             }
@@ -59,10 +61,7 @@ final class SiteAuthenticator {
         List<String> names = socket.certificateNames();
         User user = users.get().ofCertificate(names);
         if (user == null && !users.get().isAnonymousAllowed()) {
-            throw refusal(
-                    socket,
-                    null,
-                    names.isEmpty() ? "connect with user and password" : "certificate matches no user: names=" + names);
+            throw refusal(socket, null, LoginRefusals.anonymous(names));
         }
         return new Login(new SiteCaller(users, user, socket.remoteAddress()), "");
     }
@@ -84,8 +83,9 @@ final class SiteAuthenticator {
             throws RequestRejectedException {
         Users known = users.get();
         String claimed = mechanism == LoginMechanism.LDAP ? name : "";
-        if (!known.supports(mechanism) || !socket.isEncrypted()) {
-            throw refusal(socket, null, "broker has no such directory: authentication=" + mechanism.label());
+        Optional<String> reason = LoginRefusals.ofDirectoryLogin(known, mechanism, socket.isEncrypted());
+        if (reason.isPresent()) {
+            throw refusal(socket, null, reason.get());
         } else if (mechanism == LoginMechanism.LDAP) {
             User.checkName(name);
         }
@@ -103,7 +103,7 @@ final class SiteAuthenticator {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        throw refusal(socket, null, "directory is unavailable, see the broker's log");
+        throw refusal(socket, null, LoginRefusals.DIRECTORY_UNAVAILABLE);
     }
 
     private Login accept(LinkSocket socket, User user, String signature) {
@@ -115,10 +115,8 @@ final class SiteAuthenticator {
 
     /** @param name null for a token */
     private RequestRejectedException wrongSecret(LinkSocket socket, String name) {
-        RequestRejectedException refusal = refusal(
-                socket,
-                name,
-                name == null ? "token is invalid or has expired" : "user or password wrong: user=" + name);
+        RequestRejectedException refusal =
+                refusal(socket, name, name == null ? LoginRefusals.INVALID_TOKEN : LoginRefusals.wrongPassword(name));
         long delayMs;
         synchronized (backoff) {
             delayMs = backoff.onFailure(socket.remoteAddress());

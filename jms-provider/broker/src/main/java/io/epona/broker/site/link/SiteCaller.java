@@ -7,6 +7,7 @@ import io.epona.broker.users.SecurityAuditLog;
 import io.epona.broker.users.User;
 import io.epona.broker.users.Users;
 import io.epona.protocol.ErrorCode;
+import java.util.Optional;
 import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 
@@ -32,45 +33,44 @@ final class SiteCaller {
     }
 
     void requireAdministrator() throws RequestRejectedException {
-        require(SiteCaller::administers, Permission.ADMINISTER, "this request requires administer on the broker");
+        require(Users::administersBroker, Permission.ADMINISTER, "this request requires administer on the broker");
     }
 
     /** The other site copies the whole journal, as a backup does. */
     void requirePartner() throws RequestRejectedException {
-        requireAdministrator();
-        require(
-                Users::mayReadAllMessages,
-                Permission.BROWSE,
-                "a site requires browse on queue://# and receive on topic://#, with no exception");
+        Users known = users.get();
+        User user = current(known);
+        Optional<String> refusal = known.refusalToCopyJournal(user, "a site");
+        if (refusal.isPresent()) {
+            throw refuse(known.administersBroker(user) ? Permission.BROWSE : Permission.ADMINISTER, refusal.get());
+        }
     }
 
     boolean isAdministrator() {
-        return administers(users.get(), loggedIn);
-    }
-
-    private static boolean administers(Users known, User user) {
-        return known.decide(user, Permission.ADMINISTER, PermissionScope.BROKER).isAllowed();
+        return users.get().administersBroker(loggedIn);
     }
 
     private void require(BiPredicate<Users, User> rule, Permission permission, String reason)
             throws RequestRejectedException {
         Users known = users.get();
         if (!rule.test(known, current(known))) {
-            audit("refused", "right", permission.label(), "destination", PermissionScope.BROKER, "reason", reason);
-            throw new RequestRejectedException(ErrorCode.NOT_AUTHORIZED, "not allowed, " + reason + ": user=" + name());
+            throw refuse(permission, reason);
         }
+    }
+
+    private RequestRejectedException refuse(Permission permission, String reason) {
+        audit("refused", "right", permission.label(), "destination", PermissionScope.BROKER, "reason", reason);
+        return new RequestRejectedException(ErrorCode.NOT_AUTHORIZED, "not allowed, " + reason + ": user=" + name());
     }
 
     private User current(Users known) throws RequestRejectedException {
         if (loggedIn == null || loggedIn.isFromDirectory()) {
             return loggedIn;
         }
-        User now = known.user(loggedIn.name());
-        if (now == null || !now.hasPasswordOf(loggedIn)) {
-            throw new RequestRejectedException(
-                    ErrorCode.AUTHENTICATION_FAILED, "user was removed, or its password was changed: user=" + name());
-        }
-        return now;
+        return known.current(loggedIn)
+                .orElseThrow(() -> new RequestRejectedException(
+                        ErrorCode.AUTHENTICATION_FAILED,
+                        "user was removed, or its password was changed: user=" + name()));
     }
 
     void auditLogin() {
