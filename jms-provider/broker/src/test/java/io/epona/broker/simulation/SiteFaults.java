@@ -115,6 +115,10 @@ final class SiteFaults {
             assertTrue(
                     isEmptied || mayHaveDiverged() || !SimulatedSites.needsSeed(site),
                     () -> "site needs a new seed" + sites);
+            // This phase lasts one turn of the site, which the other faults rarely hit.
+            if (isActive && phase == SitePhase.STOPPING && random.nextInt(8) == 0) {
+                stop(site);
+            }
         }
         // The steps of a switchover take only a few turns.
         if (isActive && random.nextInt(isPhaseNew ? 3 : FAULT_ONE_IN) == 0) {
