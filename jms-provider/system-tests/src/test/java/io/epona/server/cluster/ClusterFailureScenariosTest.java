@@ -212,8 +212,7 @@ class ClusterFailureScenariosTest {
     }
 
     private void assertSameFiles() throws Exception {
-        nodes.awaitSame();
-        nodes.close();
+        nodes.closeAtSameBatch();
         List<String> first = LeaderFollowerPair.content(nodes.directory(0));
         for (int node = 1; node < InMemoryNodes.COUNT; node++) {
             assertEquals(first, LeaderFollowerPair.content(nodes.directory(node)), "node " + node);
@@ -375,8 +374,7 @@ class ClusterFailureScenariosTest {
         try (JMSContext context = connect()) {
             context.createProducer().send(context.createQueue("long"), body);
         }
-        nodes.awaitSame();
-        nodes.close();
+        nodes.closeAtSameBatch();
         try (Stream<Path> files = Files.list(nodes.journal(2))) {
             for (Path file : files.toList()) {
                 Files.delete(file);

@@ -287,8 +287,7 @@ class FailoverTest {
 
     /** Each node, started standalone on its own files, has the same messages and files not much larger than those. */
     private void assertEverybodyHasWhatIsLeft() throws Exception {
-        nodes.awaitSame();
-        nodes.close();
+        nodes.closeAtSameBatch();
         for (int i = 0; i < InMemoryNodes.COUNT; i++) {
             Path data = nodes.directory(i);
             long length = nodes.journalLength(i);

@@ -89,6 +89,15 @@ final class InMemoryNodes implements AutoCloseable {
         await(() -> nodes.stream().map(BrokerNode::batchId).distinct().count() == 1, "all nodes have the same");
     }
 
+    /** Stops all nodes at the same batch. The term ends first, since a leader goes on compacting while its followers stop. */
+    void closeAtSameBatch() {
+        awaitSame();
+        cluster.elect(InMemoryConsensus.NOBODY);
+        await(() -> nodes.stream().allMatch(node -> node.serving().isEmpty()), "no node serves");
+        awaitSame();
+        close();
+    }
+
     static void await(BooleanSupplier condition, String what) {
         long startNs = System.nanoTime();
         while (!condition.getAsBoolean()) {
