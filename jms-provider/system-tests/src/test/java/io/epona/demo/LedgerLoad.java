@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.harness.ledger.DeliveryLedger;
+import io.epona.harness.ledger.SentMessages;
 import io.epona.harness.ledger.VerificationResult;
 import jakarta.jms.ConnectionFactory;
 import java.util.Collections;
@@ -42,6 +43,8 @@ public final class LedgerLoad implements AutoCloseable {
                         Stream.of("auto", "transacted"), Collections.nCopies(keyCount, "groups").stream())
                 .map(name -> "queue://" + prefix + name)
                 .toList();
+        // Without groups, a rollback may pass prefetched messages to a consumer that has got later ones.
+        assertTrue(queues.get(2).endsWith(SentMessages.GROUPS), "prefix must end with a dot");
         workers.startConsumer("auto", new AutoAcknowledgeConsumer(load, queues.get(0)));
         workers.startConsumer("transacted", new TransactedConsumer(load, queues.get(1)));
         workers.startConsumer("group-1", new AutoAcknowledgeConsumer(load, queues.get(2)));

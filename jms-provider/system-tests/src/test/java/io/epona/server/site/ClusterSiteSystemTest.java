@@ -64,7 +64,7 @@ class ClusterSiteSystemTest {
     @Test
     void shouldFailOverInBothRolesAndThenBeFenced() throws Exception {
         long siteId = broker.status().state().siteId();
-        try (LedgerLoad load = new LedgerLoad(factory(nodes.get(0), nodes.get(1), nodes.get(2), broker), "")) {
+        try (LedgerLoad load = new LedgerLoad(factory(nodes.get(0), nodes.get(1), nodes.get(2), broker), "load.")) {
             awaitProgress(load);
             ConfiguredSite killed = killLeader();
             awaitProgress(load);

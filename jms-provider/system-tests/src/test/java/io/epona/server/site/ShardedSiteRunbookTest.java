@@ -121,7 +121,7 @@ class ShardedSiteRunbookTest {
         awaitCut(factory, "west");
         assertOutcome(1, "missing=[1]", run("ops", "epona site switchover --site west0:7666"));
         assertOutcome(1, "requires administer", run("monitor", commands.get(2)));
-        try (LedgerLoad load = new LedgerLoad(factory, "load", 8)) {
+        try (LedgerLoad load = new LedgerLoad(factory, "load.", 8)) {
             awaitProgress(load);
             await(() -> run("ops", commands.get(2)), run -> run.exitCode() == 0);
             awaitProgress(load);

@@ -83,7 +83,7 @@ class SiteLinkTest {
     @Test
     void shouldSeedRestartAndSwitchOverUnderLoadWithoutLossOrANewSeed() throws Exception {
         east.startAlone();
-        try (LedgerLoad load = new LedgerLoad(factory(east, west), "")) {
+        try (LedgerLoad load = new LedgerLoad(factory(east, west), "load.")) {
             awaitProgress(load);
             west.start();
             west.awaitFollowing();
@@ -153,7 +153,7 @@ class SiteLinkTest {
         startBoth();
         await(east::status, status -> !status.problem().exists());
         toEast.set((bytes, length) -> east.status().phase().isTransient() ? 0 : length);
-        try (LedgerLoad load = new LedgerLoad(factory(east, west), "")) {
+        try (LedgerLoad load = new LedgerLoad(factory(east, west), "load.")) {
             assertOutcome(1, "switchover was cancelled", west.command("switchover --timeout 90000"));
             toEast.set(FaultyLink.NONE);
             awaitProgress(load);
