@@ -1,31 +1,27 @@
 package io.epona.cluster;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.broker.replica.ClusterView;
-import io.epona.broker.storage.effect.EffectsSchemaVersions;
+import io.epona.broker.EponaBroker;
+import io.epona.broker.replica.ResyncJournalFile;
 import io.epona.cluster.base.ClusterNodeCounters;
-import io.epona.cluster.base.Membership;
 import io.epona.cluster.base.NodeDiskBudget;
 import io.epona.cluster.base.NodeSettings;
 import io.epona.cluster.files.NodeDataDirectories;
-import io.epona.cluster.files.ResyncPinnedFiles;
+import io.epona.cluster.files.SeedFile;
 import io.epona.cluster.membership.ClusterJoinCoordinator;
 import io.epona.cluster.net.ClusterSocketFactory;
-import io.epona.cluster.peer.ClusterNodeHealth;
-import io.epona.cluster.peer.MemberListReport;
-import io.epona.cluster.peer.MembershipReport;
 import io.epona.cluster.peer.NodeFormatVersions;
 import io.epona.cluster.peer.NodeJoinState;
 import io.epona.cluster.peer.NodeJoinState.Phase;
-import io.epona.cluster.peer.NodeStatusReport;
 import io.epona.cluster.peer.PeerConnection;
-import io.epona.cluster.peer.PeerRequestServer;
 import io.epona.cluster.peer.PeerStatusPoller;
 import io.epona.cluster.peer.SeedStatus;
+import io.epona.journal.disk.DurableFileOperations;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -36,6 +32,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.agrona.CloseHelper;
@@ -47,6 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A node's admission checks before it joins, with the state of its peers scripted by the test. */
 class ClusterJoinCoordinatorTest {
     private final List<AutoCloseable> opened = new ArrayList<>();
+    private final List<PeerStatusPoller> pollers = new ArrayList<>();
     private List<ClusterMember> members;
 
     @TempDir
@@ -59,6 +57,7 @@ class ClusterJoinCoordinatorTest {
 
     @AfterEach
     void closePorts() {
+        CloseHelper.closeAll(pollers);
         CloseHelper.closeAll(opened);
     }
 
@@ -77,69 +76,25 @@ class ClusterJoinCoordinatorTest {
     }
 
     private ClusterJoinCoordinator admission(int node, BooleanSupplier isClosed) throws IOException {
+        return admission(node, isClosed, new DurableFileOperations());
+    }
+
+    private ClusterJoinCoordinator admission(int node, BooleanSupplier isClosed, DurableFileOperations operations)
+            throws IOException {
         NodeSettings settings = settings(node);
-        NodeDataDirectories files =
-                new NodeDataDirectories(node, settings.directory(), directory.resolve("node" + node + "/journal"));
+        NodeDataDirectories files = new NodeDataDirectories(
+                node, settings.directory(), directory.resolve("node" + node + "/journal"), operations);
         files.open();
         ClusterSocketFactory sockets = new ClusterSocketFactory(settings);
         PeerStatusPoller peers = new PeerStatusPoller(settings, sockets);
-        opened.add(peers);
+        pollers.add(peers);
         NodeDiskBudget budget = new NodeDiskBudget(settings.logLength(), 1 << 20);
         return new ClusterJoinCoordinator(settings, budget, files, peers, new ClusterNodeCounters(), isClosed);
     }
 
     /** Starts a fake peer that reports this state and has no files to serve. */
     private void open(int node, NodeJoinState state) throws IOException {
-        opened.add(PeerRequestServer.open(
-                settings(node).own(), new ClusterSocketFactory(settings(node)), new PeerRequestServer.Node() {
-                    @Override
-                    public MembershipReport membershipReport() {
-                        Membership membership = settings(node).membership().current();
-                        return new MembershipReport(
-                                node,
-                                membership,
-                                ClusterView.Role.STARTING,
-                                MemberListReport.RaftState.EMPTY,
-                                EffectsSchemaVersions.SUPPORTED,
-                                membership.members().size());
-                    }
-
-                    @Override
-                    public NodeStatusReport report(NodeStatusReport.Query query) {
-                        return NodeStatusReport.ofEarlierRelease(
-                                state, ClusterNodeHealth.UNKNOWN, NodeFormatVersions.BASELINE);
-                    }
-
-                    @Override
-                    public MemberListReport memberList() {
-                        return MemberListReport.ofEarlierRelease(state);
-                    }
-
-                    @Override
-                    public ResyncPinnedFiles pin() throws IOException {
-                        throw new IOException("no files");
-                    }
-
-                    @Override
-                    public SeedStatus seedStatus() {
-                        throw new UnsupportedOperationException("no files");
-                    }
-
-                    @Override
-                    public Path journal() {
-                        throw new UnsupportedOperationException("no files");
-                    }
-
-                    @Override
-                    public long timeMs() {
-                        throw new UnsupportedOperationException("no clock");
-                    }
-
-                    @Override
-                    public void scrub() {
-                        throw new UnsupportedOperationException("no files");
-                    }
-                }));
+        opened.add(new ScriptedPeer(settings(node), state, () -> SeedStatus.Stage.COPYING).listen());
     }
 
     private NodeJoinState state(int node, Phase phase) {
@@ -172,6 +127,62 @@ class ClusterJoinCoordinatorTest {
                 () -> admission(0, () -> rounds.incrementAndGet() > 3).run());
 
         assertFalse(Files.exists(directory.resolve("node0/cluster/node")));
+    }
+
+    @Test
+    void shouldInstallASeedAfterACrashAtEachStep() throws Exception {
+        Path data = directory.toRealPath().resolve("node0");
+        Path origin = directory.resolve("node1/journal");
+        EponaBroker.builder()
+                .dataDirectory(origin.getParent())
+                .port(0)
+                .journal(journal -> journal.segmentLength(4 << 20))
+                .start()
+                .close();
+        long journalId = ResyncJournalFile.journalId(origin);
+        opened.add(new ScriptedPeer(
+                        settings(1),
+                        new NodeJoinState(1, settings(1).describe(), Phase.READY, journalId, -1, 0, 0),
+                        () -> Files.exists(data.resolve("journal.seed/complete"))
+                                ? SeedStatus.Stage.MEMBER
+                                : SeedStatus.Stage.CLOSED)
+                .listen());
+
+        int step = 0;
+        for (; crashesAt(step, data); step++) {
+            AtomicInteger rounds = new AtomicInteger();
+            ClusterJoinCoordinator restarted = admission(0, () -> rounds.incrementAndGet() > 200);
+            assertDoesNotThrow(restarted::run, "step=" + step);
+
+            assertEquals(SeedStatus.Stage.MEMBER, restarted.seedStatus().stage(), "step=" + step);
+            assertEquals(journalId, restarted.state(false).journalId(), "step=" + step);
+            for (SeedFile file : SeedFile.list(origin)) {
+                assertEquals(
+                        -1,
+                        Files.mismatch(origin.resolve(file.name()), data.resolve("journal/" + file.name())),
+                        "step=" + step);
+            }
+            assertFalse(Files.exists(data.resolve("journal.seed")), "step=" + step);
+            CloseHelper.closeAll(pollers);
+            NodeDataDirectories.delete(data);
+        }
+        assertTrue(step > 10, "steps=" + step);
+    }
+
+    /** Each step ends with the sync of a directory. Returns false if node 0 is admitted in fewer steps. */
+    private boolean crashesAt(int step, Path data) throws IOException {
+        AtomicInteger steps = new AtomicInteger();
+        DurableFileOperations crashing = new DurableFileOperations(synced -> {
+            if (synced.toRealPath().startsWith(data) && steps.getAndIncrement() == step) {
+                throw new CancellationException("crash");
+            }
+        });
+        try {
+            admission(0, () -> false, crashing).run();
+            return false;
+        } catch (CancellationException crash) {
+            return true;
+        }
     }
 
     @Test

@@ -57,17 +57,24 @@ public final class NodeDataDirectories {
     private final Path journal;
     private final Path clusterDraft;
     private final Path journalDraft;
-    private final DurableFileOperations operations = new DurableFileOperations();
+    private final DurableFileOperations operations;
+    private final SeedDirectory seed;
     private volatile NodeIdentityFile identity;
     private volatile NodeResyncReason reason;
     private volatile RecordedMembers members;
 
     public NodeDataDirectories(int node, Path cluster, Path journal) {
+        this(node, cluster, journal, new DurableFileOperations());
+    }
+
+    public NodeDataDirectories(int node, Path cluster, Path journal, DurableFileOperations operations) {
+        this.operations = operations;
         this.node = node;
         this.cluster = cluster.toAbsolutePath();
         this.journal = journal.toAbsolutePath();
         clusterDraft = this.cluster.resolveSibling(cluster.getFileName() + DRAFT_SUFFIX);
         journalDraft = this.journal.resolveSibling(journal.getFileName() + DRAFT_SUFFIX);
+        seed = new SeedDirectory(this.journal, operations);
         identity = new NodeIdentityFile(node, 0, 0, false);
     }
 
@@ -90,6 +97,10 @@ public final class NodeDataDirectories {
 
     public Path journal() {
         return journal;
+    }
+
+    public SeedDirectory seed() {
+        return seed;
     }
 
     public Path journalDraft() {
@@ -149,6 +160,13 @@ public final class NodeDataDirectories {
                 requireResync(e);
             }
         }
+        if (reason == null && !hasJournal() && seed.completedRun().isPresent()) {
+            seed.install();
+        }
+    }
+
+    private boolean hasJournal() throws IOException {
+        return ResyncJournalFile.journalId(journal) != ResyncJournalFile.NO_JOURNAL;
     }
 
     private static NodeResyncReason parseReason(String text) {
@@ -214,11 +232,24 @@ public final class NodeDataDirectories {
 
     /** Like {@link #claim}, and records whether the cluster starts from this node's journal. */
     public synchronized void claimForNewCluster() throws IOException {
+        claimAsFirstMember(hasJournal());
+    }
+
+    /**
+     * Makes the complete {@link #seed} the journal of a new cluster's member. The claim comes first, since a journal without one is
+     * taken for a single broker's. After a crash, {@link #open} does the rest.
+     */
+    public synchronized void installSeed() throws IOException {
+        claimAsFirstMember(true);
+        seed.install();
+    }
+
+    private void claimAsFirstMember(boolean isSeeded) throws IOException {
         operations.create(cluster);
-        if (ResyncJournalFile.journalId(journal) == ResyncJournalFile.NO_JOURNAL) {
-            Files.deleteIfExists(cluster.resolve(SEEDED));
-        } else {
+        if (isSeeded) {
             operations.write(cluster.resolve(SEEDED), "");
+        } else {
+            Files.deleteIfExists(cluster.resolve(SEEDED));
         }
         claim();
     }

@@ -18,14 +18,15 @@ import java.util.stream.Stream;
  * may yet serve on as a single broker. An empty file marks each segment that is verified and durable. For one thread.
  */
 public final class SeedDirectory {
-    private final DurableFileOperations operations = new DurableFileOperations();
+    private final DurableFileOperations operations;
     private final Path journal;
     private final Path root;
     private final Path files;
     private final Path marks;
     private final Path complete;
 
-    public SeedDirectory(Path journal) {
+    SeedDirectory(Path journal, DurableFileOperations operations) {
+        this.operations = operations;
         this.journal = journal;
         root = journal.resolveSibling(journal.getFileName() + ".seed");
         files = root.resolve("files");
@@ -107,7 +108,7 @@ public final class SeedDirectory {
     }
 
     /** Makes the complete copy the journal of the node, which has none. */
-    public void install() throws IOException {
+    void install() throws IOException {
         NodeDataDirectories.delete(journal);
         operations.rename(files, journal);
         operations.sync(root);

@@ -76,7 +76,7 @@ public final class ClusterJoinCoordinator {
         this.isClosed = isClosed;
         resync = new Resync(settings, budget, directory, peers, counters, isClosed);
         memberList = new MemberListGuard(settings, directory, peers);
-        seeding = new Seeding(settings, directory.journal(), peers, counters, isClosed);
+        seeding = new Seeding(settings, directory, peers, counters, isClosed);
         isClaimed = directory.isMember();
         loadMembership();
         phase = directory.isMember() ? Phase.FOLLOWS : Phase.NEW;
@@ -290,7 +290,7 @@ public final class ClusterJoinCoordinator {
                 return mayBootstrapTogether(others);
             }
             case INSTALLED -> {
-                claim();
+                onClaimed();
                 journalId = ResyncJournalFile.journalId(directory.journal());
             }
             case ORIGIN_MISSING -> report("node waits for the broker whose journal it has copied", others);
@@ -327,7 +327,8 @@ public final class ClusterJoinCoordinator {
         phase = Phase.READY;
         if (areReady) {
             isOrigin = false;
-            claim();
+            directory.claimForNewCluster();
+            onClaimed();
         }
         return areReady;
     }
@@ -337,8 +338,7 @@ public final class ClusterJoinCoordinator {
         return needsCopy ? seeding.isCopiedBy(other) : other.state().phase() == Phase.READY;
     }
 
-    private void claim() throws IOException {
-        directory.claimForNewCluster();
+    private void onClaimed() throws IOException {
         directory.recordMembers(RecordedMembers.first(settings.memberList()));
         isClaimed = true;
     }

@@ -4,6 +4,7 @@ import io.epona.broker.replica.ResyncJournalFile;
 import io.epona.cluster.base.ChangedConditionLogger;
 import io.epona.cluster.base.ClusterNodeCounters;
 import io.epona.cluster.base.NodeSettings;
+import io.epona.cluster.files.NodeDataDirectories;
 import io.epona.cluster.files.SeedDirectory;
 import io.epona.cluster.peer.NodeStatusReport;
 import io.epona.cluster.peer.PeerConnection;
@@ -11,7 +12,6 @@ import io.epona.cluster.peer.PeerStatusPoller;
 import io.epona.cluster.peer.SeedStatus;
 import io.epona.cluster.peer.SeedStatus.Stage;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Optional;
@@ -36,6 +36,7 @@ final class Seeding {
     private final long run = new SecureRandom().nextLong();
     private final NodeSettings settings;
     private final PeerStatusPoller peers;
+    private final NodeDataDirectories directory;
     private final SeedDirectory seed;
     private final SeedCopier copier;
     private final ChangedConditionLogger problemLogger = new ChangedConditionLogger();
@@ -54,14 +55,15 @@ final class Seeding {
 
     Seeding(
             NodeSettings settings,
-            Path journal,
+            NodeDataDirectories directory,
             PeerStatusPoller peers,
             ClusterNodeCounters counters,
             BooleanSupplier isClosed)
             throws IOException {
         this.settings = settings;
         this.peers = peers;
-        seed = new SeedDirectory(journal);
+        this.directory = directory;
+        seed = directory.seed();
         copier = new SeedCopier(seed, peers, counters, isClosed);
     }
 
@@ -95,7 +97,7 @@ final class Seeding {
         }
         Stage stage = source.get().stage();
         if (stage == Stage.MEMBER && isCopied) {
-            seed.install();
+            directory.installSeed();
             return Outcome.INSTALLED;
         } else if (stage == Stage.OPEN || stage == Stage.CLOSED) {
             copier.update(settings.members().get(origin.get().node()), source.get());

@@ -29,7 +29,7 @@ public final class DurableFileOperations {
 
     /** Syncs one directory. */
     @FunctionalInterface
-    interface Sync {
+    public interface Sync {
         void sync(Path directory) throws IOException;
     }
 
@@ -38,7 +38,8 @@ public final class DurableFileOperations {
         this(DurableFileOperations::force);
     }
 
-    DurableFileOperations(Sync sync) {
+    /** Syncs directories through this function, so that a test can observe or interrupt each step. */
+    public DurableFileOperations(Sync sync) {
         this.sync = sync;
     }
 

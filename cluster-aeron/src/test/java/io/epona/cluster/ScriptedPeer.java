@@ -1,0 +1,75 @@
+package io.epona.cluster;
+
+import io.epona.broker.replica.ClusterView.Role;
+import io.epona.broker.storage.effect.EffectsSchemaVersions;
+import io.epona.cluster.base.NodeSettings;
+import io.epona.cluster.files.ResyncPinnedFiles;
+import io.epona.cluster.net.ClusterSocketFactory;
+import io.epona.cluster.peer.ClusterNodeHealth;
+import io.epona.cluster.peer.MemberListReport;
+import io.epona.cluster.peer.MembershipReport;
+import io.epona.cluster.peer.NodeFormatVersions;
+import io.epona.cluster.peer.NodeJoinState;
+import io.epona.cluster.peer.NodeStatusReport;
+import io.epona.cluster.peer.PeerRequestServer;
+import io.epona.cluster.peer.SeedStatus;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.function.Supplier;
+import org.agrona.concurrent.SystemEpochClock;
+
+/** A node on a real port, with the state that a test gives it. It serves the journal in its data directory, and has no Raft log. */
+record ScriptedPeer(NodeSettings settings, NodeJoinState state, Supplier<SeedStatus.Stage> stage)
+        implements PeerRequestServer.Node {
+    private static final long RUN = 1;
+
+    PeerRequestServer listen() throws IOException {
+        return PeerRequestServer.open(settings.own(), new ClusterSocketFactory(settings), this);
+    }
+
+    @Override
+    public MembershipReport membershipReport() {
+        return new MembershipReport(
+                settings.node(),
+                settings.membership().current(),
+                Role.STARTING,
+                MemberListReport.RaftState.EMPTY,
+                EffectsSchemaVersions.SUPPORTED,
+                settings.members().size());
+    }
+
+    @Override
+    public NodeStatusReport report(NodeStatusReport.Query query) {
+        return NodeStatusReport.ofEarlierRelease(state, ClusterNodeHealth.UNKNOWN, NodeFormatVersions.BASELINE);
+    }
+
+    @Override
+    public MemberListReport memberList() {
+        return MemberListReport.ofEarlierRelease(state);
+    }
+
+    @Override
+    public ResyncPinnedFiles pin() throws IOException {
+        throw new IOException("node has no files to give");
+    }
+
+    @Override
+    public SeedStatus seedStatus() {
+        return new SeedStatus(stage.get(), RUN, 0, "");
+    }
+
+    @Override
+    public Path journal() {
+        return settings.directory().resolveSibling("journal");
+    }
+
+    @Override
+    public long timeMs() {
+        return SystemEpochClock.INSTANCE.time();
+    }
+
+    @Override
+    public void scrub() {
+        // A node scrubs only once it has joined.
+    }
+}
