@@ -19,6 +19,7 @@ import io.epona.cluster.files.NodeDataDirectories;
 import io.epona.cluster.files.ResyncPinnedFiles;
 import io.epona.cluster.health.PeerHealthMonitor;
 import io.epona.cluster.log.RaftLogExtent;
+import io.epona.cluster.log.RaftSnapshotPolicy;
 import io.epona.cluster.membership.ClusterJoinCoordinator;
 import io.epona.cluster.membership.ClusterMembershipRunner;
 import io.epona.cluster.membership.MemberChangeAgent;
@@ -34,6 +35,7 @@ import io.epona.cluster.peer.NodeStatusReport;
 import io.epona.cluster.peer.PeerRequestServer;
 import io.epona.cluster.peer.PeerStatusPoller;
 import io.epona.cluster.peer.SeedStatus;
+import io.epona.cluster.peer.StorageReport;
 import io.epona.cluster.progress.ReplicationStatus;
 import io.epona.cluster.raft.AeronErrorLogger;
 import io.epona.cluster.raft.RaftStatus;
@@ -262,7 +264,7 @@ public final class AeronAgreement implements Agreement {
     }
 
     /**
-     * Sets the source of the members with which this node would start next. A growth to seven waits until they are more than three.
+     * Sets the source of the members with which this node would start next. A change waits while stale lists could start a second cluster.
      *
      * @param source may block; empty stands for the members of its {@link ClusterSettings}
      */
@@ -378,8 +380,16 @@ public final class AeronAgreement implements Agreement {
                     own.role(),
                     coordinator.memberList(own).raftState(),
                     EffectsSchemaVersions.SUPPORTED,
-                    next.map(List::size)
-                            .orElse(settings.membership().configured().size()));
+                    next.map(ClusterSettings::list).orElse(settings.membership().configured()),
+                    storage(own));
+        }
+
+        private StorageReport storage(NodeStatusReport own) {
+            return new StorageReport(
+                    membership().map(joined -> joined.lastLog().end()).orElseGet(coordinator::copyEnd),
+                    own.log() == null ? 0 : RaftSnapshotPolicy.catchUpStart(own.log(), settings.logLength()),
+                    directory.diskUsage(),
+                    healthMonitor.disk().capacity());
         }
 
         private NodeJoinState stateWithoutAeron(Optional<ClusterMembershipRunner> joined) {

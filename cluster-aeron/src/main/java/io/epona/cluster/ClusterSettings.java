@@ -87,7 +87,7 @@ public record ClusterSettings(
         return list(members);
     }
 
-    private static MemberList list(List<ClusterMember> members) {
+    static MemberList list(List<ClusterMember> members) {
         return new MemberList(members.stream().map(ClusterMember::endpoints).toList());
     }
 

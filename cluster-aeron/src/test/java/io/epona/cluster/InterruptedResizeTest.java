@@ -55,6 +55,36 @@ class InterruptedResizeTest {
         }
     }
 
+    @Test
+    @Tag("soak")
+    void shouldCopyAgainBeforeANodeCountsAndNeverAfterwards() throws Exception {
+        int logMib = (int) (ClusterSettings.MIN_LOG_LENGTH / LocalCluster.MIB);
+        try (LocalCluster cluster = new LocalCluster(directory)) {
+            cluster.start(0, 1, 2);
+            cluster.send("1");
+            beginGrowth(cluster);
+            cluster.start(3);
+            cluster.await(() -> resyncs(cluster, 3) == 1, "it has its copy");
+            cluster.sendBulk(3 * logMib, false);
+            cluster.await(() -> resyncs(cluster, 3) == 2, "it has copied again");
+            assertEquals(1, version(cluster, 0));
+
+            cluster.sendBulk(logMib + logMib / 2, false);
+            cluster.start(4);
+            cluster.await(() -> version(cluster, 0) > 1, "node 3 counts");
+            cluster.stop(2);
+            cluster.send("2");
+
+            cluster.awaitHealthy();
+            assertEquals(2, resyncs(cluster, 3));
+            assertEquals(List.of("1", "2"), cluster.browse());
+        }
+    }
+
+    private static long resyncs(LocalCluster cluster, int node) {
+        return cluster.view(node).counters().resyncs();
+    }
+
     private static long version(LocalCluster cluster, int node) {
         return cluster.agreement(node).memberChange().orElseThrow().version();
     }

@@ -13,6 +13,7 @@ import io.epona.cluster.peer.NodeJoinState;
 import io.epona.cluster.peer.NodeStatusReport;
 import io.epona.cluster.peer.PeerRequestServer;
 import io.epona.cluster.peer.SeedStatus;
+import io.epona.cluster.peer.StorageReport;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.Supplier;
@@ -35,7 +36,8 @@ record ScriptedPeer(NodeSettings settings, NodeJoinState state, Supplier<SeedSta
                 Role.STARTING,
                 MemberListReport.RaftState.EMPTY,
                 EffectsSchemaVersions.SUPPORTED,
-                settings.members().size());
+                settings.memberList(),
+                new StorageReport(StorageReport.NO_COPY, 0, 0, Long.MAX_VALUE));
     }
 
     @Override

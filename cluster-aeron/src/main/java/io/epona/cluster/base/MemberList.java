@@ -63,6 +63,14 @@ public record MemberList(List<MemberEndpoints> addresses) {
         return node < size() && address(node).equals(address);
     }
 
+    /** Whether the members that are not in the other list are a quorum of this one. */
+    public boolean hasQuorumWithout(MemberList other) {
+        return addresses.stream()
+                        .filter(address -> !other.addresses.contains(address))
+                        .count()
+                >= quorum();
+    }
+
     /** The members with numbers below this count. */
     public MemberList first(int count) {
         return new MemberList(addresses.subList(0, count));

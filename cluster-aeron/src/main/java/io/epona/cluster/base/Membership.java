@@ -35,6 +35,10 @@ public record Membership(
         return !members.equals(target);
     }
 
+    public boolean isGrowing() {
+        return target.size() > members.size();
+    }
+
     /** Of the members, and of those that are to join. */
     public Stream<MemberEndpoints> addresses() {
         return Stream.concat(members.addresses().stream(), target.addresses().stream())

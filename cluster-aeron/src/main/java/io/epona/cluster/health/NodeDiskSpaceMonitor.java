@@ -88,6 +88,11 @@ public final class NodeDiskSpaceMonitor {
         return usage;
     }
 
+    /** How large this node's files may be without its disk being full. Lists its directories. */
+    public long capacity() {
+        return directory.usableSpace() + directory.diskUsage() + directory.draftUsage() - budget.roomAgain();
+    }
+
     /** Begins a round. */
     ClusterNodeHealth measure(
             Optional<ClusterMembershipRunner> membership, Map<String, Integer> commonSettings, String reloadError) {

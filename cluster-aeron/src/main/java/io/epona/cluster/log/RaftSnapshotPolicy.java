@@ -34,6 +34,11 @@ public final class RaftSnapshotPolicy {
         lastSnapshot = snapshots.isEmpty() ? 0 : this.snapshots.last();
     }
 
+    /** The earliest position from which a new member may begin to catch up. It leaves one log length before that is purged. */
+    public static long catchUpStart(RaftLogExtent log, long logLength) {
+        return Math.max(log.start(), log.end() - (CATCH_UP_FACTOR - 1) * logLength);
+    }
+
     public void limit(RaftLogRoom newRoom) {
         room = newRoom;
     }

@@ -15,6 +15,7 @@ import io.epona.cluster.files.NodeDataDirectories;
 import io.epona.cluster.files.RecordedMembers;
 import io.epona.cluster.files.ResyncPinnedFiles;
 import io.epona.cluster.log.RaftLogExtent;
+import io.epona.cluster.log.RaftLogStartupRepair;
 import io.epona.cluster.peer.MemberListReport;
 import io.epona.cluster.peer.MembershipReport;
 import io.epona.cluster.peer.NodeJoinState;
@@ -23,6 +24,7 @@ import io.epona.cluster.peer.NodeStatusReport;
 import io.epona.cluster.peer.PeerStatusPoller;
 import io.epona.cluster.peer.SeedStatus;
 import io.epona.cluster.peer.SeedStatus.Stage;
+import io.epona.cluster.peer.StorageReport;
 import io.epona.journal.JournalOpenException;
 import java.io.IOException;
 import java.util.List;
@@ -46,6 +48,9 @@ public final class ClusterJoinCoordinator {
     private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final long QUIET_NS = TimeUnit.SECONDS.toNanos(3);
 
+    /** An empty node asks silent members for their membership in every so many rounds. */
+    private static final int MEMBERSHIP_ROUNDS = 20;
+
     private final NodeSettings settings;
     private final NodeDataDirectories directory;
     private final PeerStatusPoller peers;
@@ -61,6 +66,9 @@ public final class ClusterJoinCoordinator {
     private volatile boolean isResyncing;
     private volatile boolean isOrigin;
     private volatile boolean isClaimed;
+
+    /** The Raft log with which the node waits to be added; null if it has none, or has not read it. */
+    private volatile RaftLogExtent copy;
 
     public ClusterJoinCoordinator(
             NodeSettings settings,
@@ -121,6 +129,12 @@ public final class ClusterJoinCoordinator {
         return isResyncing ? resync.ownLog() : memberList.log();
     }
 
+    /** See {@link StorageReport#copyEnd}. Any thread. */
+    public long copyEnd() {
+        RaftLogExtent log = copy;
+        return log == null ? StorageReport.NO_COPY : log.end();
+    }
+
     /** See {@link MemberListGuard#report}. */
     public MemberListReport memberList(NodeStatusReport own) {
         return memberList.report(own.isParticipating(), own.log());
@@ -155,7 +169,7 @@ public final class ClusterJoinCoordinator {
             // A node with sound files need not ask before it starts: the others do not hear it if it has missed a
             // change.
             boolean isSound = round == 0 && isMember && directory.resyncReason().isEmpty();
-            if ((isNewCluster ? others.stream().anyMatch(this::hasOtherList) : !isSound) && learnMembership()) {
+            if ((isNewCluster ? mayHaveMissedChange(others, round) : !isSound) && learnMembership()) {
                 continue;
             }
             checkMembers(others, isMember);
@@ -172,6 +186,12 @@ public final class ClusterJoinCoordinator {
 
     private boolean hasCommittedMembers() {
         return settings.membership().current().isCommitted();
+    }
+
+    /** With encryption, the members report only their membership to a former one, so they seem to be down. */
+    private boolean mayHaveMissedChange(List<NodeStatusReport> others, int round) {
+        return others.stream().anyMatch(this::hasOtherList)
+                || others.size() < settings.members().size() - 1 && round % MEMBERSHIP_ROUNDS == 0;
     }
 
     private boolean hasOtherList(NodeStatusReport other) {
@@ -193,16 +213,34 @@ public final class ClusterJoinCoordinator {
             return memberList.permitsStart(others);
         }
         Membership current = settings.membership().current();
-        MemberAdmission admission =
-                MemberAdmission.of(current, settings.node(), settings.own(), memberList.raftState(), memberships);
+        inspectCopy();
+        MemberAdmission admission = MemberAdmission.of(
+                current, settings.node(), settings.own(), memberList.raftState(), copyEnd(), memberships);
         switch (admission) {
             case EXIT -> throw MemberAdmission.removal(settings);
             case LINGER -> report("node is no member of the cluster, and exits once a quorum confirms that", others);
             case AWAIT_STEP -> report("node waits to become a member; epona cluster status says for what", others);
+            case COPY_AGAIN -> {
+                resync.refresh(copy);
+                copy = null;
+            }
             case AWAIT_LEADER -> reportLackOfLeader(others);
             default -> {}
         }
         return admission == MemberAdmission.PROCEED;
+    }
+
+    private void inspectCopy() throws IOException {
+        if (copy == null
+                && !settings.isVoter()
+                && directory.isMember()
+                && directory.resyncReason().isEmpty()) {
+            try {
+                copy = new RaftLogStartupRepair(settings.directory()).inspect();
+            } catch (NodeResyncRequiredException e) {
+                directory.requireResync(e);
+            }
+        }
     }
 
     /** A member only logs a contradiction: its own record tells whether it is the node that is wrong. */

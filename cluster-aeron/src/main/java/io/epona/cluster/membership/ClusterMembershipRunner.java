@@ -70,6 +70,9 @@ public final class ClusterMembershipRunner implements AutoCloseable {
     private boolean hasStarted;
     private boolean hasApplied;
 
+    /** From the beginning of a growth until the last member is healthy. The polls miss a node until it has been added. */
+    private boolean awaitsNewMember;
+
     /** Null while Aeron is not running. */
     private volatile AeronNodeLifecycle node;
 
@@ -470,12 +473,25 @@ public final class ClusterMembershipRunner implements AutoCloseable {
         if (wanted > syncedLogPosition) {
             member.requestSync(wanted);
         }
-        boolean isNeeded = peers.latest().stream()
-                .anyMatch(peer -> peer.role() != Role.DISK_FULL && !peer.role().isHealthy());
-        long unneeded = snapshotPolicy.unneededBefore(logPosition, syncedLogPosition, isNeeded);
+
+        long unneeded = snapshotPolicy.unneededBefore(logPosition, syncedLogPosition, isNodeCatchingUp());
         if (unneeded >= 0) {
             current.purgeBefore(unneeded, room.pressure());
         }
+    }
+
+    private boolean isNodeCatchingUp() {
+        Membership membership = settings.membership().current();
+        List<NodeStatusReport> others = peers.latest();
+        int last = membership.members().size() - 1;
+        boolean isLastHealthy = settings.node() == last
+                || others.stream()
+                        .anyMatch(peer -> peer.node() == last && peer.role().isHealthy());
+        awaitsNewMember = membership.isGrowing() || awaitsNewMember && !isLastHealthy;
+        return awaitsNewMember
+                || others.stream()
+                        .anyMatch(peer ->
+                                peer.role() != Role.DISK_FULL && !peer.role().isHealthy());
     }
 
     private void stopLeading() {

@@ -1,21 +1,23 @@
 package io.epona.cluster.membership;
 
+import io.epona.broker.replica.NotAMemberException;
 import io.epona.cluster.base.MemberEndpoints;
 import io.epona.cluster.base.Membership;
 import io.epona.cluster.base.NodeSettings;
 import io.epona.cluster.peer.MemberListReport.RaftState;
 import io.epona.cluster.peer.MembershipReport;
-import java.io.IOException;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Map;
 
-/** What a node may do under a committed {@link Membership}. The decisions have no effects. */
+/** A node's next action under a committed {@link Membership}. The decisions have no effects. */
 public enum MemberAdmission {
     /** It resyncs if its files need that, and then votes if it is a member. */
     PROCEED,
     /** It is in the target, and waits for the leader to make it a member. */
     AWAIT_STEP,
+    /** It is to be added, but could not catch up from its copy. It copies again while it does not count towards the quorum. */
+    COPY_AGAIN,
     /** It needs a copy, but an earlier version may still commit entries that the copy would lack. */
     AWAIT_LEADER,
     /** It is no member, but may be the only node that knows, and stays for the others to ask. */
@@ -23,19 +25,25 @@ public enum MemberAdmission {
     /** It is no member, and a quorum knows. */
     EXIT;
 
-    /** @param others the reports of the other nodes, by address */
+    /**
+     * @param copyEnd see {@code StorageReport}
+     * @param others the reports of the other nodes, by address
+     */
     public static MemberAdmission of(
             Membership current,
             int node,
             MemberEndpoints own,
             RaftState state,
+            long copyEnd,
             Map<MemberEndpoints, MembershipReport> others) {
         MembershipReports known = new MembershipReports(current, others);
         boolean isVoter = current.members().has(node, own);
         if (!isVoter && !current.target().has(node, own)) {
             return known.hasQuorum() ? EXIT : LINGER;
-        } else if (!isVoter && (node < current.members().size() || state == RaftState.INTACT)) {
+        } else if (!isVoter && node < current.members().size()) {
             return AWAIT_STEP;
+        } else if (!isVoter && state == RaftState.INTACT) {
+            return known.hasQuorum() && known.hasLeader() && !known.canCatchUp(copyEnd) ? COPY_AGAIN : AWAIT_STEP;
         }
         boolean needsLeader = state == RaftState.EMPTY || state == RaftState.LOST;
         return !needsLeader || known.hasQuorum() && known.hasLeader() ? PROCEED : AWAIT_LEADER;
@@ -57,8 +65,8 @@ public enum MemberAdmission {
     }
 
     /** The error with which a node ends after {@link #EXIT}. */
-    static IOException removal(NodeSettings settings) {
-        return new IOException(
+    static NotAMemberException removal(NodeSettings settings) {
+        return new NotAMemberException(
                 "node is no member of the cluster; retire it, or add it with epona cluster replace or resize: cluster.node="
                         + settings.node() + " address=" + settings.own().text() + " members="
                         + settings.membership().current().members());

@@ -2,6 +2,8 @@ package io.epona.cluster.membership;
 
 import io.epona.broker.replica.ClusterView;
 import io.epona.broker.replica.ClusterView.Role;
+import io.epona.broker.replica.NodeResyncReason;
+import io.epona.broker.replica.NodeResyncRequiredException;
 import io.epona.cluster.base.ChangedConditionLogger;
 import io.epona.cluster.base.ClusterNodeThreads;
 import io.epona.cluster.base.MemberEndpoints;
@@ -69,7 +71,7 @@ public final class MemberChangeAgent implements AutoCloseable {
         LockSupport.unpark(thread);
     }
 
-    /** What the leader waits for before the next step; empty if for nothing. */
+    /** The reason why the leader does not take the next step, or an empty string. */
     public String waitReason() {
         return waitReason;
     }
@@ -151,9 +153,18 @@ public final class MemberChangeAgent implements AutoCloseable {
         settings.membership()
                 .adopt(MemberAdmission.latest(current, runner.member().head().clusterId(), reports.values()));
         MembershipReport own = ownReports.get();
-        if (MemberAdmission.of(own.membership(), own.node(), settings.own(), own.raftState(), reports)
-                == MemberAdmission.EXIT) {
+        MemberAdmission admission = MemberAdmission.of(
+                own.membership(),
+                own.node(),
+                settings.own(),
+                own.raftState(),
+                own.storage().copyEnd(),
+                reports);
+        if (admission == MemberAdmission.EXIT) {
             runner.fail(MemberAdmission.removal(settings));
+        } else if (admission == MemberAdmission.COPY_AGAIN) {
+            runner.resync(new NodeResyncRequiredException(
+                    NodeResyncReason.LEFT_BEHIND, "node is added again, and its log is too old"));
         } else if (isDriving && own.membership().equals(current)) {
             reports.put(settings.own(), own);
             drive(current, reports);

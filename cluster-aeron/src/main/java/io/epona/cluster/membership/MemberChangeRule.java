@@ -7,6 +7,7 @@ import io.epona.cluster.base.MemberList;
 import io.epona.cluster.base.Membership;
 import io.epona.cluster.peer.MemberListReport.RaftState;
 import io.epona.cluster.peer.MembershipReport;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,7 +31,7 @@ public final class MemberChangeRule {
     private final Set<Integer> healthy;
     private final int effectsVersion;
 
-    /** What the leader does next. */
+    /** The leader's next action. */
     public sealed interface Step {}
 
     /** The leader proposes this version. */
@@ -106,13 +107,14 @@ public final class MemberChangeRule {
                         .isPresent();
         return IntStream.range(0, target.size())
                 .filter(node -> !stays(node, target))
-                .mapToObj(node -> unreadiness(known.of(target, node))
+                .mapToObj(node -> unreadiness(known.of(target, node), known.copyLength())
                         .map(reason -> reason + ": node=" + node + " address="
                                 + target.address(node).text()))
                 .flatMap(Optional::stream)
                 .findFirst()
                 .or(() -> staleSetting(known))
                 .or(() -> lackOfQuorum(target, isHealthy))
+                .or(() -> lag(known))
                 .<Step>map(Wait::new)
                 .orElseGet(() -> new Propose(current.withMembers(stepTowards(target))));
     }
@@ -148,12 +150,16 @@ public final class MemberChangeRule {
      * An added node has its copy first: an empty one cannot vote, so one more failure would leave no leader for it to copy from. A
      * replacement has none, since it must get all that its predecessor has acknowledged.
      */
-    private Optional<String> unreadiness(Optional<MembershipReport> report) {
+    private Optional<String> unreadiness(Optional<MembershipReport> report, long copyLength) {
         if (report.isEmpty()) {
             return Optional.of(
                     "new node does not respond; start it with this release, the new cluster.members and an empty directory");
         } else if (report.get().effectsVersion() < effectsVersion) {
             return Optional.of("new node runs an older release; upgrade it");
+        } else if (report.get().storage().capacity() < copyLength) {
+
+            return Optional.of(
+                    "new node has too little disk space; it needs room for the leader's files and the reserve");
         } else if (current.target().size() == members.size()) {
             return report.filter(node -> node.raftState() != RaftState.EMPTY)
                     .map(node -> "new node has data; start it with an empty directory");
@@ -161,22 +167,34 @@ public final class MemberChangeRule {
         return report.filter(node -> node.raftState() != RaftState.INTACT).map(node -> "new node is copying the data");
     }
 
+    /** Members are added one at a time, each to catch up from the Raft log, so that at most one counts without acknowledging. */
+    private Optional<String> lag(MembershipReports known) {
+        if (!current.isGrowing()) {
+            return Optional.empty();
+        }
+        return known.of(members, members.size() - 1)
+                .filter(last -> !last.role().isHealthy() && last.role() != Role.DISK_FULL)
+                .map(last -> "last member is catching up: node=" + last.node())
+                .or(() -> known.of(current.target(), members.size())
+                        .filter(next -> !known.canCatchUp(next.storage().copyEnd()))
+                        .map(next -> "new node is bringing its copy up to date: node=" + next.node()));
+    }
+
     /**
-     * Empty nodes that are all of their {@code cluster.members} start a new cluster. If they are a minority, as three are of seven, the
-     * others would serve beside them. One node with a longer list prevents that.
+     * Empty machines that are all of their {@code cluster.members} start a new cluster. So no step may leave a quorum outside a list
+     * that all of its machines may still have. Until that step each quorum has one of those machines, so the reports show the list.
      */
     private Optional<String> staleSetting(MembershipReports known) {
-        int minority = current.target().size() - current.target().quorum();
-        boolean isStale = current.target().size() > members.size()
-                && minority >= MemberList.MIN_SIZE
-                && IntStream.range(0, minority)
-                        .mapToObj(node -> known.of(members, node))
-                        .flatMap(Optional::stream)
-                        .allMatch(report -> report.configuredSize() <= minority);
-        return isStale
-                ? Optional.of(
-                        "nodes would start a second cluster if they lost their data; put the new cluster.members into"
-                                + " their configuration files, or restart one with it: nodes=0.." + (minority - 1))
-                : Optional.empty();
+        MemberList target = current.target();
+        return known.members()
+                .filter(report -> !members.hasQuorumWithout(report.configured()))
+                .filter(report -> target.hasQuorumWithout(report.configured())
+                        || stepTowards(target).hasQuorumWithout(report.configured()))
+                .filter(report -> known.isUnanimous(report.configured()))
+                .max(Comparator.comparing(report -> target.has(report.node(), members.address(report.node()))))
+                .map(report ->
+                        "nodes would start a second cluster if they lost their data; update cluster.members in the"
+                                + " configuration file of this one, or restart it with the new value: node="
+                                + report.node() + " configured=" + report.configured());
     }
 }

@@ -35,7 +35,30 @@ record MembershipReports(Membership membership, Map<MemberEndpoints, MembershipR
         return members().anyMatch(report -> report.role() == Role.LEADER);
     }
 
-    private Stream<MembershipReport> members() {
+    /** Whether a Raft log that ends here can be continued from that of each healthy member, any of which may become the leader. */
+    boolean canCatchUp(long logEnd) {
+        return members()
+                .filter(report -> report.role().isHealthy())
+                .allMatch(report -> report.storage().catchUpStart() <= logEnd);
+    }
+
+    /** The size of the leader's files. */
+    long copyLength() {
+        return members()
+                .filter(report -> report.role() == Role.LEADER)
+                .mapToLong(report -> report.storage().usage())
+                .max()
+                .orElse(0);
+    }
+
+    /** Whether each member in a list has that list as its {@code cluster.members}, as far as they respond. */
+    boolean isUnanimous(MemberList list) {
+        return members()
+                .filter(report -> list.addresses().contains(membership.members().address(report.node())))
+                .allMatch(report -> report.configured().equals(list));
+    }
+
+    Stream<MembershipReport> members() {
         return IntStream.range(0, membership.members().size())
                 .mapToObj(node -> of(membership.members(), node))
                 .flatMap(Optional::stream);

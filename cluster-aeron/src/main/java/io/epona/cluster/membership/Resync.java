@@ -74,6 +74,7 @@ final class Resync {
     private final Map<Integer, Integer> failuresBySource = new HashMap<>();
     private long progressNs;
     private boolean isInspected;
+    private boolean isRefreshing;
     private volatile RaftLogExtent ownLog;
 
     /** A copy that is complete but damaged. */
@@ -138,6 +139,25 @@ final class Resync {
                 .filter(other -> reason() == NodeResyncReason.JOURNAL_DAMAGED
                         || other.log().isAsRecentAs(ownLog)));
         return source.isPresent() && copy(source.get(), this::acceptIfRecent);
+    }
+
+    /**
+     * Replaces the outdated copy of a node that waits to be added. If the leader adds it meanwhile, the old copy was still recent enough,
+     * so the node gives the new one up.
+     *
+     * @param log of the old copy; null if that is unfit
+     */
+    void refresh(RaftLogExtent log) throws IOException {
+        ownLog = log;
+        isRefreshing = log != null;
+        try {
+            await(startNs + heartbeatTimeoutNs);
+            copyWithLeader(peers.poll(DISK_USAGE));
+        } finally {
+            isRefreshing = false;
+            isInspected = false;
+            ownLog = null;
+        }
     }
 
     /** Picks the source with the fewest failed copies, and among equals prefers a follower to the leader. */
@@ -310,7 +330,7 @@ final class Resync {
         LOGGER.info(
                 "resync begins: from={} reason={} bytes={}",
                 source.node(),
-                directory.resyncReason().map(NodeResyncReason::name).orElse("EMPTY"),
+                directory.resyncReason().map(NodeResyncReason::name).orElse(isRefreshing ? "OUTDATED" : "EMPTY"),
                 source.details().diskUsage() == 0 ? "unknown" : source.details().diskUsage());
         try (PeerConnection call = peers.connect(member)) {
             directory.createDraft();
@@ -339,6 +359,8 @@ final class Resync {
     private void onCopied(int length) throws IOException {
         if (isClosed.getAsBoolean()) {
             throw new InterruptedIOException("node is stopping");
+        } else if (isRefreshing && settings.isVoter()) {
+            throw new InterruptedIOException("node has become a member with its earlier copy");
         }
         long copied = counters.copiedBytes.addAndGet(length);
         if (System.nanoTime() - progressNs > PROGRESS_INTERVAL_NS) {

@@ -1,6 +1,7 @@
 package io.epona.cluster.peer;
 
 import io.epona.broker.replica.ClusterView.Role;
+import io.epona.cluster.base.MemberList;
 import io.epona.cluster.base.Membership;
 import io.epona.cluster.peer.MemberListReport.RaftState;
 import java.io.DataInput;
@@ -11,10 +12,16 @@ import java.io.IOException;
  * A node's report on a change of the members while the cluster serves.
  *
  * @param effectsVersion the highest that it supports
- * @param configuredSize how many members the {@code cluster.members} of its next start has
+ * @param configured the {@code cluster.members} of its next start
  */
 public record MembershipReport(
-        int node, Membership membership, Role role, RaftState raftState, int effectsVersion, int configuredSize) {
+        int node,
+        Membership membership,
+        Role role,
+        RaftState raftState,
+        int effectsVersion,
+        MemberList configured,
+        StorageReport storage) {
     /** Starts the response. It tells this format from that of an earlier release, which starts with a node number. */
     private static final int MARK = 0x45504F43;
 
@@ -25,7 +32,8 @@ public record MembershipReport(
         out.writeUTF(role.name());
         out.writeUTF(raftState.name());
         out.writeInt(effectsVersion);
-        out.writeInt(configuredSize);
+        out.writeUTF(configured.toString());
+        storage.write(out);
     }
 
     static MembershipReport read(DataInput in) throws IOException {
@@ -39,7 +47,8 @@ public record MembershipReport(
                     NodeStatusReport.role(in.readUTF()),
                     RaftState.valueOf(in.readUTF()),
                     in.readInt(),
-                    in.readInt());
+                    MemberList.parse(in.readUTF()),
+                    StorageReport.read(in));
         } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
             throw new IOException("node reports an unreadable membership: cause=" + e.getMessage(), e);
         }

@@ -11,6 +11,7 @@ import io.epona.cluster.base.MemberList;
 import io.epona.cluster.base.Membership;
 import io.epona.cluster.peer.MemberListReport.RaftState;
 import io.epona.cluster.peer.MembershipReport;
+import io.epona.cluster.peer.StorageReport;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class MemberChangeRuleTest {
     private static final int VERSION = 21;
     private static final long CLUSTER_ID = 7;
+    private static final StorageReport STORAGE = new StorageReport(100, 100, 500, 500);
 
     private final Map<MemberEndpoints, MembershipReport> reports = new HashMap<>();
     private Membership current;
@@ -49,8 +51,14 @@ class MemberChangeRuleTest {
     private void report(char machine, int node, Role role, RaftState state) {
         reports.put(
                 address(machine),
-                new MembershipReport(
-                        node, current, role, state, VERSION, current.members().size()));
+                new MembershipReport(node, current, role, state, VERSION, current.members(), STORAGE));
+    }
+
+    private void update(char machine, String configured, StorageReport storage) {
+        reports.compute(
+                address(machine),
+                (address, old) -> new MembershipReport(
+                        old.node(), current, old.role(), old.raftState(), VERSION, list(configured), storage));
     }
 
     private MemberChangeRule rule() {
@@ -74,7 +82,7 @@ class MemberChangeRuleTest {
     }
 
     private MemberAdmission admission(char machine, int node, RaftState state) {
-        return MemberAdmission.of(current, node, address(machine), state, reports);
+        return MemberAdmission.of(current, node, address(machine), state, STORAGE.copyEnd(), reports);
     }
 
     @ParameterizedTest
@@ -150,7 +158,9 @@ class MemberChangeRuleTest {
         begin("abc", "abx");
         report('x', 2, Role.STARTING, RaftState.INTACT);
         assertWaits("has data");
-        reports.put(address('x'), new MembershipReport(2, current, Role.STARTING, RaftState.EMPTY, VERSION - 1, 3));
+        reports.put(
+                address('x'),
+                new MembershipReport(2, current, Role.STARTING, RaftState.EMPTY, VERSION - 1, list("abx"), STORAGE));
         assertWaits("older release");
         report('x', 2, Role.STARTING, RaftState.EMPTY);
         assertStepsTo("abx");
@@ -163,8 +173,53 @@ class MemberChangeRuleTest {
             report((char) ('a' + node), node, Role.STARTING, RaftState.INTACT);
         }
         assertWaits("second cluster");
-        reports.put(address('b'), new MembershipReport(1, current, Role.FOLLOWER, RaftState.INTACT, VERSION, 7));
+        update('b', "abcdefg", STORAGE);
         assertStepsTo("abcd");
+    }
+
+    @Test
+    void shouldNotReplaceASecondMemberWhileTheFormerOnesCouldStartAnotherCluster() {
+        begin("xbc", "xyc");
+        report('y', 1, Role.STARTING, RaftState.EMPTY);
+        update('b', "abc", STORAGE);
+        update('c', "abc", STORAGE);
+        assertWaits("node=2 configured=" + list("abc"));
+        update('c', "xyc", STORAGE);
+        assertStepsTo("xyc");
+    }
+
+    @Test
+    void shouldNotAddANodeWhoseCopyAnyMemberCannotContinue() {
+        begin("abc", "abcde");
+        report('d', 3, Role.STARTING, RaftState.INTACT);
+        report('e', 4, Role.STARTING, RaftState.INTACT);
+        assertEquals(MemberAdmission.AWAIT_STEP, admission('d', 3, RaftState.INTACT));
+        update('b', "abc", new StorageReport(0, 101, 500, 500));
+        assertWaits("bringing its copy up to date");
+        assertEquals(MemberAdmission.COPY_AGAIN, admission('d', 3, RaftState.INTACT));
+        update('d', "abcde", new StorageReport(101, 0, 500, 500));
+        assertStepsTo("abcd");
+    }
+
+    @Test
+    void shouldAddTheNextNodeOnlyWhenTheLastHasCaughtUp() {
+        begin("abcd", "abcde");
+        report('d', 3, Role.ELECTING, RaftState.INTACT);
+        report('e', 4, Role.STARTING, RaftState.INTACT);
+        assertWaits("catching up: node=3");
+        report('d', 3, Role.FOLLOWER, RaftState.INTACT);
+        assertStepsTo("abcde");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"abc,abx,2", "abcd,abcdx,4"})
+    void shouldWaitForDiskSpaceOnTheNewNode(String members, String target, int node) {
+        begin(members, target);
+        report('x', node, Role.STARTING, current.isGrowing() ? RaftState.INTACT : RaftState.EMPTY);
+        update('x', target, new StorageReport(100, 0, 0, 499));
+        assertWaits("too little disk space");
+        update('x', target, STORAGE);
+        assertStepsTo(target);
     }
 
     @Test

@@ -8,19 +8,26 @@ import io.epona.cluster.base.Membership;
 import io.epona.cluster.membership.MemberAdmission;
 import io.epona.cluster.peer.MemberListReport.RaftState;
 import io.epona.cluster.peer.MembershipReport;
+import io.epona.cluster.peer.StorageReport;
 import java.io.IOException;
 import java.util.Map;
+import java.util.Optional;
 
 /** The parts of a node around Aeron that take part in a change of the members. Its decisions are those of {@link MemberAdmission}. */
 final class SimulatedMachine {
     static final long CLUSTER_ID = 1;
     static final int EFFECTS_VERSION = EffectsSchemaVersions.SUPPORTED;
 
+    /** No disk is full, and no log is purged. */
+    private static final StorageReport STORAGE = new StorageReport(0, 0, 0, Long.MAX_VALUE);
+
     final SimulatedNode node;
     final MemberEndpoints address;
     private final SimulatedCluster cluster;
 
-    /** Null while the machine is off. */
+    private boolean isOn;
+
+    /** Null until the machine is first turned on. */
     private MemberList configured;
 
     /** Null if the node has files, which then hold its membership. */
@@ -37,6 +44,7 @@ final class SimulatedMachine {
     /** Turns the machine on, if it is off. */
     void configure(MemberList list) {
         configured = list;
+        isOn = true;
         cluster.configure(node.id, list);
     }
 
@@ -48,7 +56,7 @@ final class SimulatedMachine {
 
     void turnOff() throws IOException {
         kill();
-        configured = null;
+        isOn = false;
     }
 
     private void kill() throws IOException {
@@ -59,7 +67,11 @@ final class SimulatedMachine {
     }
 
     boolean isOn() {
-        return configured != null;
+        return isOn;
+    }
+
+    Optional<MemberList> configured() {
+        return Optional.ofNullable(configured);
     }
 
     boolean isEmpty() {
@@ -73,7 +85,8 @@ final class SimulatedMachine {
                 node.isUp() ? node.status().role() : Role.STARTING,
                 isEmpty() ? RaftState.EMPTY : RaftState.INTACT,
                 EFFECTS_VERSION,
-                configured.size());
+                configured,
+                STORAGE);
     }
 
     boolean knows(MemberEndpoints other, Membership own) {
@@ -95,7 +108,8 @@ final class SimulatedMachine {
             inMemory = latest;
             resync = null;
         }
-        MemberAdmission admission = MemberAdmission.of(latest, own.node(), address, own.raftState(), others);
+        MemberAdmission admission = MemberAdmission.of(
+                latest, own.node(), address, own.raftState(), own.storage().copyEnd(), others);
         if (admission == MemberAdmission.EXIT) {
             cluster.trace(node.id, "exits");
             turnOff();

@@ -1,6 +1,7 @@
 package io.epona.cluster.raft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.replica.ClusterView.Role;
@@ -152,6 +153,7 @@ final class SimulatedMembers {
         cluster.trace(
                 0, "version=" + seen.version() + " members=" + ids(seen.members()) + " target=" + ids(seen.target()));
         if (!seen.members().equals(former.members())) {
+            assertNoSecondCluster();
             coverage.add(
                     seen.members().size() == former.members().size()
                             ? "replace"
@@ -164,17 +166,32 @@ final class SimulatedMembers {
         countVoters();
     }
 
+    /** Machines that all have one list start a cluster with it once they are emptied, also those that were turned off. */
+    private void assertNoSecondCluster() {
+        machines.stream()
+                .flatMap(machine -> machine.configured().stream())
+                .filter(list -> at(list).stream()
+                        .allMatch(machine -> machine.configured().equals(Optional.of(list))))
+                .forEach(list -> assertFalse(
+                        latest.members().hasQuorumWithout(list), "a second cluster can start: machines=" + ids(list)));
+    }
+
+    /** The operator shortens {@code cluster.members} only after a shrink. */
+    private boolean isShrinking() {
+        return latest.target().size() < latest.members().size();
+    }
+
     private List<Integer> ids(MemberList list) {
         return at(list).stream().map(machine -> machine.node.id).toList();
     }
 
     /** Starts the new machines. A former member that still runs keeps its files if it is added again. Some settings stay stale. */
     private void provide() throws IOException {
-        boolean isGrowth = latest.target().size() > latest.members().size();
+
         for (SimulatedMachine machine : at(latest.target())) {
             boolean isNew = !at(latest.members()).contains(machine);
-            boolean keepsFiles = !isNew || isGrowth && machine.isOn();
-            if (machine != lost && (isNew || random.nextBoolean())) {
+            boolean keepsFiles = !isNew || latest.isGrowing() && machine.isOn();
+            if (machine != lost && (isNew || !isShrinking() && random.nextInt(3) == 0)) {
                 machine.configure(latest.target());
                 if (!keepsFiles) {
                     machine.erase();
@@ -247,9 +264,8 @@ final class SimulatedMembers {
         }
         for (int round = 0; round < CALM_ROUNDS / 4 || !isSettled(); round++) {
             assertTrue(round < SETTLE_ROUNDS, () -> "change is stuck: " + waitReason);
-            at(latest.target()).stream()
-                    .filter(machine -> machine != lost)
-                    .forEach(machine -> machine.configure(latest.target()));
+            MemberList setting = isShrinking() ? latest.members() : latest.target();
+            at(setting).stream().filter(machine -> machine != lost).forEach(machine -> machine.configure(setting));
             runRound();
         }
         assertEquals(1, latest.members().size() % 2);

@@ -436,7 +436,11 @@ public final class LeaderFollowerStateMachine implements Agreement.Member, AutoC
             served = leaderJournal == null ? null : broker;
             notifyAll();
         }
-        LOGGER.error("node failed: cause={}", cause.toString(), cause);
+        if (cause instanceof NotAMemberException) {
+            LOGGER.info("node has left the cluster, and stops");
+        } else {
+            LOGGER.error("node failed: cause={}", cause.toString(), cause);
+        }
         if (served != null) {
             served.onFailed(cause);
         }

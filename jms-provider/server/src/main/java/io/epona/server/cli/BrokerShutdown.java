@@ -1,14 +1,17 @@
 package io.epona.server.cli;
 
 import io.epona.broker.BrokerStartException;
+import io.epona.broker.replica.NotAMemberException;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandErrorReporter;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintWriter;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Shuts down a broker or cluster node that has started, and reports how it ended. Thread-safe.
@@ -34,7 +37,15 @@ record BrokerShutdown(Runnable close, Supplier<Optional<Throwable>> failure, Pri
     /** Prints the final status line of a stopped broker, and returns its exit code. */
     int report() {
         Optional<Throwable> cause = failure.get();
-        if (cause.isPresent()) {
+        Optional<Throwable> removal = Stream.iterate(cause.orElse(null), Objects::nonNull, Throwable::getCause)
+                .filter(NotAMemberException.class::isInstance)
+                .findFirst();
+        if (removal.isPresent()) {
+            err.println("epona: " + removal.get().getMessage());
+            err.flush();
+            // The systemd unit does not restart after this code.
+            return CliExitCode.START_REFUSED;
+        } else if (cause.isPresent()) {
             err.println("epona: broker failed and has stopped: " + CommandErrorReporter.rootCause(cause.get()));
             err.flush();
             // A cluster node reports invalid users and TLS files as its failure, and does not throw.

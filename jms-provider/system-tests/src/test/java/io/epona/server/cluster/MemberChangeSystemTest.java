@@ -1,8 +1,10 @@
 package io.epona.server.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.epona.cluster.files.NodeDataDirectories;
 import io.epona.server.cli.CliRun;
 import io.epona.server.http.HttpBrokerFixture;
 import io.epona.server.shell.CliExitCode;
@@ -73,10 +75,16 @@ class MemberChangeSystemTest {
         load.printPause("replace a follower");
         machines.start(lost);
         assertRetired(lost);
-        load.printPause("its old machine returns");
+        NodeDataDirectories.delete(machines.home(lost).resolve("data"));
+        machines.start(lost);
+        assertRetired(lost);
+        load.printPause("its old machine returns, with and without data");
 
         int leader = machines.awaitHealthy();
         int former = nodes.set(leader, 4);
+        if (machines.limitDisk(4, 8 << 20)) {
+            assertWaitsForDiskSpace(leader);
+        }
         move(leader);
         assertRetired(former);
         load.printPause("replace the leader");
@@ -124,6 +132,17 @@ class MemberChangeSystemTest {
         load.verify();
     }
 
+    private void assertWaitsForDiskSpace(int node) throws Exception {
+        assertRun(follow(MOVE, 0, node), 0, "members are changing to");
+        machines.configureAndStart(nodes);
+        String waiting = command(MOVE, 1, node) + " --timeout 1000";
+        InMemoryNodes.await(
+                () -> machines.run("ops", waiting).toString().contains("new node has too little disk space"),
+                "the change waits");
+        machines.awaitHealthy();
+        machines.enlargeDisk(nodes.get(node));
+    }
+
     private void move(int node) throws IOException {
         assertRun(follow(MOVE, 0, node), 0, "members are changing to");
         machines.configureAndStart(nodes);
@@ -132,7 +151,9 @@ class MemberChangeSystemTest {
 
     private void assertRetired(int machine) throws InterruptedException {
         machines.process(machine).awaitLog("node is no member of the cluster; retire it", 1);
-        assertEquals(CliExitCode.FAILED, machines.process(machine).exitCode());
+        assertEquals(CliExitCode.START_REFUSED, machines.process(machine).exitCode());
+        String log = String.join("\n", machines.process(machine).err());
+        assertFalse(log.contains("NotAMemberException") || log.contains("broker failed"), log);
     }
 
     private CliRun follow(String heading, int block, int node) throws IOException {

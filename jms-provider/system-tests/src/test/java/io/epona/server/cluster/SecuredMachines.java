@@ -18,6 +18,7 @@ import io.epona.server.cli.EponaCli;
 import io.epona.server.http.HttpBrokerFixture;
 import io.epona.server.monitor.ClusterReportReader;
 import io.epona.system.jvm.QuickJvm;
+import io.epona.testing.production.SmallDisk;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -44,6 +45,7 @@ final class SecuredMachines implements AutoCloseable {
     private final Map<Integer, List<String>> moreSettings = new HashMap<>();
     private final List<String> addresses = new ArrayList<>();
     private final Map<Integer, CliProcess> processes = new HashMap<>();
+    private final Map<Integer, SmallDisk> disks = new HashMap<>();
 
     /** @param secrets the directory of {@link #createSecrets} */
     SecuredMachines(Path directory, Path secrets) throws IOException {
@@ -157,16 +159,30 @@ final class SecuredMachines implements AutoCloseable {
         List<String> options = new ArrayList<>(QuickJvm.options());
         options.addAll(AeronAgreement.JVM_FLAGS);
         options.add("-Xmx256m");
+        String[] arguments = {
+            "run",
+            "--http-port",
+            "0",
+            "--config",
+            home(machine).resolve("epona.conf").toString()
+        };
         processes.put(
                 machine,
-                CliProcess.startJvm(
-                        options,
-                        EponaCli.class.getName(),
-                        "run",
-                        "--http-port",
-                        "0",
-                        "--config",
-                        home(machine).resolve("epona.conf").toString()));
+                disks.containsKey(machine)
+                        ? CliProcess.startOn(disks.get(machine), options, arguments)
+                        : CliProcess.startJvm(options, EponaCli.class.getName(), arguments));
+    }
+
+    /** Gives a stopped machine a data disk of this size. Returns false if this system cannot. */
+    boolean limitDisk(int machine, long size) throws IOException {
+        disks.put(machine, SmallDisk.mount(home(machine).resolve("data"), size));
+        return !disks.get(machine).commandPrefix().isEmpty();
+    }
+
+    /** Stops the machine, and moves its files to a large disk. */
+    void enlargeDisk(int machine) throws IOException, InterruptedException {
+        stop(machine);
+        disks.remove(machine).close();
     }
 
     CliProcess process(int machine) {
@@ -202,6 +218,9 @@ final class SecuredMachines implements AutoCloseable {
     @Override
     public void close() throws IOException {
         processes.values().forEach(CliProcess::close);
+        for (SmallDisk disk : disks.values()) {
+            disk.close();
+        }
         for (MemberEndpoints member :
                 MemberList.parse(String.join(",", addresses)).addresses()) {
             NodeDataDirectories.delete(Path.of(member.aeronDirectory()));
