@@ -172,6 +172,16 @@ public interface Journal extends JournalSegment.SegmentReferences, AutoCloseable
     void dropBefore(long position);
 
     /**
+     * Keeps the files of the segments that are dropped after the record at a position was appended, so that an offline reader can recover
+     * the state at that record. They are removed if the disk is nearly full. After a restart they are part of the log again.
+     *
+     * @param position replaces that of the last call; {@link Long#MAX_VALUE} keeps nothing
+     */
+    default void keepFilesFor(long position) {
+        // A journal without files has none to keep.
+    }
+
+    /**
      * Opens a sequential cursor that reads in large blocks and bypasses the cache of {@link #read}.
      *
      * @param position that of a record or of a segment boundary

@@ -24,4 +24,9 @@ public interface JournalRecoveryHandler extends RecoveredRecordHandler {
 
     /** Called by a replica that goes on passing records to this handler: its log now starts at this position, which may be unchanged. */
     default void onLogStart(long position) {}
+
+    /** The position that such a replica passes to {@link Journal#keepFilesFor}. */
+    default long keptPosition() {
+        return Long.MAX_VALUE;
+    }
 }

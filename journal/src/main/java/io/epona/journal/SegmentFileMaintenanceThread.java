@@ -64,6 +64,8 @@ final class SegmentFileMaintenanceThread {
     /** Base of the newest segment while its header may not be durable. */
     private volatile long unsyncedHeaderBase = HEADER_DURABLE;
 
+    private volatile long keptPosition = Long.MAX_VALUE;
+
     // Pipeline thread
     private final ArrayDeque<WaitingTask> waiting = new ArrayDeque<>();
 
@@ -227,7 +229,22 @@ final class SegmentFileMaintenanceThread {
     /** Owner thread: queues segments to be dropped, each once the log is synced up to its target. */
     void drop(List<JournalSegmentRecycler.DroppedSegment> segments) {
         hasWaiting = true;
-        tasks.add(() -> segments.forEach(recycler::add));
+        tasks.add(() -> {
+            updateKeptFiles();
+            segments.forEach(recycler::add);
+        });
+    }
+
+    /** Owner thread. See {@link Journal#keepFilesFor}. */
+    void keepFilesFor(long position) {
+        if (position != keptPosition) {
+            keptPosition = position;
+            tasks.add(() -> {});
+        }
+    }
+
+    private void updateKeptFiles() {
+        recycler.keepDroppedAfter(capacity.isNearlyFull() ? Long.MAX_VALUE : keptPosition);
     }
 
     /** See {@link SegmentJournal#pinSegments}. */
@@ -304,6 +321,13 @@ final class SegmentFileMaintenanceThread {
         long dropAgainNs = runSynced();
         long prepareAgainNs = prepareNext();
         long fillAgainNs = reserve.step(isBusy());
+        if (!recycler.isWaiting()) {
+            // The reserve has just measured the free space, which the kept files may have to give back.
+            updateKeptFiles();
+            if (recycler.isWaiting()) {
+                return 0;
+            }
+        }
         if (fillAgainNs > 0 && prepareAgainNs > 0) {
             next.giveUp(urgent);
         }
@@ -330,6 +354,7 @@ final class SegmentFileMaintenanceThread {
             task.task.run();
             return true;
         });
+        updateKeptFiles();
         long againNs = recycler.step(synced, capacity.isFull() || state == State.CLOSING);
         hasWaiting = !waiting.isEmpty() || recycler.isWaiting();
         if (hasWaiting && synced != syncedGroupsPosition) {

@@ -371,6 +371,11 @@ public final class SegmentJournal implements Journal {
     }
 
     @Override
+    public void keepFilesFor(long position) {
+        maintenance.keepFilesFor(position);
+    }
+
+    @Override
     public JournalCursor cursor(long position, long limit) {
         return cursor(position, limit, hotTail::find, damage::onDamaged);
     }

@@ -13,6 +13,8 @@ import java.io.IOException;
  * larger while the log has records near or above the segment size, since compaction must be able to copy those too.
  */
 public final class JournalCapacity {
+    private static final int NEARLY_FULL_SEGMENTS = 5;
+
     private static final AsyncLogger LOGGER = AsyncLogger.of(JournalCapacity.class);
 
     /** This fraction of a segment is left to other files. */
@@ -108,6 +110,11 @@ public final class JournalCapacity {
     /** Whether the segment after the newest would be part of the reserve. */
     public boolean isFull() {
         return end - newestEnd < reserveLength() + segmentLength;
+    }
+
+    /** Whether optional files must be removed. That is earlier than a broker shortens its history. */
+    public boolean isNearlyFull() {
+        return end - newestEnd < reserveLength() + (long) NEARLY_FULL_SEGMENTS * segmentLength;
     }
 
     /**

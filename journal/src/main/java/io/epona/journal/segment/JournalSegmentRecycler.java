@@ -45,6 +45,7 @@ public final class JournalSegmentRecycler {
     private String spareName;
     private long warnedBase = -1;
     private long logStart;
+    private long keptPosition = Long.MAX_VALUE;
 
     // Guarded by this
     private int pinCount;
@@ -76,8 +77,14 @@ public final class JournalSegmentRecycler {
         return logStart;
     }
 
+    /** Suspends the removal of the segments that were dropped when the log ended after this position. */
+    public void keepDroppedAfter(long position) {
+        keptPosition = position;
+    }
+
+    /** Whether a segment waits for its removal, and that is not {@linkplain #keepDroppedAfter suspended}. */
     public boolean isWaiting() {
-        return !waiting.isEmpty();
+        return !waiting.isEmpty() && (isRenamed || waiting.peek().syncTarget <= keptPosition);
     }
 
     public void add(DroppedSegment segment) {
@@ -93,7 +100,7 @@ public final class JournalSegmentRecycler {
      */
     public long step(long syncedPosition, boolean isUrgent) {
         isShortOfRoom = isUrgent;
-        while (!waiting.isEmpty() && waiting.peek().syncTarget <= syncedPosition) {
+        while (isWaiting() && waiting.peek().syncTarget <= syncedPosition) {
             long leftNs = isUrgent || isKept(waiting.peek()) || waiting.size() > SURPLUS_LIMIT ? 0 : remainingDelayNs();
             if (leftNs > 0) {
                 return leftNs;
@@ -102,13 +109,13 @@ public final class JournalSegmentRecycler {
                 return DiskFullSegmentReserve.RETRY_NS;
             }
         }
-        return waiting.isEmpty() ? DiskFullSegmentReserve.NOTHING_TO_DO : awaitSync(isUrgent);
+        return isWaiting() ? awaitSync(isUrgent) : DiskFullSegmentReserve.NOTHING_TO_DO;
     }
 
     /** Recycles an eligible segment if no recycled spare is left, which is faster than creating a file. */
     public void refill(long syncedPosition) {
         if (pool.recycledCount() == 0
-                && !waiting.isEmpty()
+                && isWaiting()
                 && waiting.peek().syncTarget <= syncedPosition
                 && isKept(waiting.peek())) {
             tryDrop();

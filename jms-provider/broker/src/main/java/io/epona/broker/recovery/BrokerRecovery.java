@@ -74,6 +74,11 @@ public final class BrokerRecovery implements JournalRecoveryHandler {
         }
     }
 
+    @Override
+    public long keptPosition() {
+        return state.site().acknowledgedPosition(logStart);
+    }
+
     /** Whether a broker has ever written to the journal. */
     public boolean hasEffects() {
         return hasEffects;

@@ -128,6 +128,7 @@ final class FollowerJournal {
         progress.complete(new JournalEffectSink(journal), lastCommitted);
         journal.flush(DurabilityLevel.OS);
         backgroundSync.onBatch();
+        journal.keepFilesFor(handler.keptPosition());
         if (unneeded >= 0) {
             journal.dropBefore(unneeded);
             handler.onLogStart(journal.oldestPosition());

@@ -416,6 +416,11 @@ final class ReplicatingLeaderJournal implements Journal {
     }
 
     @Override
+    public void keepFilesFor(long position) {
+        journal.keepFilesFor(position);
+    }
+
+    @Override
     public JournalCursor cursor(long position, long limit) {
         return journal.cursor(position, limit);
     }

@@ -36,6 +36,12 @@ final class MarkWriter {
 
     private long markedNs;
 
+    /**
+     * In a cluster, an indexed mark that follows the last drop in every node's log. Followers remove the dropped files once a later mark
+     * reports its acknowledgement, so an idle primary writes both marks.
+     */
+    private long afterDropSequence;
+
     MarkWriter(
             Journal journal,
             SiteStore store,
@@ -63,6 +69,9 @@ final class MarkWriter {
 
     /** Called between groups, before each duty cycle flushes. */
     void writeIfDue() {
+        if (store.lastMark().acknowledgedSequence() < afterDropSequence && progress.hasAcknowledged(store.lastMark())) {
+            request();
+        }
         long unmarked = effects.writtenLength() - markedLength;
         boolean isDue = unmarked > 0
                 && (markedLength == DUE
@@ -85,7 +94,11 @@ final class MarkWriter {
         MarkIndex index = store.marks();
         SiteMark last = store.lastMark();
         long dropped = Math.max(last.droppedSequence(), index.forgetBefore(journal.oldestPosition()));
+        if (dropped > last.droppedSequence() && journal.isReplicated()) {
+            afterDropSequence = last.sequence() + 2;
+        }
         boolean isIndexed = dropped > last.droppedSequence()
+                || last.sequence() + 1 == afterDropSequence
                 || journal.appendPosition() - index.floor(last.sequence()).position() >= indexSpacing();
         store.append(
                 new SiteMark(

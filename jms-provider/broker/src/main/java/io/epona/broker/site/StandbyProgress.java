@@ -66,9 +66,14 @@ final class StandbyProgress {
 
     /** The mark from which the next run must keep the log; 0 for none. A seed may complete without a further mark, so it keeps all. */
     long keptSequence(long droppedSequence) {
-        boolean isSeed =
-                acknowledgedSequence == 0 && neededPosition != NONE && neededPosition >= journal.oldestPosition();
-        return isSeed ? droppedSequence + 1 : acknowledgedSequence;
+        if (neededPosition == NONE || neededPosition < journal.oldestPosition()) {
+            return 0;
+        }
+        return acknowledgedSequence == 0 ? droppedSequence + 1 : acknowledgedSequence;
+    }
+
+    boolean hasAcknowledged(SiteMark mark) {
+        return acknowledgedSequence == mark.sequence();
     }
 
     void onMarked(MarkIndex.Entry entry) {

@@ -163,6 +163,8 @@ public final class JournalCompactor {
      * @return whether another step should follow
      */
     public boolean step() {
+        // After a forced promotion, the loss report recovers the state at the standby's mark from these files.
+        journal.keepFilesFor(site.pinnedPosition());
         if (effects.writtenLength() != writtenAfterStep || journal.liveLength() != liveAfterStep) {
             pass.onOtherChange();
         }

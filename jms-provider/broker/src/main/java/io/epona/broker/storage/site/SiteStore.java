@@ -91,6 +91,19 @@ public final class SiteStore implements JournaledState {
         return pinnedPosition;
     }
 
+    /**
+     * On a follower, which knows the leader's pin only from the marks: a position at or before the standby's mark, or {@link Long#MAX_VALUE}.
+     *
+     * @param logStart a last mark before it is stale, because the leader runs without site settings
+     */
+    public long acknowledgedPosition(long logStart) {
+        long sequence = lastMark().acknowledgedSequence();
+        boolean hasServed = state.role() == SiteRole.PRIMARY || state.role() == SiteRole.FENCED;
+        return hasServed && sequence != 0 && marks.last().position() >= logStart
+                ? marks.floor(sequence).position()
+                : Long.MAX_VALUE;
+    }
+
     /** Sets what appends a mark before compaction drops the last one. */
     public void setMarkWriter(Runnable writer) {
         markWriter = writer;
