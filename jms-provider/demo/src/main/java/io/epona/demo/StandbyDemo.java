@@ -150,6 +150,7 @@ public final class StandbyDemo implements Closeable {
                 + run(
                         "journal",
                         "import",
+                        "--once",
                         "--url",
                         sites.uri(),
                         "--file",

@@ -10,6 +10,7 @@ import io.epona.jms.message.EponaObjectMessage;
 import io.epona.jms.message.EponaStreamMessage;
 import io.epona.jms.message.EponaTextMessage;
 import io.epona.jms.receive.SubscriptionOptions;
+import io.epona.jms.shard.ShardedSession;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.Destination;
 import jakarta.jms.JMSException;
@@ -53,6 +54,11 @@ public sealed class EponaSession implements QueueSession, TopicSession permits E
 
     JmsSessionState state() {
         return state;
+    }
+
+    /** For a tool that sends encoded messages in this session's transaction. */
+    public ShardedSession protocolSession() {
+        return state.protocolSession();
     }
 
     /** Whether any shard's log contains a message. Blocks during the search. */

@@ -53,6 +53,9 @@ final class BrokerImportTarget implements MessageImportTarget {
     /** Below the JMS API, whose producers would replace the ids and times. */
     private final ShardedSession session;
 
+    /** Null without {@code --once}. Otherwise it owns the connection. */
+    private final ImportProgress progress;
+
     /** Null if only messages are imported, which needs no administrative permission. */
     private BrokerDefinitionsClient definitions;
 
@@ -60,6 +63,7 @@ final class BrokerImportTarget implements MessageImportTarget {
     private ImportedMessage previous;
     private long confirmedCount;
     private long skippedCount;
+    private long repeatedCount;
     private long unsubscribedCount;
     private long evictedCount;
     private int batchCount;
@@ -67,10 +71,17 @@ final class BrokerImportTarget implements MessageImportTarget {
     private long batchLength;
 
     /** @param allowsDifferences whether to import what a client can, if the result will differ from the source */
-    BrokerImportTarget(BrokerLogin login, boolean allowsDifferences, InstantSource clock) throws JMSException {
+    BrokerImportTarget(BrokerLogin login, boolean allowsDifferences, ImportProgress progress, InstantSource clock)
+            throws JMSException {
         this.login = login;
         this.allowsDifferences = allowsDifferences;
         this.clock = clock;
+        this.progress = progress;
+        if (progress != null) {
+            connection = progress.connection();
+            session = progress.session();
+            return;
+        }
         connection = ShardedConnection.open(
                 new BrokerUriAndCredentials(login.uri(), Credentials.of(login.user(), login.password())),
                 SharedClientResources.SHARED);
@@ -152,6 +163,9 @@ final class BrokerImportTarget implements MessageImportTarget {
 
     @Override
     public void begin() throws JMSException {
+        if (progress != null) {
+            progress.begin();
+        }
         if (definitions != null) {
             for (DestinationDefinition destination : plan.changed(DestinationDefinition.class)) {
                 definitions.apply(whileImporting(destination));
@@ -176,17 +190,30 @@ final class BrokerImportTarget implements MessageImportTarget {
     public void add(Map<String, Object> entry) throws InvalidImportException, JMSException {
         ImportedMessage message = encoder.write(asSend(entry));
         EncodedMessage headers = message.headers();
+        boolean isQueued = message.branch() == null && !message.history().isConsumed();
+        // The count must depend on neither the time nor --messages-only.
+        if (progress != null && isQueued) {
+            progress.onEntry();
+        }
         if (message.isCopyOf(previous)) {
             return;
         }
         // With the definitions, the broker knows the expiry queue and handles an expired message as the source would.
         boolean isExpired =
                 definitions == null && headers.expirationMs() != 0 && headers.expirationMs() <= clock.millis();
-        if (isExpired || message.branch() != null || message.history().isConsumed()) {
+        if (isExpired || !isQueued) {
             skippedCount++;
             return;
         }
         previous = message;
+        if (progress != null && progress.isImported()) {
+            repeatedCount++;
+        } else {
+            send(message, headers);
+        }
+    }
+
+    private void send(ImportedMessage message, EncodedMessage headers) throws JMSException {
         DestinationUri to = DestinationUri.of(headers);
         String group = groupOf(message);
         ImportedMessageFlag.set(message.encoded());
@@ -255,8 +282,16 @@ final class BrokerImportTarget implements MessageImportTarget {
     }
 
     @Override
+    public String resumeAdvice(long line) {
+        return progress == null ? MessageImportTarget.super.resumeAdvice(line) : "repeat the command";
+    }
+
+    @Override
     public void confirm() throws JMSException {
         if (batchCount > 0) {
+            if (progress != null) {
+                progress.beforeCommit();
+            }
             session.transactions().commit();
             confirmedCount += batchCount - batchUnsubscribedCount;
             unsubscribedCount += batchUnsubscribedCount;
@@ -301,7 +336,7 @@ final class BrokerImportTarget implements MessageImportTarget {
 
     @Override
     public long skippedCount() {
-        return skippedCount + unsubscribedCount;
+        return skippedCount + repeatedCount + unsubscribedCount;
     }
 
     @Override
@@ -311,6 +346,10 @@ final class BrokerImportTarget implements MessageImportTarget {
             warnings.add("messages were skipped, because they had expired, were consumed or belong to a prepared"
                     + " branch: count=" + skippedCount);
         }
+        if (repeatedCount > 0) {
+            warnings.add("messages were skipped, because they are imported already: count=" + repeatedCount
+                    + " progress=queue://" + progress.queue());
+        }
         if (unsubscribedCount > 0) {
             warnings.add("messages were published but not queued, because their topic has no matching durable"
                     + " subscription: count=" + unsubscribedCount);
@@ -319,11 +358,15 @@ final class BrokerImportTarget implements MessageImportTarget {
     }
 
     @Override
-    public void close() {
+    public void close() throws JMSException {
         if (definitions != null) {
             definitions.close();
         }
         losses.close();
-        connection.close();
+        if (progress == null) {
+            connection.close();
+        } else {
+            progress.close();
+        }
     }
 }

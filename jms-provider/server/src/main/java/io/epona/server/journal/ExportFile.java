@@ -8,11 +8,16 @@ import io.epona.protocol.text.TextLineReader;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.security.DigestInputStream;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
 
 /**
  * The input of an import, which is read more than once: it is validated before anything is written. A pipe is copied to
@@ -37,6 +42,8 @@ final class ExportFile implements Closeable {
 
     /** The record that ends a complete file. */
     static final String END = "end";
+
+    private static final int DIGEST_LENGTH = 16;
 
     private final FileChannel channel;
     private final String description;
@@ -106,6 +113,18 @@ final class ExportFile implements Closeable {
     ExportFileReader newReader() throws IOException {
         TextLineReader lines = new TextLineReader(Channels.newInputStream(channel.position(0)), description);
         return new ExportFileReader(lines, fromLine, isMessagesOnly);
+    }
+
+    /** Identifies the content, as 32 hexadecimal digits. Earlier readers must no longer be used. */
+    String digest() throws IOException {
+        try {
+            MessageDigest digest = MessageDigest.getInstance("SHA-256");
+            new DigestInputStream(Channels.newInputStream(channel.position(0)), digest)
+                    .transferTo(OutputStream.nullOutputStream());
+            return HexFormat.of().formatHex(digest.digest(), 0, DIGEST_LENGTH);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every JDK has SHA-256", e);
+        }
     }
 
     long fromLine() {

@@ -42,7 +42,7 @@ final class ExportFileImporter {
 
     /** Opens a journal, or connects to a broker. */
     interface TargetFactory {
-        MessageImportTarget open() throws CommandFailedException, IOException, JMSException;
+        MessageImportTarget open(ExportFile file) throws CommandFailedException, IOException, JMSException;
     }
 
     ExportFileImporter(ExportFile file, PrintWriter err) throws IOException {
@@ -62,7 +62,7 @@ final class ExportFileImporter {
             return;
         }
         survey.warnings().forEach(err::println);
-        target = targets.open();
+        target = targets.open(survey.file());
         InterruptHook interruption = InterruptHook.arm(this::onInterrupt);
         try (MessageImportTarget closed = target) {
             closed.check(survey, err);
@@ -90,7 +90,7 @@ final class ExportFileImporter {
         stopped.completeOnTimeout(null, INTERRUPTION_TIMEOUT_S, TimeUnit.SECONDS)
                 .join();
         progress.finish();
-        err.println("import was interrupted; continue with --from-line " + resumeLine);
+        err.println("import was interrupted; " + target.resumeAdvice(resumeLine));
         err.flush();
     }
 
@@ -156,7 +156,7 @@ final class ExportFileImporter {
         }
         return (failure instanceof InvalidImportException
                         ? "import stopped at an invalid line: line="
-                        : "import is incomplete, continue with --from-line " + resumeLine + ": nearLine=")
+                        : "import is incomplete, " + target.resumeAdvice(resumeLine) + ": nearLine=")
                 + failedLine() + " imported=" + target.confirmedCount() + " ";
     }
 

@@ -100,6 +100,12 @@ final class JournalImportCommand implements Callable<Integer> {
                 names = "--allow-differences",
                 description = "Import even if the result will differ from the source, as listed on standard error.")
         private boolean allowsDifferences;
+
+        @Option(
+                names = "--once",
+                description =
+                        "Record the progress in the broker, and skip what an earlier --once has imported of the same file.")
+        private boolean isOnce;
     }
 
     @Override
@@ -123,16 +129,23 @@ final class JournalImportCommand implements Callable<Integer> {
     private ExportFileImporter.TargetFactory target() throws CommandFailedException, IOException {
         if (importTargetOptions != null && importTargetOptions.directory != null) {
             NewDirectoryCheck.rejectMisread(importTargetOptions.directory);
-            return () -> JournalImportTarget.open(importTargetOptions.directory, InstantSource.system());
+            return source -> JournalImportTarget.open(importTargetOptions.directory, InstantSource.system());
         }
         RunningBrokerOptions broker =
                 importTargetOptions == null ? new RunningBrokerOptions() : importTargetOptions.broker;
+        if (broker.isOnce && fromLine > 2) {
+            throw new ParameterException(spec.commandLine(), "--once continues by itself, omit --from-line");
+        }
         String url = Optional.ofNullable(broker.url)
                 .or(BrokerLoginOptions::environmentUrl)
                 .orElseThrow(() -> new ParameterException(
                         spec.commandLine(), "missing target: give DIR or --url, or set EPONA_URL"));
         BrokerLogin login =
                 BrokerLogin.of(url, broker.user, BrokerLoginOptions.password(broker.user, broker.passwordFile));
-        return () -> new BrokerImportTarget(login, broker.allowsDifferences, InstantSource.system());
+        return source -> new BrokerImportTarget(
+                login,
+                broker.allowsDifferences,
+                broker.isOnce ? new ImportProgress(login, source.digest()) : null,
+                InstantSource.system());
     }
 }

@@ -28,7 +28,7 @@ import picocli.CommandLine.Spec;
         name = "loss-report",
         description = {
             "Export the messages that a forced promotion has lost, and list those that are delivered again.",
-            "DIR belongs to the former primary, and is only read. Load lost.jsonl with epona journal import."
+            "DIR belongs to the former primary, and is only read. Load lost.jsonl with epona journal import --once."
         },
         exitCodeList = {
             "0:the report is exact",

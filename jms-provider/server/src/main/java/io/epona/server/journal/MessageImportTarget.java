@@ -33,6 +33,11 @@ interface MessageImportTarget extends AutoCloseable {
         return false;
     }
 
+    /** Tells the operator how to continue an import that has confirmed the messages before a line. */
+    default String resumeAdvice(long line) {
+        return "continue with --from-line " + line;
+    }
+
     /** Waits until all messages are confirmed. */
     void confirm() throws IOException, JMSException;
 
@@ -57,5 +62,5 @@ interface MessageImportTarget extends AutoCloseable {
     List<String> warnings();
 
     @Override
-    void close();
+    void close() throws JMSException;
 }

@@ -21,6 +21,8 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -138,6 +140,49 @@ class OnlineImportCountsTest {
         assertRun(1, "destination=queue://short count=1", beyond);
         assertRun(1, "do not import them again", beyond);
         assertRun(0, "destination=queue://short count=1", importInto(broker.uri(), one, "--allow-differences"));
+    }
+
+    @Test
+    void shouldImportOnceAcrossAFailureARestartAndARepetition() throws Exception {
+        admin.setQueueProperties("orders", true, Map.of("maxMessages", "1", "atLimit", "refuse"));
+        String file = export(600, i -> message("queue://orders", "same", "" + i));
+        assertRun(1, "incomplete, repeat the command", importInto(broker.uri(), file, "--once"));
+        admin.setQueueProperties("orders", true, Map.of("maxMessages", "0"));
+        stop();
+        start();
+
+        assertRun(2, "omit --from-line", importInto(broker.uri(), file, "--once", "--from-line", "258"));
+        assertRun(0, "imported=344 leftOut=256", importInto(broker.uri(), file, "--once"));
+        consumeOrders(600);
+        assertRun(0, "imported already: count=600", importInto(broker.uri(), file, "--once", "--messages-only"));
+
+        assertEquals(0, admin.queue("orders").messages());
+        String other = export(1, i -> message("queue://orders", null, ""));
+        assertRun(0, "imported=1 ", importInto(broker.uri(), other, "--once"));
+    }
+
+    @Test
+    void shouldImportOnceIfTwoImportsRunTogether() throws Exception {
+        String file = export(2_000, i -> message("queue://orders", null, "" + i));
+        FutureTask<CliRun> other = new FutureTask<>(() -> importInto(broker.uri(), file, "--once"));
+        new Thread(other, "other-import").start();
+
+        assertRun(0, "ok=true", importInto(broker.uri(), file, "--once"));
+        assertRun(0, "ok=true", other.get(TIMEOUT_MS, TimeUnit.MILLISECONDS));
+
+        consumeOrders(2_000);
+    }
+
+    private void consumeOrders(int count) throws Exception {
+        assertEquals(count, admin.queue("orders").messages());
+        try (JMSContext context =
+                new EponaConnectionFactory(broker.uri()).createContext(JMSContext.SESSION_TRANSACTED)) {
+            JMSConsumer consumer = context.createConsumer(context.createQueue("orders"));
+            for (int i = 0; i < count; i++) {
+                assertEquals("" + i, consumer.receiveBody(String.class, TIMEOUT_MS));
+            }
+            context.commit();
+        }
     }
 
     @Test
