@@ -14,15 +14,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Predicate;
-import java.util.function.UnaryOperator;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
@@ -32,9 +28,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** The oracle is the export of each site's own journal: the standby's state, plus the report's messages, less its redeliveries, is the primary's. */
 @Tag("slow")
 class LossReportRandomTest {
-    /** It consumes non-persistent messages whose records are dropped. */
-    private static final long SEED = 486_204_993_901L;
-
     @TempDir
     private Path root;
 
@@ -45,15 +38,11 @@ class LossReportRandomTest {
     }
 
     /** A message in one queue or subscription. */
-    private record Entry(String queue, Object number, Object messageId) {
-        Entry withoutId() {
-            return new Entry(queue, number, null);
-        }
-    }
+    private record Entry(String queue, Object number, Object messageId) {}
 
     @TestFactory
     Stream<DynamicTest> shouldAccountForEveryMessage() {
-        return SeedTests.of(Seeds.soakOr(Seeds.each(LongStream.of(SEED))), seed -> {
+        return SeedTests.of(Seeds.soakOr(Seeds.series(1)), seed -> {
             for (Dropped dropped : Dropped.values()) {
                 check(Files.createTempDirectory(root, dropped.name()), new Random(seed + dropped.ordinal()), dropped);
             }
@@ -83,7 +72,7 @@ class LossReportRandomTest {
                     both,
                     "--new-site",
                     sites.standby.data);
-            assertBalanced(promoted, last, both, entry -> true, entry -> entry);
+            assertBalanced(promoted, last, both);
 
             Path alone = directory.resolve("alone");
             CliRun run = TwoSites.run("site", "loss-report", sites.primary.data, "--mark", sites.mark(), "--to", alone);
@@ -92,52 +81,56 @@ class LossReportRandomTest {
                 assertTrue(Collections.disjoint(promoted, read(alone, "lost.jsonl")));
                 assertEquals(Set.copyOf(last), Set.copyOf(exported(alone)));
             } else {
-                assertTrue(run.exitCode() == 0 || dropped == Dropped.BEFORE_MARK, run::toString);
-                Set<Long> spilled =
-                        run.toString().contains("only a number") ? spilledNumbers(sites.standby.data) : Set.of();
-                assertBalanced(
-                        promoted,
-                        last,
-                        alone,
-                        entry -> isExact(entry, run)
-                                && !spilled.contains(Long.valueOf(entry.number().toString())),
-                        run.toString().contains("only a number") ? Entry::withoutId : entry -> entry);
-                assertTrue(promoted.containsAll(read(alone, "redelivered.jsonl").stream()
-                        .filter(entry -> entry.messageId() != null && isExact(entry, run))
-                        .toList()));
-                if (!run.toString().contains("their prepare is dropped")) {
-                    assertEquals(read(both, "lost.jsonl"), read(alone, "lost.jsonl"));
-                }
+                assertEquals(0, run.exitCode(), run::toString);
+                assertBalanced(promoted, last, alone);
+                assertEquals(read(both, "lost.jsonl"), read(alone, "lost.jsonl"));
+            }
+            if (dropped == Dropped.BEFORE_MARK) {
+                checkWithoutKeptFiles(sites, promoted, last, directory);
             }
         }
     }
 
-    /** The non-persistent messages in a journal. Their removal is journaled too, and only their own record tells them from the others. */
-    private static Set<Long> spilledNumbers(Path data) {
-        Set<Long> numbers = new HashSet<>();
-        Map<Long, List<Long>> ordinals = new HashMap<>();
-        for (String line : TwoSites.expect(0, "", "journal", "dump", data).out()) {
-            if (line.contains(" PendingCommitted ")) {
-                ordinals.getOrDefault(field(line, "transaction"), List.of())
-                        .forEach(ordinal -> numbers.add(field(line, "shift") + ordinal));
-            } else if (line.contains(" PendingAdded ") && line.contains(" spilled=true")) {
-                ordinals.computeIfAbsent(field(line, "transaction"), key -> new ArrayList<>())
-                        .add(field(line, "place"));
-            } else if (line.contains(" spilled=true")) {
-                numbers.add(field(line, "number"));
-            }
+    /** Removes the dropped segments, as a nearly full disk does. The old site alone then lacks redeliveries, but lists no wrong one. */
+    private static void checkWithoutKeptFiles(TwoSites sites, List<Entry> promoted, List<Entry> last, Path directory)
+            throws IOException {
+        Path old = sites.primary.data;
+        for (String file : segments(sites).headSet(SegmentHeader.fileName(sites.primary.logStart()))) {
+            Files.delete(old.resolve("journal").resolve(file));
         }
-        return numbers;
+        Path exact = directory.resolve("exact");
+        Path partial = directory.resolve("partial");
+
+        TwoSites.expect(
+                0,
+                "",
+                "site",
+                "loss-report",
+                old,
+                "--mark",
+                sites.mark(),
+                "--to",
+                exact,
+                "--new-site",
+                sites.standby.data);
+        TwoSites.expect(
+                4,
+                "segments before the mark are removed",
+                "site",
+                "loss-report",
+                old,
+                "--mark",
+                sites.mark(),
+                "--to",
+                partial);
+
+        assertBalanced(promoted, last, exact);
+        assertEquals(Set.copyOf(exported(exact)), Set.copyOf(exported(partial)));
+        assertTrue(redeliveredIds(exact).containsAll(redeliveredIds(partial)));
     }
 
-    private static long field(String line, String name) {
-        return Long.parseLong(line.split(" " + name + "=")[1].split(" ")[0]);
-    }
-
-    private static boolean isExact(Entry entry, CliRun run) {
-        boolean isDeleted = entry.queue().endsWith(SiteWorkload.DELETED_QUEUE)
-                || entry.queue().equals("null");
-        return !(isDeleted && run.toString().contains("deleted destinations"));
+    private static List<Object> redeliveredIds(Path report) throws IOException {
+        return read(report, "redelivered.jsonl").stream().map(Entry::messageId).toList();
     }
 
     private static void diverge(TwoSites sites, Random random, Dropped dropped) throws Exception {
@@ -146,7 +139,6 @@ class LossReportRandomTest {
             workload.run(50);
             workload.prepare();
             if (dropped != Dropped.NOTHING) {
-
                 ballast(sites, true);
             }
             workload.sendLarge();
@@ -154,7 +146,7 @@ class LossReportRandomTest {
             sites.awaitShipped();
             workload.run(random.nextInt(10));
             sites.standby.stop();
-            String oldest = segments(sites).first();
+            long start = sites.primary.logStart();
             String newest = segments(sites).last();
             workload.run(30);
             if (dropped != Dropped.NOTHING) {
@@ -163,7 +155,9 @@ class LossReportRandomTest {
                 TwoSites.await(
                         () -> {
                             sites.churn(5, 30_000);
-                            return segments(sites).first().compareTo(dropped == Dropped.MARK ? newest : oldest) > 0;
+                            return dropped == Dropped.MARK
+                                    ? segments(sites).first().compareTo(newest) > 0
+                                    : sites.primary.logStart() > start;
                         },
                         () -> segments(sites));
             }
@@ -197,17 +191,13 @@ class LossReportRandomTest {
                 sites.primary.data.resolve("journal").toFile().list((parent, name) -> SegmentHeader.isFileName(name))));
     }
 
-    private static void assertBalanced(
-            List<Entry> promoted, List<Entry> last, Path report, Predicate<Entry> isCompared, UnaryOperator<Entry> view)
-            throws IOException {
+    private static void assertBalanced(List<Entry> promoted, List<Entry> last, Path report) throws IOException {
         Map<Entry, Integer> balance = new HashMap<>();
         Stream.concat(promoted.stream(), exported(report).stream())
-                .map(view)
                 .forEach(entry -> balance.merge(entry, 1, Integer::sum));
         Stream.concat(last.stream(), read(report, "redelivered.jsonl").stream())
-                .map(view)
                 .forEach(entry -> balance.merge(entry, -1, Integer::sum));
-        balance.entrySet().removeIf(each -> each.getValue() == 0 || !isCompared.test(each.getKey()));
+        balance.entrySet().removeIf(each -> each.getValue() == 0);
         assertEquals(Map.of(), balance, report::toString);
         assertTrue(Collections.disjoint(promoted, exported(report)));
 

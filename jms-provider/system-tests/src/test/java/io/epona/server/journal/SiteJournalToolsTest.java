@@ -123,6 +123,16 @@ class SiteJournalToolsTest {
                             sites.standby.data,
                             "epona://localhost",
                             sites.standby.uri()));
+            expect(
+                    0,
+                    "imported=0 leftOut=3",
+                    "journal",
+                    "import",
+                    "--once",
+                    "--url",
+                    sites.standby.uri(),
+                    "--file",
+                    root.resolve("loss/lost.jsonl"));
             expect(0, "", "tx", "commit", "1:01:01", "--url", sites.standby.uri());
             expect(
                     0,
@@ -179,6 +189,47 @@ class SiteJournalToolsTest {
         File aside = old.resolve("reseeded").toFile().listFiles()[0];
         expect(0, " lost=3 ", "site", "loss-report", aside);
         expect(1, "role=fenced", "journal", "import", aside, "--file", root.resolve("loss/lost.jsonl"));
+    }
+
+    @Test
+    void shouldNotCountAsLostWhatAScheduleSendsAgain() throws Exception {
+        // The schedule has been due since 2020, and waits for its paused queue.
+        Path overdue = Files.writeString(root.resolve("overdue.jsonl"), """
+                {"epona":"messages","version":2}
+                {"record":"destination","destination":"queue://jobs","properties":{"paused":"senders"}}
+                {"record":"schedule","name":"leap","cron":"0 0 29 2 *","zone":"UTC","destination":"queue://jobs","body":"due"}
+                {"record":"scheduleProgress","name":"leap","firedUntil":1577836800000}
+                {"record":"end"}
+                """);
+        try (TwoSites sites = new TwoSites(root, LARGE_SEGMENT)) {
+            expect(0, "", "journal", "import", sites.primary.data, "--file", overdue);
+            sites.start();
+            sites.awaitShipped();
+            sites.standby.stop();
+            String uri = sites.primary.uri();
+            expect(0, "", "destinations", "resume", "queue://jobs", "--url", uri);
+            TwoSites.await(
+                    () -> TwoSites.run("journal", "export", sites.primary.data)
+                            .toString()
+                            .contains("JMS_Epona_DueTime"),
+                    () -> "the schedule");
+            send(uri, "jobs", "lost");
+            expect(0, "", "schedules", "delete", "leap", "--url", uri);
+            sites.primary.stop();
+            Path report = root.resolve("report");
+
+            expect(0, "", "site", "loss-report", sites.primary.data, "--mark", sites.mark(), "--to", report);
+
+            assertEquals(
+                    List.of("lost"), column(Files.readAllLines(report.resolve("lost.jsonl")), "queue://jobs", "body"));
+            assertEquals(
+                    bodies(sites.primary.data, "queue://jobs").stream()
+                            .filter("due"::equals)
+                            .toList(),
+                    column(Files.readAllLines(report.resolve("repeated.jsonl")), "queue://jobs", "body"));
+            assertTrue(TwoSites.parse(Files.readAllLines(report.resolve("differences.jsonl"))).stream()
+                    .anyMatch(line -> "schedule".equals(line.get("record")) && "none".equals(line.get("atEnd"))));
+        }
     }
 
     @Test

@@ -22,9 +22,9 @@ import javax.transaction.xa.XAResource;
 
 /** Random operations of every kind that adds or removes messages. Its transactions stay open from one call to the next. */
 final class SiteWorkload implements AutoCloseable {
-    static final String DELETED_QUEUE = "doomed";
     static final String SEEKING_SUBSCRIPTION = "seeker";
 
+    private static final String DELETED_QUEUE = "doomed";
     private static final List<String> QUEUES = List.of("a", "b", "failing", DELETED_QUEUE);
 
     private final Random random;

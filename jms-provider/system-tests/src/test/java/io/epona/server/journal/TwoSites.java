@@ -57,6 +57,7 @@ final class TwoSites implements AutoCloseable {
 
     final class Site {
         final Path data;
+        private final int clientPort = Ports.next();
         private final int sitePort = Ports.next();
         private BrokerNode node;
 
@@ -69,7 +70,7 @@ final class TwoSites implements AutoCloseable {
                     EponaBroker.builder()
                             .dataDirectory(data)
                             .host("127.0.0.1")
-                            .port(0)
+                            .port(clientPort)
                             .journal(journal -> journal.segmentLength(segmentLength))
                             .limits(Limits.defaults()
                                     .withTransaction(TRANSACTION_LIMIT)
@@ -95,6 +96,15 @@ final class TwoSites implements AutoCloseable {
         String uri() {
             await(() -> node.serving().isPresent(), this::status);
             return node.serving().orElseThrow().uri();
+        }
+
+        /** The position up to which the log is dropped, whether or not the files still exist. */
+        long logStart() {
+            return run("journal", "dump", data).out().stream()
+                    .filter(line -> line.contains(" SegmentsDropped "))
+                    .mapToLong(line -> Long.parseLong(line.replaceFirst(".* droppedBefore=(\\d+).*", "$1")))
+                    .max()
+                    .orElse(0);
         }
 
         void stop() {

@@ -12,6 +12,8 @@ import io.epona.broker.site.link.SiteAdmin;
 import io.epona.demo.LedgerLoad;
 import io.epona.harness.Ports;
 import io.epona.server.cli.CliRun;
+import jakarta.jms.JMSContext;
+import jakarta.jms.Queue;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -84,12 +86,34 @@ class ClusterSiteSystemTest {
         }
         broker.awaitFollowing();
         assertEquals(siteId, broker.status().state().siteId());
+        diverge();
         fenceTheCluster();
+        for (ConfiguredSite node : nodes) {
+            await(
+                    () -> CliRun.run("", "site", "loss-report", node.data.toString()),
+                    run -> run.exitCode() == 0 && run.toString().contains(" lost=2 redelivered=1 "));
+        }
+    }
+
+    /** The cluster consumes one message that the stopped broker has, and stores two more. */
+    private void diverge() throws Exception {
+        try (JMSContext context =
+                factory(nodes.get(0), nodes.get(1), nodes.get(2)).createContext(JMSContext.SESSION_TRANSACTED)) {
+            Queue queue = context.createQueue("diverged");
+            context.createProducer().send(queue, "again");
+            context.commit();
+            await(
+                    () -> CliRun.run("", "journal", "export", broker.data.toString(), "--queue", "diverged"),
+                    run -> run.toString().contains("\"body\":\"again\""));
+            broker.close();
+            assertEquals("again", context.createConsumer(queue).receiveBody(String.class, 90_000));
+            context.createProducer().send(queue, "first").send(queue, "second");
+            context.commit();
+        }
     }
 
     /** The broker is promoted while neither site knows the other's address. */
     private void fenceTheCluster() throws Exception {
-        broker.close();
         int port = Ports.next();
         broker.set("site.port", port)
                 .set("site.partner", "127.0.0.1:" + Ports.next())

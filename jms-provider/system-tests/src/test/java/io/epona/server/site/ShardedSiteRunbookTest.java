@@ -4,6 +4,7 @@ import static io.epona.server.site.ConfiguredSite.assertOutcome;
 import static io.epona.server.site.ConfiguredSite.await;
 import static io.epona.server.site.ConfiguredSite.awaitProgress;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.demo.LedgerLoad;
 import io.epona.jms.EponaConnectionFactory;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.agrona.concurrent.SystemEpochClock;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -138,7 +140,8 @@ class ShardedSiteRunbookTest {
         awaitCut(factory, "east");
         assertOutcome(1, "while the primary responds", run("ops", promote));
         nodes.get("east1").close();
-        commit(factory, "lost");
+        List<String> lost = commit(factory, "lost");
+        assertOutcome(0, "", run("ops", "epona shards move queue://# --to 1"));
         await(
                 nodes.get("west0")::status,
                 status -> status.lag().bytes() > 0 && status.shard().stored().equals(status.mark()));
@@ -150,6 +153,40 @@ class ShardedSiteRunbookTest {
                 () -> run("ops", "epona site promote --force --site east0:7666"),
                 run -> run.toString().contains("missing=[1]"));
         assertOutcome(0, "role=primary", run("ops", promote));
+        assertOrders(factory, kept);
+        importLostMessages();
+        assertOrders(factory, Stream.concat(kept.stream(), lost.stream()).toList());
+    }
+
+    /** Shard 0 has handed over both kept and lost messages. As in the manual, its redeliveries tell them apart. */
+    private void importLostMessages() throws Exception {
+        for (int shard = 0; shard < 2; shard++) {
+            assertOutcome(
+                    4,
+                    "handed over",
+                    CliRun.run(
+                            "",
+                            "site",
+                            "loss-report",
+                            nodes.get("west" + shard).data.toString(),
+                            "--new-site",
+                            nodes.get("east" + shard).data.toString(),
+                            "--to",
+                            directory.resolve("loss" + shard).toString()));
+        }
+        List<String> uncertain = new ArrayList<>(Files.readAllLines(directory.resolve("loss1/uncertain.jsonl")));
+        for (String redelivery : Files.readAllLines(directory.resolve("loss0/redelivered.jsonl"))) {
+            String id = redelivery.replaceFirst(".*(\"messageId\":\"[^\"]+\").*", "$1");
+            assertTrue(uncertain.removeIf(line -> line.contains(id)), redelivery);
+        }
+        Files.write(directory.resolve("loss1/uncertain.jsonl"), uncertain);
+        for (String file : List.of("loss0/lost", "loss1/uncertain", "loss1/lost", "loss1/lost")) {
+            assertOutcome(
+                    0, "", run("app", "epona journal import --once --file " + directory.resolve(file + ".jsonl")));
+        }
+    }
+
+    private static void assertOrders(EponaConnectionFactory factory, List<String> expected) throws Exception {
         try (JMSContext context = factory.createContext()) {
             List<String> found = new ArrayList<>();
             Enumeration<?> messages =
@@ -157,7 +194,7 @@ class ShardedSiteRunbookTest {
             while (messages.hasMoreElements()) {
                 found.add(((TextMessage) messages.nextElement()).getText());
             }
-            assertEquals(kept, found.stream().sorted().toList());
+            assertEquals(expected, found.stream().sorted().toList());
         }
     }
 

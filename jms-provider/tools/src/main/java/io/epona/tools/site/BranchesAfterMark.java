@@ -5,7 +5,6 @@ import io.epona.broker.effects.BranchOutcome;
 import io.epona.broker.effects.BranchPreparedDecoder;
 import io.epona.broker.storage.effect.StoredXid;
 import io.epona.protocol.BranchXid;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -20,15 +19,12 @@ import java.util.TreeMap;
 final class BranchesAfterMark {
     private final long lastNumberAtMark;
     private final Set<BranchXid> inDoubt = new LinkedHashSet<>();
-    private final Set<BranchXid> preparedLater = new HashSet<>();
     private final Map<BranchXid, BranchOutcome> outcomes = new LinkedHashMap<>();
 
     /** By the first of a range of message numbers, the branch that has sent them. */
     private final TreeMap<Long, Optional<BranchXid>> senders = new TreeMap<>(Map.of(0L, Optional.empty()));
 
     private Optional<BranchXid> groupSender = Optional.empty();
-    private boolean lacksPrepare;
-    private long unmatchedCount;
 
     BranchesAfterMark(StateAtMark atMark, Set<BranchXid> knownInDoubt) {
         lastNumberAtMark = atMark.state().numbers().last();
@@ -44,8 +40,6 @@ final class BranchesAfterMark {
         if (isEarlier || isOpen(xid)) {
             inDoubt.add(xid);
             groupSender = Optional.of(xid);
-        } else {
-            preparedLater.add(xid);
         }
     }
 
@@ -54,8 +48,6 @@ final class BranchesAfterMark {
         if (isOpen(xid)) {
             outcomes.put(xid, effect.outcome());
             groupSender = Optional.of(xid);
-        } else {
-            lacksPrepare = !preparedLater.remove(xid);
         }
     }
 
@@ -68,16 +60,14 @@ final class BranchesAfterMark {
         if (firstSent > senders.lastKey() && !senders.lastEntry().getValue().equals(groupSender)) {
             senders.put(firstSent, groupSender);
         }
-        unmatchedCount += firstSent != 0 && lacksPrepare ? 1 : 0;
         groupSender = Optional.empty();
-        lacksPrepare = false;
     }
 
     Set<BranchXid> inDoubt() {
         return inDoubt;
     }
 
-    /** What has become of the branches that are {@link #inDoubt}, unless they are still prepared. */
+    /** The outcomes of the branches that are {@link #inDoubt}, unless they are still prepared. */
     Map<BranchXid, BranchOutcome> outcomes() {
         return outcomes;
     }
@@ -85,10 +75,5 @@ final class BranchesAfterMark {
     /** The branch that is {@link #inDoubt} and has sent a message. */
     Optional<BranchXid> senderOf(long number) {
         return senders.floorEntry(number).getValue();
-    }
-
-    /** The branches that have committed sends without a prepare in the log: they had one phase, or the record is dropped. */
-    long unmatchedCount() {
-        return unmatchedCount;
     }
 }

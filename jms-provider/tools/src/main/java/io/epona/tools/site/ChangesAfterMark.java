@@ -2,7 +2,6 @@ package io.epona.tools.site;
 
 import io.epona.broker.effects.BranchCompletedDecoder;
 import io.epona.broker.effects.BranchPreparedDecoder;
-import io.epona.broker.effects.DestinationDeletedDecoder;
 import io.epona.broker.effects.HandoverReceivedDecoder;
 import io.epona.broker.effects.HandoverTakenDecoder;
 import io.epona.broker.effects.MessageHeaderDecoder;
@@ -10,7 +9,6 @@ import io.epona.broker.effects.MessagesRemovedDecoder;
 import io.epona.broker.effects.PendingCommittedDecoder;
 import io.epona.broker.effects.ProducerAdvancedDecoder;
 import io.epona.broker.effects.ProducerForgottenDecoder;
-import io.epona.broker.effects.SubscriptionDeletedDecoder;
 import io.epona.broker.history.catchup.SubscriptionCatchUpProgress;
 import io.epona.broker.message.queue.QueueMemory;
 import io.epona.broker.recovery.BrokerState;
@@ -42,7 +40,6 @@ final class ChangesAfterMark {
     private final PagedMessageIndex handedOver;
     private final PagedMessageIndex scheduled;
     private final Set<Long> schedules = new HashSet<>();
-    private final Set<Integer> deleted = new TreeSet<>();
     private final Set<Integer> historyReaders = new TreeSet<>();
     private final BranchesAfterMark branches;
 
@@ -93,20 +90,12 @@ final class ChangesAfterMark {
                 branches.onPrepared(new BranchPreparedDecoder().wrapAndApplyHeader(buffer, offset, header));
             case BranchCompletedDecoder.TEMPLATE_ID ->
                 branches.onCompleted(new BranchCompletedDecoder().wrapAndApplyHeader(buffer, offset, header));
-            case DestinationDeletedDecoder.TEMPLATE_ID ->
-                deleted.add((int) new DestinationDeletedDecoder()
-                        .wrapAndApplyHeader(buffer, offset, header)
-                        .destination());
-            case SubscriptionDeletedDecoder.TEMPLATE_ID ->
-                deleted.add((int) new SubscriptionDeletedDecoder()
-                        .wrapAndApplyHeader(buffer, offset, header)
-                        .queue());
             case HandoverTakenDecoder.TEMPLATE_ID -> hasHandovers = true;
             case HandoverReceivedDecoder.TEMPLATE_ID -> onHandoverReceived(view.position());
             default -> onMessages(view);
         }
         if (view.endsGroup()) {
-            endGroup();
+            endGroup(view.position());
         }
     }
 
@@ -159,9 +148,7 @@ final class ChangesAfterMark {
     }
 
     private void onRemoved(MessagesRemovedDecoder effect) {
-        int queue = (int) effect.queue();
         for (MessagesRemovedDecoder.NumbersDecoder removed : effect.numbers()) {
-            infer(queue, removed.number(), StateAtMark.DROPPED);
             // The commit of a large transaction removes its own messages from the subscriptions that do not select
             // them.
             consumedCount += wasSent(removed.number()) && removed.number() < groupFirst ? 1 : 0;
@@ -177,9 +164,9 @@ final class ChangesAfterMark {
         }
     }
 
-    private void endGroup() {
+    private void endGroup(long position) {
         for (long number = groupFirst; isGroupScheduled && number <= groupLast; number++) {
-            scheduled.put(number, StateAtMark.DROPPED, 0, 0);
+            scheduled.put(number, position, 0, 0);
         }
         branches.onGroupEnded(groupFirst == NONE ? 0 : groupFirst);
         groupFirst = NONE;
@@ -187,7 +174,7 @@ final class ChangesAfterMark {
         groupInserted.clear();
     }
 
-    /** By queue, the messages that it had at the mark in segments that are dropped. */
+    /** By queue, compaction's copies of the messages that it had at the mark in segments that are removed. */
     Map<Integer, PagedMessageIndex> inferred() {
         return inferred;
     }
@@ -209,11 +196,6 @@ final class ChangesAfterMark {
     /** Messages that were both sent and removed after the mark, counted in each of their queues. */
     long consumedCount() {
         return consumedCount;
-    }
-
-    /** The numbers of the deleted destinations and subscriptions. */
-    Set<Integer> deleted() {
-        return deleted;
     }
 
     /** The numbers of the subscriptions with a seek or catch-up. */

@@ -18,18 +18,17 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** Lists what differs between the promoted state and the old primary's last, other than messages. Single use. */
 final class DifferenceList {
     private static final String PREPARED = "prepared";
 
-    private final PromotedState promoted;
+    private final StateAtMark promoted;
     private final BrokerState atEnd;
     private final LossReport.Output output;
 
-    /** Stands for what the log before the mark does not have. */
+    /** The label of a branch or definition that the log before the mark lacks. */
     private final String absent;
 
     private long count;
@@ -42,7 +41,7 @@ final class DifferenceList {
 
     private record Change(Object atMark, Object atEnd) implements Row {}
 
-    DifferenceList(PromotedState promoted, BrokerState atEnd, LossReport.Output output) {
+    DifferenceList(StateAtMark promoted, BrokerState atEnd, LossReport.Output output) {
         this.promoted = promoted;
         this.atEnd = atEnd;
         this.output = output;
@@ -69,10 +68,11 @@ final class DifferenceList {
             }
         }
         Set<BranchXid> listed = new HashSet<>(branches.inDoubt());
-        promoted.states()
-                .forEach(state -> state.branches().outcomes().recorded().forEach(each -> listed.add(each.xid())));
+        promoted.state().branches().outcomes().recorded().forEach(each -> listed.add(each.xid()));
         for (XaOutcomeTable.XaOutcomeEntry entry : atEnd.branches().outcomes().recorded()) {
-            if (!listed.contains(entry.xid()) && (promoted.isComplete() || entry.completedMs() >= promoted.timeMs())) {
+            if (!listed.contains(entry.xid())
+                    && (promoted.isComplete()
+                            || entry.completedMs() >= promoted.mark().timeMs())) {
                 write("branch", new Branch(entry.xid().toString(), absent, label(entry.outcome()), null));
             }
         }
@@ -84,8 +84,7 @@ final class DifferenceList {
 
     void writeDefinitions() throws IOException {
         for (String kind : BrokerDefinitions.KINDS) {
-            Map<String, Object> before = new TreeMap<>();
-            promoted.states().forEach(state -> before.putAll(definitions(state, kind)));
+            Map<String, Object> before = definitions(promoted.state(), kind);
             Map<String, Object> after = definitions(atEnd, kind);
             Set<String> names = new TreeSet<>(before.keySet());
             names.addAll(after.keySet());

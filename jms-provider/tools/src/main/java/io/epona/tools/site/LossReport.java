@@ -33,7 +33,10 @@ public final class LossReport {
     private final SiteLog oldSite;
     private final JournalExportSource atEnd;
     private final StateAtMark oldAtMark;
-    private final PromotedState promoted;
+
+    /** The state with which the new primary started, from the log that has most of it. */
+    private final StateAtMark promoted;
+
     private final LostMessages lost;
     private final RedeliveryList redeliveries;
     private final DifferenceList differences;
@@ -52,7 +55,7 @@ public final class LossReport {
      * The number of entries in each file.
      *
      * @param markTime null if the mark is dropped
-     * @param inexact what the journals no longer tell
+     * @param inexact the reasons why the report is not exact
      */
     public record Summary(
             long mark,
@@ -71,7 +74,11 @@ public final class LossReport {
         this.oldSite = oldSite;
         this.atEnd = atEnd;
         oldAtMark = logs.get(0);
-        promoted = new PromotedState(logs);
+        promoted = logs.stream()
+                .filter(StateAtMark::isComplete)
+                .findFirst()
+                .or(() -> logs.stream().filter(StateAtMark::hasMark).findFirst())
+                .orElse(oldAtMark);
         lost = new LostMessages(oldSite, atEnd, promoted, oldAtMark, output, nowMs);
         redeliveries = new RedeliveryList(promoted, output);
         differences = new DifferenceList(promoted, atEnd.state(), output);
@@ -132,7 +139,9 @@ public final class LossReport {
         }
         return new Summary(
                 mark.sequence(),
-                promoted.hasMark() ? Instant.ofEpochMilli(promoted.timeMs()).toString() : null,
+                promoted.hasMark()
+                        ? Instant.ofEpochMilli(promoted.mark().timeMs()).toString()
+                        : null,
                 lost.count(LOST),
                 redeliveries.count(),
                 lost.count(REPEATED),
@@ -144,7 +153,7 @@ public final class LossReport {
     }
 
     private QueueReference.Columns nameOf(int number) {
-        return Stream.concat(promoted.states(), Stream.of(atEnd.state()))
+        return Stream.of(promoted.state(), atEnd.state())
                 .map(state -> state.destinations().queueByNumber(number))
                 .filter(Objects::nonNull)
                 .findFirst()
@@ -155,7 +164,7 @@ public final class LossReport {
 
     private List<String> findInexact(ChangesAfterMark changes) {
         List<String> notes = new ArrayList<>();
-        if (oldSite.isDamaged() || lost.damagedCount() > 0) {
+        if (oldSite.isDamaged() || lost.damagedCount() > 0 || redeliveries.unreadableCount() > 0) {
             notes.add(
                     "the journal is damaged, so any file may lack messages or have consumed ones; see epona journal verify");
         }
@@ -163,6 +172,9 @@ public final class LossReport {
             notes.add("the mark is dropped: " + LOST + " has only messages that were sent after it, " + UNCERTAIN
                     + " has all others, and " + REDELIVERED
                     + " may both lack messages and have some that the new site never got");
+        } else if (!promoted.isComplete()) {
+            notes.add("segments before the mark are removed: " + REDELIVERED + " may lack messages, and " + LOST
+                    + " may have the sends of an XA branch with atMark=unknown that is in doubt at the new site");
         }
         if (!oldAtMark.hasMark()) {
             notes.add("the old site has dropped records after the mark, so sentAndConsumed is too low, and " + LOST
@@ -172,28 +184,6 @@ public final class LossReport {
             notes.add("shards have handed over messages after the mark: their source lists them in " + REDELIVERED
                     + " if it still has them, and their target in " + UNCERTAIN);
         }
-        add(
-                notes,
-                "redeliveries have only a number, since their records are dropped; any that were non-persistent do not return: messages=",
-                redeliveries.unidentifiedCount());
-        if (!promoted.isComplete()) {
-            add(
-                    notes,
-                    "deleted destinations or subscriptions may have more redeliveries in dropped segments: deleted=",
-                    changes.deleted().size());
-
-            add(
-                    notes,
-                    "XA commits had one phase, or their prepare is dropped; if one with atMark=unknown is in doubt at the new site, "
-                            + LOST + " has its sends too: branches=",
-                    changes.branches().unmatchedCount());
-        }
         return notes;
-    }
-
-    private static void add(List<String> notes, String note, long count) {
-        if (count > 0) {
-            notes.add(note + count);
-        }
     }
 }

@@ -27,7 +27,7 @@ import java.util.TreeMap;
 final class LostMessages {
     private final SiteLog oldSite;
     private final JournalExportSource atEnd;
-    private final PromotedState promoted;
+    private final StateAtMark promoted;
     private final StateAtMark oldAtMark;
     private final LossReport.Output output;
     private final long nowMs;
@@ -44,7 +44,7 @@ final class LostMessages {
     LostMessages(
             SiteLog oldSite,
             JournalExportSource atEnd,
-            PromotedState promoted,
+            StateAtMark promoted,
             StateAtMark oldAtMark,
             LossReport.Output output,
             long nowMs) {
@@ -119,7 +119,7 @@ final class LostMessages {
         boolean isSendDropped = !oldAtMark.hasMark()
                 && promoted.hasMark()
                 && !changes.wasHandedOver(number)
-                && promoted.states().allMatch(state -> number > state.numbers().last());
+                && number > promoted.state().numbers().last();
         return isSendDropped ? LossReport.LOST : LossReport.UNCERTAIN;
     }
 
@@ -168,7 +168,7 @@ final class LostMessages {
         BrokerDefinitions all = BrokerDefinitions.of(atEnd.state(), uri -> true);
         ExportedBrokerState needed = new ExportedBrokerState();
         for (QueueReference queue : queues) {
-            if (promoted.states().allMatch(state -> queue.find(state.destinations()) == null)) {
+            if (queue.find(promoted.state().destinations()) == null) {
                 needed.definitions().put(new DestinationDefinition(queue.destination(), new TreeMap<>()));
                 if (queue.subscription() != null) {
                     needed.definitions().put(all.subscriptions().get(queue.subscription()));

@@ -27,7 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** A site's journal, opened read-only for several passes, with what a first pass has found. Not thread-safe. */
+/** A site's journal, opened read-only for several passes, with the findings of the first. Not thread-safe. */
 final class SiteLog implements Closeable {
     private final Path directory;
     private final DamageTolerantJournal journal;
@@ -38,6 +38,7 @@ final class SiteLog implements Closeable {
     private long expectedStart;
     private SiteEpoch servedEpoch = SiteEpoch.NONE;
     private long firstSequence;
+    private long unrecordedDrop;
     private SiteMark lastMark = SiteMark.NONE;
     private long lastPosition;
     private boolean isDamaged;
@@ -67,6 +68,7 @@ final class SiteLog implements Closeable {
         } else if (view.type() == SiteMark.TYPE) {
             SiteMark mark = SiteMark.decode(view.buffer(), view.offset());
             firstSequence = firstSequence == 0 ? mark.sequence() : firstSequence;
+            unrecordedDrop = expectedStart == 0 ? mark.droppedSequence() : unrecordedDrop;
             lastMark = mark.sequence() > lastMark.sequence() ? mark : lastMark;
         } else if (view.type() == ExpectedJournalStart.TYPE) {
             expectedStart = new SegmentsDroppedDecoder()
@@ -130,6 +132,11 @@ final class SiteLog implements Closeable {
 
     boolean hasDropped(MarkId mark) {
         return mark.sequence() < firstSequence;
+    }
+
+    /** Whether segments that a mark needs may have been removed before a repair, which keeps no positions and no records of drops. */
+    boolean hasUnrecordedDropAfter(SiteMark mark) {
+        return startPosition() == 0 && firstSequence > 1 && unrecordedDrop > mark.droppedSequence();
     }
 
     SiteMark lastMark() {

@@ -21,13 +21,10 @@ import java.util.stream.Stream;
 /**
  * The state at the mark of a forced promotion, according to the log of either site. The broker's recovery reads the log up to the mark.
  *
- * <p>If compaction has dropped segments since, that yields only a part of the state. Each missing message was then either copied or removed after the
- * mark, so {@link ChangesAfterMark} adds it. Not thread-safe.
+ * <p>A primary keeps the files for that, except beyond its lag limit and on a nearly full disk. Without them recovery yields only a part of the
+ * state, to which {@link ChangesAfterMark} adds the messages that compaction has copied since. Not thread-safe.
  */
 final class StateAtMark implements Closeable {
-    /** The position of a message whose records are all dropped. It lies in a segment header. */
-    static final long DROPPED = Long.BYTES;
-
     private final SiteLog log;
     private final JournalExportSource source = new JournalExportSource();
     private final OfflineMessageReader reader;
@@ -74,11 +71,9 @@ final class StateAtMark implements Closeable {
         return markPosition != 0;
     }
 
-    /** Whether no segment was dropped after the mark. A repaired journal has new positions, but its marks still tell. */
+    /** Whether all segments still exist that the log had at the mark. */
     boolean isComplete() {
-        return hasMark()
-                && log.startPosition() <= state().logStart().position()
-                && log.lastMark().droppedSequence() == mark.droppedSequence();
+        return hasMark() && log.startPosition() <= state().logStart().position() && !log.hasUnrecordedDropAfter(mark);
     }
 
     SiteMark mark() {
@@ -124,10 +119,9 @@ final class StateAtMark implements Closeable {
         return Stream.of(recovered.get(queue), inferred(queue)).filter(Objects::nonNull);
     }
 
-    /** Reads a message without an external body, which may be deleted. Empty if its record is dropped or damaged. */
+    /** Reads a message without an external body, which may be deleted. Empty if its record is damaged. */
     Optional<ExportedMessage> head(long number, long position) throws IOException {
-        return Optional.ofNullable(position == DROPPED ? null : reader.head(number, position))
-                .filter(head -> !head.isDamaged());
+        return Optional.ofNullable(reader.head(number, position)).filter(head -> !head.isDamaged());
     }
 
     @Override
