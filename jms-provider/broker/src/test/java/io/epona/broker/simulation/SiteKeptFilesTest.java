@@ -2,7 +2,6 @@ package io.epona.broker.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.settings.SiteSettings;
@@ -82,11 +81,13 @@ class SiteKeptFilesTest {
         sites.second.stop(RestartKind.KILL);
         SimulatedStore leader = primary.store();
 
-        primary.stop(RestartKind.KILL);
+        // A stop chooses the next leader at random.
+        while (primary.store() == leader) {
+            primary.stop(RestartKind.KILL);
+        }
         primary.start();
         long followerStart = primary.journal().oldestPosition();
 
-        assertNotSame(leader, primary.store());
         assertTrue(followerStart > startAtMark);
         sites.await(() -> primary.store().oldestFilePosition() >= followerStart, "the removal of dropped files");
     }
