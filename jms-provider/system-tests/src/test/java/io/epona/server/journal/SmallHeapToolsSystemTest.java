@@ -163,6 +163,8 @@ class SmallHeapToolsSystemTest {
         List<String> options = List.of(
                 "-Xmx" + HEAP + "m",
                 "-XX:+UseSerialGC",
+                // The default keeps a third for young objects, and an import then spends its time in full collections.
+                "-XX:NewRatio=6",
                 "-XX:+ExitOnOutOfMemoryError",
                 "-Djava.io.tmpdir=" + temporary);
         try (CliProcess tool = CliProcess.startOn(
