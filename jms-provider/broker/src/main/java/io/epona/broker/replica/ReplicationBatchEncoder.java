@@ -1,5 +1,6 @@
 package io.epona.broker.replica;
 
+import io.epona.broker.storage.effect.RecordPrefix;
 import io.epona.buffer.NioBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
@@ -8,8 +9,7 @@ import org.agrona.DirectBuffer;
 
 /**
  * Encodes the leader's records for replication. A batch starts with the leader's time and the id of the batch up to
- * which the log may be dropped. Each record follows as body length (4 bytes), type (2), version (2) and body. The
- * highest bit of the type marks the end of a group.
+ * which the log may be dropped. Each record follows with its {@link RecordPrefix}.
  */
 final class ReplicationBatchEncoder {
     static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
@@ -17,10 +17,6 @@ final class ReplicationBatchEncoder {
     static final int DROPPED_TERM_OFFSET = 8;
     static final int DROPPED_SEQUENCE_OFFSET = 16;
     static final int HEADER_LENGTH = 24;
-    static final int TYPE_OFFSET = 4;
-    static final int VERSION_OFFSET = 6;
-    static final int PREFIX_LENGTH = 8;
-    static final int ENDS_GROUP = 0x8000;
 
     /** A longer body stays in the journal's buffer until {@link #take}, which saves allocating and copying it once more. */
     private static final int MAX_COPIED_LENGTH = 4 * 1024;
@@ -40,11 +36,11 @@ final class ReplicationBatchEncoder {
     /** @param buffer must keep the body until {@link #take}, as the journal does until a record is durable */
     void add(int type, int version, boolean endsGroup, DirectBuffer buffer, int offset, int bodyLength) {
         int copiedLength = bodyLength > MAX_COPIED_LENGTH ? 0 : bodyLength;
-        records.checkLimit(length + PREFIX_LENGTH + copiedLength);
+        records.checkLimit(length + RecordPrefix.LENGTH + copiedLength);
         lastOffset = length;
-        putPrefix(records, length, type, version, bodyLength);
-        records.putBytes(length + PREFIX_LENGTH, buffer, offset, copiedLength);
-        length += PREFIX_LENGTH + copiedLength;
+        RecordPrefix.write(records, length, type, version, bodyLength);
+        records.putBytes(length + RecordPrefix.LENGTH, buffer, offset, copiedLength);
+        length += RecordPrefix.LENGTH + copiedLength;
         if (copiedLength < bodyLength) {
             longBodies.add(new LongBody(length, buffer, offset, bodyLength));
         }
@@ -56,8 +52,7 @@ final class ReplicationBatchEncoder {
     /** Makes the last record the end of the open group. */
     void endGroup() {
         assert isGroupOpen();
-        int typeOffset = lastOffset + TYPE_OFFSET;
-        records.putShort(typeOffset, (short) (records.getShort(typeOffset, ORDER) | ENDS_GROUP), ORDER);
+        RecordPrefix.setEndsGroup(records, lastOffset);
         completeLength = length;
     }
 
@@ -83,7 +78,7 @@ final class ReplicationBatchEncoder {
      * @param clusterId 0 if the effects version does not allow a {@link ReplicationBatchHeader} yet
      */
     Content take(long timeMs, BatchId dropped, long clusterId, long previousHash) {
-        int recordsOffset = HEADER_LENGTH + (clusterId == 0 ? 0 : PREFIX_LENGTH + ReplicationBatchHeader.LENGTH);
+        int recordsOffset = HEADER_LENGTH + (clusterId == 0 ? 0 : RecordPrefix.LENGTH + ReplicationBatchHeader.LENGTH);
         int batchLength = recordsOffset + length;
         for (int i = 0; i < longBodies.size(); i++) {
             batchLength = Math.addExact(batchLength, longBodies.get(i).length());
@@ -100,13 +95,14 @@ final class ReplicationBatchEncoder {
         }
         ReplicationBatchHeader link = new ReplicationBatchHeader(
                 clusterId, previousHash, ReplicationBatchHeader.checksum(batch, recordsOffset));
-        putPrefix(
+        RecordPrefix.write(
                 batch,
                 HEADER_LENGTH,
-                ReplicationBatchHeader.TYPE | ENDS_GROUP,
+                ReplicationBatchHeader.TYPE,
                 ReplicationBatchHeader.SINCE_VERSION,
                 ReplicationBatchHeader.LENGTH);
-        link.write(batch, HEADER_LENGTH + PREFIX_LENGTH);
+        RecordPrefix.setEndsGroup(batch, HEADER_LENGTH);
+        link.write(batch, HEADER_LENGTH + RecordPrefix.LENGTH);
         return new Content(bytes, link);
     }
 
@@ -123,11 +119,5 @@ final class ReplicationBatchEncoder {
         longBodies.clear();
         length = 0;
         completeLength = 0;
-    }
-
-    private static void putPrefix(NioBuffer buffer, int offset, int type, int version, int bodyLength) {
-        buffer.putInt(offset, bodyLength, ORDER);
-        buffer.putShort(offset + TYPE_OFFSET, (short) type, ORDER);
-        buffer.putShort(offset + VERSION_OFFSET, (short) version, ORDER);
     }
 }

@@ -1,5 +1,6 @@
 package io.epona.broker.replica;
 
+import io.epona.broker.storage.effect.RecordPrefix;
 import io.epona.buffer.NioBuffer;
 import org.agrona.DirectBuffer;
 
@@ -49,24 +50,20 @@ final class ReplicationBatchReader {
             return false;
         }
         current = next;
-        next += ReplicationBatchEncoder.PREFIX_LENGTH + length();
+        next += RecordPrefix.LENGTH + length();
         return true;
     }
 
-    private int typeAndEnd() {
-        return batch.getShort(current + ReplicationBatchEncoder.TYPE_OFFSET, ReplicationBatchEncoder.ORDER) & 0xFFFF;
-    }
-
     int type() {
-        return typeAndEnd() & ~ReplicationBatchEncoder.ENDS_GROUP;
+        return RecordPrefix.type(batch, current);
     }
 
     boolean endsGroup() {
-        return (typeAndEnd() & ReplicationBatchEncoder.ENDS_GROUP) != 0;
+        return RecordPrefix.endsGroup(batch, current);
     }
 
     int version() {
-        return batch.getShort(current + ReplicationBatchEncoder.VERSION_OFFSET, ReplicationBatchEncoder.ORDER) & 0xFFFF;
+        return RecordPrefix.version(batch, current);
     }
 
     DirectBuffer buffer() {
@@ -74,10 +71,10 @@ final class ReplicationBatchReader {
     }
 
     int offset() {
-        return current + ReplicationBatchEncoder.PREFIX_LENGTH;
+        return current + RecordPrefix.LENGTH;
     }
 
     int length() {
-        return batch.getInt(current, ReplicationBatchEncoder.ORDER);
+        return RecordPrefix.bodyLength(batch, current);
     }
 }

@@ -1,24 +1,15 @@
 package io.epona.broker.site;
 
+import io.epona.broker.storage.effect.RecordPrefix;
 import io.epona.broker.storage.site.LogSpool;
 import io.epona.broker.storage.site.SiteMark;
 import io.epona.buffer.NioBuffer;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalRecordView;
-import java.nio.ByteOrder;
 import java.util.Arrays;
 
-/**
- * A buffer of records in transit, with a cursor. Each record is its body length (4 bytes), type (2), version (2) and body. The highest bit
- * of the type marks the end of a group. Not thread-safe.
- */
+/** A buffer of records in transit, each with its {@link RecordPrefix}, and a cursor. Not thread-safe. */
 final class ShippedRecords {
-    private static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
-    private static final int TYPE_OFFSET = 4;
-    private static final int VERSION_OFFSET = 6;
-    private static final int PREFIX_LENGTH = 8;
-    private static final int ENDS_GROUP = 0x8000;
-
     /** The space that a large message has taken beyond this is freed. */
     private static final int KEPT_CAPACITY = 2 * 1024 * 1024;
 
@@ -29,11 +20,12 @@ final class ShippedRecords {
     private int next;
 
     void add(JournalRecordView record) {
-        int offset = extend(PREFIX_LENGTH + record.length());
-        buffer.putInt(offset, record.length(), ORDER);
-        buffer.putShort(offset + TYPE_OFFSET, (short) (record.type() | (record.endsGroup() ? ENDS_GROUP : 0)), ORDER);
-        buffer.putShort(offset + VERSION_OFFSET, (short) record.version(), ORDER);
-        record.buffer().getBytes(record.offset(), bytes, offset + PREFIX_LENGTH, record.length());
+        int offset = extend(RecordPrefix.LENGTH + record.length());
+        RecordPrefix.write(buffer, offset, record.type(), record.version(), record.length());
+        if (record.endsGroup()) {
+            RecordPrefix.setEndsGroup(buffer, offset);
+        }
+        record.buffer().getBytes(record.offset(), bytes, offset + RecordPrefix.LENGTH, record.length());
     }
 
     void addAll(byte[] records) {
@@ -89,7 +81,7 @@ final class ShippedRecords {
 
     /** Advances to the next record. Returns false at the end, and before a record that is cut short. */
     boolean next() {
-        if (length - next < PREFIX_LENGTH) {
+        if (length - next < RecordPrefix.LENGTH) {
             return false;
         }
         current = next;
@@ -106,23 +98,23 @@ final class ShippedRecords {
     }
 
     int type() {
-        return Short.toUnsignedInt(buffer.getShort(current + TYPE_OFFSET, ORDER)) & ~ENDS_GROUP;
+        return RecordPrefix.type(buffer, current);
     }
 
     int version() {
-        return Short.toUnsignedInt(buffer.getShort(current + VERSION_OFFSET, ORDER));
+        return RecordPrefix.version(buffer, current);
     }
 
     boolean endsGroup() {
-        return (buffer.getShort(current + TYPE_OFFSET, ORDER) & ENDS_GROUP) != 0;
+        return RecordPrefix.endsGroup(buffer, current);
     }
 
     int bodyLength() {
-        return buffer.getInt(current, ORDER);
+        return RecordPrefix.bodyLength(buffer, current);
     }
 
     private int bodyOffset() {
-        return current + PREFIX_LENGTH;
+        return current + RecordPrefix.LENGTH;
     }
 
     /** The current record, or {@link SiteMark#NONE} if it is not a mark. */
