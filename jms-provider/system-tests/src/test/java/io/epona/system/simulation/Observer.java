@@ -43,6 +43,7 @@ final class Observer {
     private final Scenario scenario;
     private Consumer<String> trace;
     private Set<String> occurred;
+    private boolean hasConsumerHung;
 
     /** @param occurred collects the kinds of faults and outcomes */
     Observer(VirtualScheduler scheduler, Scenario scenario, Consumer<String> trace, Set<String> occurred) {
@@ -93,10 +94,23 @@ final class Observer {
         } else if (!EXPLICABLE.contains(code)
                 && !(code == ErrorCode.WRONG_SHARD && scenario.has(Feature.SHARD_MOVES))) {
             fail("unexpected exception: call=" + call + " " + e.getMessage(), e);
-        } else if (scenario.isHealthy() && (isUnknown || !mayBeRejected) && !hasMissedFence(e)) {
+        } else if (scenario.isHealthy()
+                && (isUnknown || !mayBeRejected)
+                && !hasMissedFence(e)
+                && !hasHungThroughDrain(e)) {
             fail("call failed without a fault: call=" + call + " " + e.getMessage(), e);
         }
         return isUnknown ? Outcome.UNKNOWN : Outcome.REJECTED;
+    }
+
+    void onConsumerHangs(String mode) {
+        hasConsumerHung = true;
+        count("consumer hangs", mode);
+    }
+
+    /** The acknowledgement timeout lets a drain finish while a hung consumer has unsettled work there, which fails its connection. */
+    private boolean hasHungThroughDrain(JMSException e) {
+        return hasConsumerHung && e.getMessage().contains("a shard was removed before this connection had settled");
     }
 
     static boolean isRecall(JMSException e) {
