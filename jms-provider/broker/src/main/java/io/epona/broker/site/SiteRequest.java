@@ -3,7 +3,7 @@ package io.epona.broker.site;
 import io.epona.broker.storage.site.MarkId;
 import java.util.Optional;
 
-/** What one site sends to the other, again and again. It may be lost or repeated. */
+/** The request with which one site polls the other. It may be lost or repeated. */
 public record SiteRequest(SiteStatus status, Optional<Fetch> fetch) {
     /** Asks only for the other site's status. */
     public static final SiteRequest STATUS = new SiteRequest(SiteStatus.UNKNOWN, Optional.empty());

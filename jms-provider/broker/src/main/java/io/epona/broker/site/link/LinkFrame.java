@@ -27,7 +27,7 @@ record LinkFrame(FrameType type, BlockReader body) {
 
     private static final short PROTOCOL_ID = 0x5345;
     private static final int HEADER_LENGTH = 12;
-    /** What the length counts besides the body: the rest of the header, and the body's checksum. */
+    /** The bytes that the length counts besides the body: the rest of the header, and the body's checksum. */
     private static final int OVERHEAD = 12;
 
     static void write(LinkSocket socket, FrameType type, BlockWriter body) throws IOException {

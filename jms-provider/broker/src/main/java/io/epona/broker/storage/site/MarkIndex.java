@@ -89,7 +89,7 @@ public final class MarkIndex {
         return Optional.empty();
     }
 
-    /** What a checkpoint must repeat. */
+    /** The entries that a checkpoint must repeat. */
     List<Entry> snapshot() {
         List<Entry> all = new ArrayList<>(entries.values());
         if (!all.isEmpty() && !entries.containsKey(last.mark().sequence())) {
