@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -125,7 +126,12 @@ class LossReportRandomTest {
                 partial);
 
         assertBalanced(promoted, last, exact);
-        assertEquals(Set.copyOf(exported(exact)), Set.copyOf(exported(partial)));
+        // A message that was consumed after the mark and restored by a seek is uncertain without its first record.
+        Set<Entry> expected = new HashSet<>(exported(exact));
+        read(partial, "uncertain.jsonl").stream()
+                .filter(entry -> entry.queue().equals(SiteWorkload.SEEKING_SUBSCRIPTION) && promoted.contains(entry))
+                .forEach(expected::add);
+        assertEquals(expected, Set.copyOf(exported(partial)));
         assertTrue(redeliveredIds(exact).containsAll(redeliveredIds(partial)));
     }
 
