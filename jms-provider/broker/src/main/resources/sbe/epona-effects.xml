@@ -517,5 +517,6 @@
     <sbe:message name="ShardCutSet" id="113" sinceVersion="21">
         <field name="change" id="1" type="uint8" />
         <data name="cut" id="2" type="shortText" />
+        <data name="promotion" id="3" type="shortText" />
     </sbe:message>
 </sbe:messageSchema>

@@ -146,6 +146,7 @@
             <validValue name="BEGIN">2</validValue>
             <validValue name="END">3</validValue>
             <validValue name="RELEASE">4</validValue>
+            <validValue name="ARM">5</validValue>
         </enum>
     </types>
 
@@ -774,6 +775,7 @@
     <sbe:message name="TakeCut" id="280" sinceVersion="27">
         <field name="request" id="1" type="uint32" />
         <field name="step" id="2" type="CutStep" />
+        <field name="token" id="4" type="int64" />
         <data name="cut" id="3" type="shortText" />
     </sbe:message>
     <sbe:message name="CutTaken" id="281" sinceVersion="27">
@@ -784,6 +786,12 @@
         <field name="ready" id="5" type="uint8" />
         <field name="needed" id="6" type="uint8" />
         <data name="cut" id="7" type="data" />
+    </sbe:message>
+    <sbe:message name="CutToken" id="282" sinceVersion="27">
+        <field name="token" id="1" type="int64" />
+    </sbe:message>
+    <sbe:message name="ShardsPromoted" id="283" sinceVersion="27">
+        <data name="promotion" id="1" type="shortText" />
     </sbe:message>
 
     <!-- Reports: each row has one cell per column -->

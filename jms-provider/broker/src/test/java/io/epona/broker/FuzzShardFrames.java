@@ -12,6 +12,7 @@ import io.epona.protocol.wire.BacklogBatchEncoder;
 import io.epona.protocol.wire.BatchOutcome;
 import io.epona.protocol.wire.CreateSubscriptionEncoder;
 import io.epona.protocol.wire.CutStep;
+import io.epona.protocol.wire.CutTokenEncoder;
 import io.epona.protocol.wire.HandoverScope;
 import io.epona.protocol.wire.MessageHeaderEncoder;
 import io.epona.protocol.wire.PutBacklogEncoder;
@@ -22,6 +23,7 @@ import io.epona.protocol.wire.SetShardMapEncoder;
 import io.epona.protocol.wire.SetShardTaskEncoder;
 import io.epona.protocol.wire.ShardMapAppliedEncoder;
 import io.epona.protocol.wire.ShardMapChangedEncoder;
+import io.epona.protocol.wire.ShardsPromotedEncoder;
 import io.epona.protocol.wire.TakeBacklogEncoder;
 import io.epona.protocol.wire.TakeCutEncoder;
 import java.util.List;
@@ -50,7 +52,7 @@ final class FuzzShardFrames {
     }
 
     private int encode(byte[] branchId) {
-        return switch (values.random().nextInt(19)) {
+        return switch (values.random().nextInt(21)) {
             // Only a broker may send this one.
             case 0 ->
                 new ShardMapChangedEncoder()
@@ -75,6 +77,16 @@ final class FuzzShardFrames {
                         .encodedLength();
             case 9, 10 -> takeBacklog();
             case 11, 12 -> putBacklog();
+            case 19 ->
+                new CutTokenEncoder()
+                        .wrapAndApplyHeader(buffer, 0, header)
+                        .token(values.number(9))
+                        .encodedLength();
+            case 20 ->
+                new ShardsPromotedEncoder()
+                        .wrapAndApplyHeader(buffer, 0, header)
+                        .promotion("")
+                        .encodedLength();
             case 14 ->
                 new TakeCutEncoder()
                         .wrapAndApplyHeader(buffer, 0, header)

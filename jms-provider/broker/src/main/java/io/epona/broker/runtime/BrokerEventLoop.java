@@ -22,6 +22,13 @@ public interface BrokerEventLoop {
     /** Sends the frames written so far, without waiting for the end of the duty cycle. */
     default void flush() {}
 
+    /**
+     * Sends a cut's token to each client ahead of its next frames. The frames of a client that is too old to forward it are held instead.
+     *
+     * @param token 0 ends both
+     */
+    default void setCutToken(long token) {}
+
     /** Returns a monotonic time, for measuring intervals. */
     default long nanoTime() {
         return System.nanoTime();

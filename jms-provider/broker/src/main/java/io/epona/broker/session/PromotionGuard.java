@@ -8,14 +8,15 @@ import io.epona.broker.storage.site.SiteState;
 import io.epona.broker.storage.site.SiteStore;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.shard.ShardPromotion;
 import java.time.Instant;
 
 /**
- * Keeps a client that knows nothing of sites from resuming across a forced promotion. It would hide the loss from its application, resend
- * what the old site may have delivered, and claim messages by numbers that may have been reused. Event loop only.
+ * Rejects a resume across a forced promotion by a client before wire version 27. Such a client would not report the loss to its application,
+ * would resend messages that the old site may have delivered, and would claim deliveries by message numbers that may have been reused. Event loop only.
  *
- * <p>Such a client must still resume after later restarts. So each of its connections that begins after the promotion is journaled, as an
- * internal producer whose sequence is the promotion's time.
+ * <p>Its connections that were opened after the promotion must still resume after a restart. Each is therefore journaled as an
+ * internal producer, whose sequence is the time of the promotion.
  */
 public final class PromotionGuard {
     /** Derives the internal producer's id from the connection's. */
@@ -33,13 +34,18 @@ public final class PromotionGuard {
         this.effects = effects;
     }
 
-    /** What newer clients are told instead. */
+    /** The last promotion of shards, which precedes the {@code Welcome}. */
+    public ShardPromotion shardPromotion() {
+        return site.cutState().promotion();
+    }
+
+    /** The state for the {@code Welcome}, from which newer clients detect a promotion themselves. */
     public SiteState siteState() {
         return site.state();
     }
 
     /**
-     * Called when a connection has got a socket.
+     * Admits a new connection, or checks that a resuming one was admitted.
      *
      * @param isShardLink whether the client may be connecting to a further shard for the first time, which looks like a resume
      */
@@ -52,7 +58,7 @@ public final class PromotionGuard {
         producers.adopt(keyOf(connection));
     }
 
-    /** Called when a connection is known to have no state from before the promotion. */
+    /** Records that a connection has no state from before the promotion. */
     void admit(ConnectionId connection, int version) {
         if (isAdmitted(connection, version)) {
             return;
@@ -65,7 +71,7 @@ public final class PromotionGuard {
         }
     }
 
-    /** Called when a client refers to earlier work. The code is one that clients of all versions take for final. */
+    /** Ends a connection that may predate the promotion, with an error code that no client version retries. */
     void requireAdmitted(ConnectionId connection, int version) {
         if (!isAdmitted(connection, version)) {
             throw new ProtocolViolationException(

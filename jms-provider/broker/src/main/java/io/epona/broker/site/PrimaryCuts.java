@@ -2,13 +2,11 @@ package io.epona.broker.site;
 
 import io.epona.broker.destination.policy.ShardMembership;
 import io.epona.broker.recovery.BrokerState;
-import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.storage.site.MarkId;
 import io.epona.broker.storage.site.SiteRole;
 import io.epona.broker.storage.site.SiteStore;
 import io.epona.broker.transaction.xa.XaBranch;
 import io.epona.broker.transaction.xa.XaBranchStore;
-import io.epona.protocol.ErrorCode;
 import io.epona.protocol.XidFormat;
 import io.epona.protocol.shard.CutProgress;
 import io.epona.protocol.shard.ShardCut;
@@ -40,14 +38,13 @@ public final class PrimaryCuts {
         this.runId = runId;
     }
 
-    /** Writes a mark. No group may be open. */
-    public void mark() throws RequestRejectedException {
-        if (!isReady()) {
-            throw new RequestRejectedException(
-                    ErrorCode.ILLEGAL_STATE,
-                    "shard has no standby that follows it, or its disk is full: shard=" + membership.shard());
+    /** Writes a mark, unless no standby follows or the disk is full. No group may be open. */
+    public boolean tryMark() {
+        boolean isReady = isReady();
+        if (isReady) {
+            marks.write();
         }
-        marks.write();
+        return isReady;
     }
 
     private boolean isReady() {
@@ -71,10 +68,8 @@ public final class PrimaryCuts {
                 (branch.is(XaBranch.XaBranchState.PREPARED) ? prepared : unprepared).add(ShardCut.hashOf(branch.xid()));
             }
         }
-        ShardCut.Part part = new ShardCut.Part(
-                membership.shard(),
-                store.state().deploymentId(),
-                store.lastMark().sequence());
+        ShardCut.Part part =
+                store.state().cutPart(membership.shard(), store.lastMark().sequence());
         return new ShardCut(membership.map().shards(), List.of(part), prepared, unprepared);
     }
 

@@ -4,6 +4,7 @@ import io.epona.broker.destination.policy.ShardMembership;
 import io.epona.broker.effects.BranchOutcome;
 import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.XaBranchRecordEncoder;
 import io.epona.broker.storage.site.CutState;
@@ -11,6 +12,7 @@ import io.epona.broker.storage.site.SiteMark;
 import io.epona.broker.storage.site.SiteRole;
 import io.epona.broker.storage.site.SiteStore;
 import io.epona.broker.transaction.xa.XaBranch;
+import io.epona.broker.transaction.xa.XaBranchStore;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalRecordView;
 import io.epona.journal.RecoveredRecordHandler;
@@ -19,16 +21,20 @@ import io.epona.protocol.BranchXid;
 import io.epona.protocol.Durability;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.shard.ShardCut;
+import io.epona.protocol.shard.ShardMap;
+import io.epona.protocol.shard.ShardPromotion;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/** What a {@link SiteAgent} does besides if its broker is one of several shards, whose roles change together. Confined to the journal's owner. */
+/** The part of a {@link SiteAgent} for a broker that is one of several shards, whose roles change together. Confined to the journal's owner. */
 final class ShardSite {
     private static final AsyncLogger LOGGER = AsyncLogger.of(ShardSite.class);
     private static final long CUT_TIMEOUT_MS = 15_000;
 
-    private final BrokerState state;
+    private final ShardMembership membership;
+    private final XaBranchStore branches;
+    private final EffectsSchemaVersions versions;
     private final SiteStore store;
     private final Journal journal;
     private final SiteJournal siteJournal;
@@ -52,7 +58,9 @@ final class ShardSite {
             RecoveredRecordHandler memory,
             PrimaryCuts primary,
             LongSupplier nanoTime) {
-        this.state = state;
+        this.membership = state.shards();
+        this.branches = state.branches();
+        this.versions = state.versions();
         this.store = state.site();
         this.journal = journal;
         this.siteJournal = siteJournal;
@@ -60,7 +68,6 @@ final class ShardSite {
         this.primary = primary;
         this.standby = new StandbyCuts(store, siteJournal);
         this.nanoTime = nanoTime;
-        state.shards().supervised().onSiteOpened();
     }
 
     /** A drained shard keeps its number, because the last cut may still have a mark of it. */
@@ -71,7 +78,7 @@ final class ShardSite {
     }
 
     private int number() {
-        return Math.max(numberOf(state.shards()), store.spool().shard());
+        return Math.max(numberOf(membership), store.spool().shard());
     }
 
     private boolean exists() {
@@ -91,8 +98,12 @@ final class ShardSite {
     }
 
     private void write(ShardCut cut, CutState.Change change) {
-        if (!store.cutState().equals(new CutState(cut, change))) {
-            siteJournal.write(new CutState(cut, change));
+        write(store.cutState().with(cut, change));
+    }
+
+    private void write(CutState next) {
+        if (!store.cutState().equals(next)) {
+            siteJournal.write(next);
         }
     }
 
@@ -198,7 +209,7 @@ final class ShardSite {
 
     /** The XIDs of the prepared branches that a promotion keeps. */
     List<String> branchesInDoubt() {
-        return state.branches().all().stream()
+        return branches.all().stream()
                 .map(XaBranch::xid)
                 .filter(xid -> !store.cutState().cut().isPartlyPrepared(xid))
                 .map(BranchXid::toString)
@@ -213,16 +224,31 @@ final class ShardSite {
     /** Called before the core starts, after which the state is no longer that of a cut. A crash repeats it. */
     void beforeServing(long nowMs) {
         if (isFrozen()) {
-            state.branches().all().stream()
-                    .map(XaBranch::xid)
-                    .filter(store.cutState().cut()::isPartlyPrepared)
-                    .toList()
-                    .forEach(xid -> rollBack(xid, nowMs));
+            finishPromotion(store.cutState().cut(), nowMs);
+        } else {
+            write(ShardCut.NONE, change());
         }
-        if (isFrozen() && !store.cutState().cut().isWhole() && state.shards().map() != null) {
+        membership
+                .supervised()
+                .onSiteServing(
+                        store.state().epoch().forced().timeMs(),
+                        store.cutState().promotion());
+    }
+
+    private void finishPromotion(ShardCut cut, long nowMs) {
+        branches.all().stream()
+                .map(XaBranch::xid)
+                .filter(cut::isPartlyPrepared)
+                .toList()
+                .forEach(xid -> rollBack(xid, nowMs));
+        ShardMap map = membership.map();
+        long mapVersion = map == null ? 0 : map.version();
+        if (!cut.isWhole() && map != null) {
             markAsRestored();
+            // A shard that is not promoted still has the latest map.
+            mapVersion = cut.parts().size() < map.addresses().size() ? Long.MAX_VALUE : mapVersion;
         }
-        write(ShardCut.NONE, isFrozen() ? CutState.Change.NONE : change());
+        write(new CutState(ShardCut.NONE, CutState.Change.NONE, new ShardPromotion(mapVersion, cut)));
     }
 
     /** Otherwise a transaction manager that has logged the commit since the cut would commit only this shard's part. */
@@ -238,14 +264,14 @@ final class ShardSite {
 
     /** A shard that is promoted alone may lack changes of the map and of definitions, like one that is restored alone. */
     private void markAsRestored() {
-        ShardMembership membership = state.shards();
+
         membership.setRestoredFrom(store.lastMark().timeMs());
         membership.set(membership.shard(), membership.map(), newWriter());
     }
 
     /** The core's writer is not open yet. */
     private JournalEffectWriter newWriter() {
-        JournalEffectWriter effects = new JournalEffectWriter(Durability.FSYNC, state.versions());
+        JournalEffectWriter effects = new JournalEffectWriter(Durability.FSYNC, versions);
         effects.open(journal);
         return effects;
     }
@@ -254,7 +280,7 @@ final class ShardSite {
         if (!exists()) {
             return ShardSiteStatus.NONE;
         }
-        int shards = state.shards().map() == null ? 0 : state.shards().map().shards();
+        int shards = membership.map() == null ? 0 : membership.map().shards();
         CutState durable = siteJournal.durableCutState();
         return siteJournal.durableState().role() == SiteRole.PRIMARY
                 ? new ShardSiteStatus(number(), shards, primary.stored(), primary.released(), seal, durable.change())

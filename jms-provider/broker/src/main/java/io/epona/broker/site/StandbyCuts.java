@@ -36,7 +36,7 @@ final class StandbyCuts {
     }
 
     private ShardCut alone(SiteMark mark) {
-        return ShardCut.of(ShardSets.of(0), new ShardCut.Part(0, store.state().deploymentId(), mark.sequence()));
+        return ShardCut.of(ShardSets.of(0), store.state().cutPart(0, mark.sequence()));
     }
 
     /** The mark up to which the spool may be applied; 0 before the first cut. */
@@ -51,7 +51,7 @@ final class StandbyCuts {
         boolean isInReach = cut.isShort()
                 && canReach(cut.sequenceOf(id), limit(), store.lastMark().id(), store.storedMark());
         if (isInReach && !cut.equals(current.cut())) {
-            siteJournal.write(new CutState(cut, current.change()));
+            siteJournal.write(current.with(cut, current.change()));
         }
         return isInReach;
     }

@@ -76,6 +76,8 @@ class CoreSimulationTest {
             "ReconcileShard",
             "TakeCut",
             "CutTaken",
+            "CutToken",
+            "ShardsPromoted",
             "ResolveBranch",
             "TakeBacklog",
             "BacklogTaken",

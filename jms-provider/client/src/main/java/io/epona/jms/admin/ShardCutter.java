@@ -17,8 +17,7 @@ import java.util.Map;
  * On shard 0 of a deployment with standby sites: takes a cut of all shards, and releases it once all standbys have stored it. They apply the
  * log only that far, so a forced promotion tears no transaction.
  *
- * <p>It has a connection of its own to each shard, which does not route. A hold exempts that connection, so it must not relay anything between
- * shards. One thread calls {@link #step} and then {@link #close}; not the supervisor's, which a move blocks.
+ * <p>It has a connection of its own to each shard, which does not route. One thread calls {@link #step} and then {@link #close}; not the supervisor's, which a move blocks.
  */
 public final class ShardCutter implements AutoCloseable {
     private static final AsyncLogger LOG = AsyncLogger.of(ShardCutter.class);
@@ -26,7 +25,7 @@ public final class ShardCutter implements AutoCloseable {
     private static final long POLL_MS = 50;
     private static final long MAX_BACKOFF_MS = 5_000;
 
-    /** A single failure is usually a failover, or a hold that has expired. */
+    /** A single failure is usually a failover, or a cut that has expired. */
     private static final int LOGGED_FAILURE = 3;
 
     /** About a minute of failures. */
@@ -42,6 +41,7 @@ public final class ShardCutter implements AutoCloseable {
     private Map<String, CutProgress> ended = Map.of();
 
     private ShardCut cut = ShardCut.NONE;
+    private long token;
     private long failureCount;
 
     ShardCutter(SupervisedShard local, ShardSupervisor.Connector connector) {
@@ -94,7 +94,7 @@ public final class ShardCutter implements AutoCloseable {
         }
     }
 
-    /** Every shard has just responded, so one that is down does not make the others hold their output. */
+    /** Every shard has just responded, so no cut begins while one is down. */
     private void advance(Map<String, CutProgress> polled) throws JMSException {
         if (!polled.values().stream().allMatch(CutProgress::isReady) || !isSameRun(ended, polled)) {
             ended = Map.of();
@@ -111,10 +111,12 @@ public final class ShardCutter implements AutoCloseable {
     }
 
     private void take() throws JMSException {
+        token = connections.values().iterator().next().connection().newId();
+        sendToAll(CutStep.ARM, ShardCut.NONE);
         Map<String, CutProgress> begun = sendToAll(CutStep.BEGIN, ShardCut.NONE);
         cut = ShardCut.join(
                 begun.values().stream().map(CutProgress::contribution).toList());
-        Map<String, CutProgress> responses = sendToAll(CutStep.END, cut);
+        Map<String, CutProgress> responses = sendToAll(CutStep.END, ShardCut.NONE);
         if (cut.isWhole() && isSameRun(begun, responses)) {
             ended = responses;
         }
@@ -130,7 +132,8 @@ public final class ShardCutter implements AutoCloseable {
         Map<String, CutProgress> responses = new LinkedHashMap<>();
         for (Map.Entry<String, EponaAdmin> shard : connections.entrySet()) {
             responses.put(
-                    shard.getKey(), shard.getValue().fanOut().entry().call(BackupRequests.takeCut(step, argument)));
+                    shard.getKey(),
+                    shard.getValue().fanOut().entry().call(BackupRequests.takeCut(step, token, argument)));
         }
         return responses;
     }

@@ -1,6 +1,7 @@
 package io.epona.jms.admin;
 
 import io.epona.jms.errors.JmsExceptionFactory;
+import io.epona.jms.link.ResumableConnection;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.report.ReportType;
@@ -125,6 +126,7 @@ public final class ShardSupervisor implements AutoCloseable {
                         ErrorCode.WRONG_SHARD,
                         "another broker is at this shard's address: " + map.describe(ShardSets.of(local.shard())));
             }
+            requireOwnSite(connected);
             admin = connected;
             outcome = SupervisorState.CONNECTED;
             backoffSteps = 0;
@@ -132,6 +134,19 @@ public final class ShardSupervisor implements AutoCloseable {
             outcome = connectFailure(e);
             stepsToSkip = backoffSteps;
             backoffSteps = Math.min(MAX_SKIPPED_STEPS, 2 * backoffSteps + 1);
+        }
+    }
+
+    /** A shard's address lists both sites, and this broker's map and decisions must not reach the other one. */
+    private void requireOwnSite(EponaAdmin connected) throws JMSException {
+        ResumableConnection link = connected.connection().entryLink();
+        if (local.hasSite() && link.forcedMs() != local.forcedMs()) {
+            // The next attempt then passes over the replaced primaries.
+            link.onShardsPromoted(local.promotion());
+            connected.close();
+            throw JmsExceptionFactory.of(
+                    ErrorCode.SITE_SUPERSEDED,
+                    "both sites serve this shard after a forced promotion, stop the old one: shard=" + local.shard());
         }
     }
 

@@ -4,7 +4,7 @@ import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.WelcomeDecoder;
 
 /**
- * What a broker says of its site in the handshake. All fields are 0 without sites.
+ * The site epoch in a broker's {@code Welcome}. All fields are 0 without sites.
  *
  * @param forcedMs identifies the last forced promotion; 0 if there was none
  */

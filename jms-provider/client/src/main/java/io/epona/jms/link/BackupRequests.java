@@ -51,8 +51,8 @@ public final class BackupRequests {
                         .encodedLength());
     }
 
-    /** A step of a cut for the shards' standbys, which holds their output as a backup does. */
-    public static AdminRequest<CutProgress> takeCut(CutStep step, ShardCut cut) {
+    /** A step of a cut for the shards' standbys. */
+    public static AdminRequest<CutProgress> takeCut(CutStep step, long token, ShardCut cut) {
         String text = cut.toString();
         return new AdminRequest<>(
                 MinVersion.of(27),
@@ -64,6 +64,7 @@ public final class BackupRequests {
                         .wrapAndApplyHeader(buffer, offset, header)
                         .request(request)
                         .step(step)
+                        .token(token)
                         .cut(text)
                         .encodedLength());
     }

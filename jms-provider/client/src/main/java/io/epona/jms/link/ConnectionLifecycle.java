@@ -1,6 +1,7 @@
 package io.epona.jms.link;
 
 import io.epona.jms.errors.JmsExceptionFactory;
+import io.epona.jms.session.CutTokens;
 import io.epona.jms.session.ErrorCodeAndText;
 import io.epona.jms.session.FrameWriter;
 import io.epona.jms.session.SilenceClock;
@@ -12,6 +13,7 @@ import io.epona.protocol.LoginMechanism;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.UriOption;
 import io.epona.protocol.loop.ClientLoop;
+import io.epona.protocol.shard.ShardPromotion;
 import io.epona.protocol.shard.ShardSets;
 import io.epona.protocol.transport.FrameLink;
 import io.epona.protocol.transport.FrameListener;
@@ -32,6 +34,7 @@ final class ConnectionLifecycle implements FrameReader.Owner {
     private final EponaUri uri;
     private final LoginMethod login;
     private final SiteTracker site;
+    private final CutTokens cutTokens;
     private final DeploymentMemory memory;
     private final ClientLoop loop;
     private final FrameWriter writer;
@@ -87,7 +90,8 @@ final class ConnectionLifecycle implements FrameReader.Owner {
         identity = ConnectionIdentity.of(uri, random);
         initialBackoff = new ReconnectBackoff(random);
         login = new LoginMethod(target, lease);
-        site = new SiteTracker(lease.epochs(), target.entryAddress(), shards);
+        site = new SiteTracker(lease.epochs(), target.entryAddress(), shards, this::leaveSite);
+        cutTokens = lease.cutTokens();
         this.memory = target.memory();
         this.loop = lease.loop();
         this.allocator = lease.allocator();
@@ -272,6 +276,7 @@ final class ConnectionLifecycle implements FrameReader.Owner {
         int messageLimit = protocolVersion >= Protocol.MESSAGE_LIMIT_VERSION
                 ? (int) Math.min(Protocol.HIGHEST_MESSAGE_LIMIT, welcome.maxMessageLength())
                 : Protocol.MAX_MESSAGE_LENGTH;
+        writer.forward(protocolVersion >= Protocol.SITE_EPOCH_VERSION ? cutTokens : null);
         writer.attach(from.link(), protocolVersion, welcome.acceptsCompression() == 1, messageLimit);
         heartbeats.start(from, Math.max(1, welcome.heartbeatMs()));
         if (state == ConnectionState.GREETING) {
@@ -293,6 +298,27 @@ final class ConnectionLifecycle implements FrameReader.Owner {
             routingTable.sessions().forEach(session -> session.events().onLink(isSameRun));
             checkResumed();
         }
+    }
+
+    @Override
+    public void onShardsPromoted(ShardPromotion promotion) {
+        site.onShardsPromoted(promotion);
+    }
+
+    private void leaveSite(ErrorCodeAndText reason) {
+        if (reader != null && reader.isWelcomed()) {
+            reader.refuse(reason);
+        }
+    }
+
+    /** See {@link SiteTracker#forcedMs}. */
+    long forcedMs() {
+        return site.forcedMs();
+    }
+
+    @Override
+    public void onCutToken(long token) {
+        cutTokens.add(token);
     }
 
     private void onMap() {
@@ -536,6 +562,7 @@ final class ConnectionLifecycle implements FrameReader.Owner {
     }
 
     private void endReader(Consumer<FrameReader> how) {
+        site.close();
         heartbeats.stop();
         if (reader != null) {
             FrameReader ended = reader;

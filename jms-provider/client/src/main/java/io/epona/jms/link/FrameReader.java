@@ -5,16 +5,19 @@ import io.epona.jms.session.OutgoingFrame;
 import io.epona.protocol.ConnectionEnding;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.shard.ShardPromotion;
 import io.epona.protocol.transport.FrameLink;
 import io.epona.protocol.transport.FrameListener;
 import io.epona.protocol.transport.FrameStream;
 import io.epona.protocol.transport.OutgoingFrameBuffer;
 import io.epona.protocol.wire.AuthenticatedDecoder;
 import io.epona.protocol.wire.ChallengeDecoder;
+import io.epona.protocol.wire.CutTokenDecoder;
 import io.epona.protocol.wire.DisconnectDecoder;
 import io.epona.protocol.wire.HeartbeatDecoder;
 import io.epona.protocol.wire.MessageHeaderDecoder;
 import io.epona.protocol.wire.MessageHeaderEncoder;
+import io.epona.protocol.wire.ShardsPromotedDecoder;
 import io.epona.protocol.wire.WelcomeDecoder;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
@@ -26,6 +29,10 @@ final class FrameReader implements FrameListener, FragmentedFrame.Listener {
     /** Receives the link's lifecycle events. */
     interface Owner {
         void onWelcome(FrameReader reader, WelcomeDecoder welcome);
+
+        void onShardsPromoted(ShardPromotion promotion);
+
+        void onCutToken(long token);
 
         /** See {@link FrameListener#onTransferProgress}. */
         void onTransferProgress(int session);
@@ -184,6 +191,14 @@ final class FrameReader implements FrameListener, FragmentedFrame.Listener {
             }
             case DisconnectDecoder.TEMPLATE_ID ->
                 onDisconnect(new DisconnectDecoder().wrapAndApplyHeader(buffer, offset, header));
+            case ShardsPromotedDecoder.TEMPLATE_ID ->
+                owner.onShardsPromoted(ShardPromotion.parse(new ShardsPromotedDecoder()
+                        .wrapAndApplyHeader(buffer, offset, header)
+                        .promotion()));
+            case CutTokenDecoder.TEMPLATE_ID ->
+                owner.onCutToken(new CutTokenDecoder()
+                        .wrapAndApplyHeader(buffer, offset, header)
+                        .token());
             case HeartbeatDecoder.TEMPLATE_ID -> {
                 // A heartbeat has no content.
             }

@@ -1,6 +1,12 @@
 package io.epona.jms.link;
 
+import io.epona.protocol.shard.ShardCut;
+import io.epona.protocol.shard.ShardPromotion;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -9,6 +15,11 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class KnownEpochs {
     private final Map<Key, AnnouncedEpoch> epochs = new ConcurrentHashMap<>();
+
+    /** For each shard, the highest {@link AnnouncedEpoch#forcedMs} of a primary that a promotion has replaced. */
+    private final Map<Key, Long> replaced = new ConcurrentHashMap<>();
+
+    private final Set<SiteTracker> trackers = Collections.synchronizedSet(new LinkedHashSet<>());
 
     private record Key(String entryAddress, long deploymentId) {}
 
@@ -19,6 +30,32 @@ final class KnownEpochs {
                     epoch,
                     (known, added) -> known.isBefore(added) ? added : known);
         }
+    }
+
+    /** Returns once all connections have left the replaced primaries. Event loop. */
+    void add(String entryAddress, ShardPromotion promotion) {
+        boolean isNew = false;
+        for (ShardCut.Part part : promotion.cut().parts()) {
+            if (!isReplaced(entryAddress, part.deploymentId(), part.forcedMs())) {
+                replaced.put(new Key(entryAddress, part.deploymentId()), part.forcedMs());
+                isNew = true;
+            }
+        }
+        if (isNew) {
+            List.copyOf(trackers).forEach(tracker -> tracker.leaveIfReplaced(promotion));
+        }
+    }
+
+    boolean isReplaced(String entryAddress, long deploymentId, long forcedMs) {
+        return forcedMs <= replaced.getOrDefault(new Key(entryAddress, deploymentId), -1L);
+    }
+
+    void register(SiteTracker tracker) {
+        trackers.add(tracker);
+    }
+
+    void deregister(SiteTracker tracker) {
+        trackers.remove(tracker);
     }
 
     /** The latest known epoch of the same deployment, or the given one if none is known. */

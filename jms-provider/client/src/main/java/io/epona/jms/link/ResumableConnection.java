@@ -16,6 +16,7 @@ import io.epona.protocol.UriOption;
 import io.epona.protocol.loop.ClientLoop;
 import io.epona.protocol.loop.EventLoops;
 import io.epona.protocol.shard.BranchResolution;
+import io.epona.protocol.shard.ShardPromotion;
 import io.epona.protocol.shard.ShardRule;
 import jakarta.jms.JMSException;
 import java.util.concurrent.CompletableFuture;
@@ -239,6 +240,16 @@ public final class ResumableConnection implements XaSessionTransport {
     /** Passes on a message from another shard. Does nothing while disconnected. */
     public void relay(BranchResolution resolution) {
         writer.write(new OutgoingFrame(BranchResolution.MAX_LENGTH, resolution::encode));
+    }
+
+    /** The last forced promotion of the broker's site; 0 if there was none. The handshake must be complete. */
+    public long forcedMs() {
+        return lifecycle.forcedMs();
+    }
+
+    /** Acts as if the broker had announced a promotion. */
+    public void onShardsPromoted(ShardPromotion promotion) {
+        EventLoops.execute(loop, () -> lifecycle.onShardsPromoted(promotion));
     }
 
     /** Reconnects to the hosts of another URI from now on, which lead to the same broker. An established link stays. Event loop. */

@@ -3,6 +3,7 @@ package io.epona.jms.link;
 import io.epona.jms.session.ErrorCodeAndText;
 import io.epona.protocol.shard.BranchResolution;
 import io.epona.protocol.shard.ShardMap;
+import io.epona.protocol.shard.ShardPromotion;
 
 /** The owner of a connection that is one of the links to a deployment's shards. Event loop, unless a method says otherwise. */
 public interface ShardListener {
@@ -30,6 +31,9 @@ public interface ShardListener {
     default boolean onOverdue() {
         return false;
     }
+
+    /** A forced promotion has replaced the primary that this link has last used. */
+    default void onReplaced(ShardPromotion promotion) {}
 
     /** The connection has failed permanently. */
     default void onFailed(ErrorCodeAndText reason) {}

@@ -1,6 +1,7 @@
 package io.epona.jms.link;
 
 import io.epona.jms.session.ClientPlatform;
+import io.epona.jms.session.CutTokens;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.loop.ClientLoop;
 
@@ -26,6 +27,7 @@ final class SharedClientEventLoop {
             DialLimiter dials,
             SilentAddresses silent,
             KnownEpochs epochs,
+            CutTokens cutTokens,
             SharedDnsLookups lookups,
             LargeArrayAllocator allocator,
             ClientPlatform platform) {}
@@ -43,6 +45,7 @@ final class SharedClientEventLoop {
                     new DialLimiter(loop),
                     new SilentAddresses(loop),
                     epochs,
+                    new CutTokens(loop::nowNs),
                     new SharedDnsLookups(loop, platform),
                     new LargeArrayAllocator(task -> platform.offload(task, "epona-client-allocator")),
                     platform);

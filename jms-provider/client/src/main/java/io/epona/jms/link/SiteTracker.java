@@ -3,7 +3,9 @@ package io.epona.jms.link;
 import io.epona.jms.session.ErrorCodeAndText;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.shard.ShardPromotion;
 import java.time.Instant;
+import java.util.function.Consumer;
 
 /** Follows the site that one connection uses, and notices when that is superseded or was promoted by force. Event loop only. */
 final class SiteTracker {
@@ -12,11 +14,14 @@ final class SiteTracker {
     private final KnownEpochs known;
     private final String entryAddress;
     private final ShardListener shards;
+    private final Consumer<ErrorCodeAndText> leave;
 
     /** Null before the first handshake. */
-    private AnnouncedEpoch current;
+    private volatile AnnouncedEpoch current;
 
-    SiteTracker(KnownEpochs known, String entryAddress, ShardListener shards) {
+    /** @param leave closes the link, and discards its unread frames */
+    SiteTracker(KnownEpochs known, String entryAddress, ShardListener shards, Consumer<ErrorCodeAndText> leave) {
+        this.leave = leave;
         this.known = known;
         this.entryAddress = entryAddress;
         this.shards = shards;
@@ -24,6 +29,11 @@ final class SiteTracker {
 
     /** Why a site must not be used; usually null. */
     ErrorCodeAndText refusalOf(AnnouncedEpoch epoch) {
+        if (isReplaced(epoch)) {
+            return new ErrorCodeAndText(
+                    ErrorCode.SITE_SUPERSEDED,
+                    "the shards have been promoted at another site: epoch=" + epoch.number());
+        }
         AnnouncedEpoch latest = known.latest(entryAddress, epoch);
         return epoch.isBefore(latest)
                 ? new ErrorCodeAndText(
@@ -37,6 +47,31 @@ final class SiteTracker {
         return refusalOf(current);
     }
 
+    private boolean isReplaced(AnnouncedEpoch epoch) {
+        return known.isReplaced(entryAddress, epoch.deploymentId(), epoch.forcedMs());
+    }
+
+    void onShardsPromoted(ShardPromotion promotion) {
+        known.add(entryAddress, promotion);
+    }
+
+    /** Called before any connection of the runtime uses a promoted shard. */
+    void leaveIfReplaced(ShardPromotion promotion) {
+        if (isReplaced(current)) {
+            leave.accept(refusal());
+            shards.onReplaced(promotion);
+        }
+    }
+
+    /** The last forced promotion of the current site. The handshake must be complete; any thread. */
+    long forcedMs() {
+        return current.forcedMs();
+    }
+
+    void close() {
+        known.deregister(this);
+    }
+
     /** Returns the warning for the application if there was a forced promotion since the last handshake, otherwise null. */
     ErrorCodeAndText accept(AnnouncedEpoch epoch) {
         boolean isResumed = current != null;
@@ -44,6 +79,9 @@ final class SiteTracker {
         AnnouncedEpoch previous = isResumed ? current : known.latest(entryAddress, epoch);
         current = epoch;
         known.add(entryAddress, epoch);
+        if (epoch.deploymentId() != 0) {
+            known.register(this);
+        }
         if (epoch.forcedMs() == previous.forcedMs()) {
             return null;
         }

@@ -52,6 +52,11 @@ public final class FrameWriter {
     private OutgoingFrameBuffer flushing;
 
     private FrameLink link;
+
+    /** Null if the broker is too old for them. Written on the event loop, like the count. */
+    private volatile CutTokens cutTokens;
+
+    private volatile long forwardedCount;
     private boolean acceptsBatches;
     private boolean isFlushScheduled;
     /** Whether the event loop is writing a buffer now. */
@@ -71,6 +76,16 @@ public final class FrameWriter {
         lastFlushNs = loop.nowNs();
         filling = new OutgoingFrameBuffer(loop.frameMemory());
         flushing = new OutgoingFrameBuffer(loop.frameMemory());
+    }
+
+    /**
+     * Precedes {@link #attach}. Event loop.
+     *
+     * @param tokens those to send ahead of the frames; null for none
+     */
+    public void forward(CutTokens tokens) {
+        cutTokens = tokens;
+        forwardedCount = 0;
     }
 
     public void attach(FrameLink newLink, int protocolVersion, boolean isCompressionAccepted, int newMessageLimit) {
@@ -362,7 +377,12 @@ public final class FrameWriter {
     }
 
     private boolean mayFlushHere() {
-        return !isFlushScheduled && !isFlushing;
+        return !isFlushScheduled && !isFlushing && !hasTokensToForward();
+    }
+
+    private boolean hasTokensToForward() {
+        CutTokens tokens = cutTokens;
+        return tokens != null && tokens.count() != forwardedCount;
     }
 
     private void scheduleFlush() {
@@ -391,6 +411,10 @@ public final class FrameWriter {
                 flushing.clear();
             } else {
                 lastFlushNs = loop.nowNs();
+                if (hasTokensToForward()) {
+                    cutTokens.writeSince(forwardedCount, target);
+                    forwardedCount = cutTokens.count();
+                }
                 flushing.writeTo(target);
             }
         } finally {

@@ -14,6 +14,7 @@ import io.epona.protocol.UriOption;
 import io.epona.protocol.loop.EventLoops;
 import io.epona.protocol.shard.BranchResolution;
 import io.epona.protocol.shard.ShardMap;
+import io.epona.protocol.shard.ShardPromotion;
 import jakarta.jms.JMSException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -130,6 +131,20 @@ public final class ShardedConnection {
             }
         }
 
+        /**
+         * Sessions resume at the promoted site. A move must not: it could store a batch there that it has taken from the old site. Nor can a
+         * connection go back to an earlier map.
+         */
+        @Override
+        public void onReplaced(ShardPromotion promotion) {
+            if (failure == null && map() != null && (isAdministrative || map().version() > promotion.mapVersion())) {
+                fail(new ErrorCodeAndText(
+                        ErrorCode.SITE_SUPERSEDED,
+                        "the shards have been promoted by force, confirmed work may be lost; connect again: shard="
+                                + shard));
+            }
+        }
+
         @Override
         public boolean onOverdue() {
             isOverdue = true;
@@ -185,6 +200,12 @@ public final class ShardedConnection {
         try {
             connection.handshake("", FirstAttempt::await);
             return connection;
+        } catch (JMSException e) {
+            if (connection.failure == null || connection.failure.code() != ErrorCode.SITE_SUPERSEDED) {
+                throw e;
+            }
+            // The runtime now refuses the old site, so this recurs only after another promotion.
+            return open(target, resources, isAdministrative);
         } finally {
             if (!connection.isReady) {
                 connection.close();
@@ -372,6 +393,11 @@ public final class ShardedConnection {
     /** The newest map that is known; null for a broker without shards. */
     public ShardMap map() {
         return topology.map();
+    }
+
+    /** The link to the broker that the URI has led to. */
+    public ResumableConnection entryLink() {
+        return entry.connection;
     }
 
     /** The number of the shard that the URI has led to. */

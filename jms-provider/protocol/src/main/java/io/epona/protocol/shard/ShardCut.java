@@ -30,22 +30,27 @@ public record ShardCut(int shards, List<Part> parts, Set<Long> prepared, Set<Lon
     private static final int MAX_BRANCHES = 1_000;
 
     private static final int SECTIONS = 4;
-    private static final int PART_FIELDS = 3;
+    private static final int PART_FIELDS = 4;
 
     /**
      * One shard's mark.
      *
      * @param deploymentId that of the shard's two sites
+     * @param forcedMs the shard's last forced promotion before the mark; 0 if there was none
      */
-    public record Part(int shard, long deploymentId, long sequence) {
+    public record Part(int shard, long deploymentId, long sequence, long forcedMs) {
         private static Part parse(String text) {
             String[] fields = split(text, ":", PART_FIELDS);
-            return new Part(Integer.parseInt(fields[0]), Long.parseLong(fields[1]), Long.parseLong(fields[2]));
+            return new Part(
+                    Integer.parseInt(fields[0]),
+                    Long.parseLong(fields[1]),
+                    Long.parseLong(fields[2]),
+                    Long.parseLong(fields[3]));
         }
 
         @Override
         public String toString() {
-            return shard + ":" + deploymentId + ":" + sequence;
+            return shard + ":" + deploymentId + ":" + sequence + ":" + forcedMs;
         }
     }
 

@@ -24,6 +24,8 @@ public final class SupervisedShard {
     private volatile boolean isRestored;
     private volatile boolean isStopped;
     private volatile boolean hasSite;
+    private volatile long forcedMs;
+    private volatile ShardPromotion promotion = ShardPromotion.NONE;
 
     /**
      * A request that the supervisor log in at an address.
@@ -64,8 +66,20 @@ public final class SupervisedShard {
         return hasSite;
     }
 
-    /** Called by the broker before it serves. */
-    public void onSiteOpened() {
+    /** The last forced promotion of the broker's site; 0 if there was none. */
+    public long forcedMs() {
+        return forcedMs;
+    }
+
+    /** The last promotion of shards in which this site took part. */
+    public ShardPromotion promotion() {
+        return promotion;
+    }
+
+    /** Called by a broker with a second site before it serves. */
+    public void onSiteServing(long lastForcedMs, ShardPromotion lastPromotion) {
+        forcedMs = lastForcedMs;
+        promotion = lastPromotion;
         hasSite = true;
     }
 

@@ -17,6 +17,7 @@ import io.epona.protocol.wire.CompleteBranchDecoder;
 import io.epona.protocol.wire.ConsumerCreditDecoder;
 import io.epona.protocol.wire.ConsumerOpenedDecoder;
 import io.epona.protocol.wire.CreateTemporaryDecoder;
+import io.epona.protocol.wire.CutTokenDecoder;
 import io.epona.protocol.wire.DeleteTemporaryDecoder;
 import io.epona.protocol.wire.DeliveryBatchDecoder;
 import io.epona.protocol.wire.DeliveryDecoder;
@@ -102,7 +103,7 @@ public final class FrameSessions {
     public int sessionOf(DirectBuffer frame, int offset, int length) {
         int template = template(frame, offset);
         return switch (template) {
-            case HeartbeatDecoder.TEMPLATE_ID -> UNORDERED;
+            case HeartbeatDecoder.TEMPLATE_ID, CutTokenDecoder.TEMPLATE_ID -> UNORDERED;
             case ResponseDecoder.TEMPLATE_ID ->
                 sessionOfRequest(field(frame, offset, length, ResponseDecoder.requestEncodingOffset()));
             // Without a request number, the client does not wait before it uses the destination.

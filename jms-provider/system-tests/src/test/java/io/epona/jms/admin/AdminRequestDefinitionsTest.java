@@ -97,7 +97,7 @@ class AdminRequestDefinitionsTest extends JmsTest {
                 // This broker holds no clients, and has neither a cluster nor a users file.
                 new Sample(BackupRequests.endHold(snapshot.id()), ILLEGAL_STATE, ILLEGAL_STATE),
                 new Sample(BrokerRequests.changeMembers(0, ""), ILLEGAL_STATE, ILLEGAL_STATE),
-                new Sample(BackupRequests.takeCut(CutStep.BEGIN, ShardCut.NONE), ILLEGAL_STATE, ILLEGAL_STATE),
+                new Sample(BackupRequests.takeCut(CutStep.BEGIN, 1, ShardCut.NONE), ILLEGAL_STATE, ILLEGAL_STATE),
                 new Sample(BrokerRequests.stepDown(1), ILLEGAL_STATE, ILLEGAL_STATE),
                 new Sample(BrokerRequests.reload(), ILLEGAL_STATE, ILLEGAL_STATE),
                 repeatable(BackupRequests.end(snapshot.id())),

@@ -21,6 +21,13 @@ public final class SimulatedAdmins {
         return nowNs -> repairer.step(admin.fanOut(), nowNs);
     }
 
+    /** Its connections share a runtime, like those of a real process. */
+    public static ShardSupervisor.Connector connector(ClientPlatform platform) {
+        SharedClientResources resources = new SharedClientResources(platform);
+        return uri ->
+                EponaAdmin.connect(new BrokerUriAndCredentials(EponaUri.parse(uri), Credentials.ANONYMOUS), resources);
+    }
+
     public static EponaAdmin connect(String uri, Credentials credentials, ClientPlatform platform) throws JMSException {
         return EponaAdmin.connect(
                 new BrokerUriAndCredentials(EponaUri.parse(uri), credentials), new SharedClientResources(platform));

@@ -252,7 +252,7 @@ final class EffectFieldDescriber implements EffectHandler {
 
     @Override
     public void onShardCutSet(ShardCutSetDecoder effect, long position) {
-        rows.accept(new EffectRows.ShardCutSet(effect.change(), effect.cut()));
+        rows.accept(new EffectRows.ShardCutSet(effect.change(), effect.cut(), effect.promotion()));
     }
 
     @Override

@@ -76,7 +76,7 @@ final class EffectRows {
 
     record LogSpooled(long sequence, long spooledLength) implements EffectRow {}
 
-    record ShardCutSet(long change, String cut) implements EffectRow {}
+    record ShardCutSet(long change, String cut, String promotion) implements EffectRow {}
 
     record HandoverTaken(long batch, long destination, long target, long count) implements EffectRow {}
 

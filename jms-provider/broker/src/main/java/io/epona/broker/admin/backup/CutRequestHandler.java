@@ -11,18 +11,19 @@ import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.shard.CutProgress;
 import io.epona.protocol.shard.ShardCut;
+import io.epona.protocol.transport.CutTokenFrames;
 import io.epona.protocol.wire.CutStep;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.EpochClock;
 
 /**
- * A shard's part in the cuts up to which the standbys of all shards apply their logs. It holds its output from its mark until all shards have
- * written theirs, as for a backup, but waits for no fsync. Event loop only.
+ * A shard's part in the cuts up to which the standbys of all shards apply their logs. Once armed with a cut's token, it writes its mark when
+ * it first receives that token, from the supervisor or from a client, and then passes the token on ahead of its output. Event loop only.
  */
 public final class CutRequestHandler {
-    /** The longest pause that a shard or supervisor causes by failing during a cut. */
-    private static final long HOLD_MS = 500;
+    /** From the mark to the end of a cut. It bounds the pause of clients that are too old to forward tokens. */
+    private static final long LIMIT_MS = 500;
 
     /** The first cut of a run {@linkplain BackupFence fences} the XA branches that clients have not replayed by then. */
     private static final long FIRST_CUT_DELAY_NS = TimeUnit.SECONDS.toNanos(3);
@@ -33,10 +34,15 @@ public final class CutRequestHandler {
     private final EpochClock clock;
     private final long startedNs;
 
-    /** Null between cuts. There is only one, so that the cuts of two supervisors have the same order on all shards. */
-    private Hold hold;
+    /** Null unless a cut awaits its mark. Only one is armed or marked, so that the cuts of two supervisors have the same order on all shards. */
+    private Armed armed;
 
-    private record Hold(ShardCut contribution, Runnable release, BrokerEventLoop.Timer expiry) {}
+    /** Null unless a cut awaits its end. */
+    private Marked marked;
+
+    private record Armed(long token, long expiryNs) {}
+
+    private record Marked(long token, ShardCut contribution, BrokerEventLoop.Timer expiry) {}
 
     CutRequestHandler(Optional<PrimaryCuts> site, BackupFence fence, BrokerEventLoop loop, EpochClock clock) {
         this.site = site;
@@ -46,18 +52,21 @@ public final class CutRequestHandler {
         startedNs = site.isPresent() ? loop.nanoTime() : 0;
     }
 
-    public void handle(AdminRequest request, CutStep step, String text) throws RequestRejectedException {
+    public void handle(AdminRequest request, CutStep step, long token, String text) throws RequestRejectedException {
         request.check(() -> request.authorizer().require(Permission.ADMINISTER, PermissionScope.BROKER));
         PrimaryCuts cuts = site.orElseThrow(() -> rejection("broker has no standby site, set site.partner"));
         ShardCut cut = parse(text);
-        if (step == CutStep.BEGIN) {
-            begin(request, cuts);
+        if (step == CutStep.ARM) {
+            arm(token, cuts);
+        } else if (step == CutStep.BEGIN) {
+            onToken(token);
+            requireMarked(token);
         } else if (step == CutStep.END) {
-            end(cut, cuts);
+            end(token, cuts);
         } else if (step == CutStep.RELEASE && cut.isWhole()) {
             cuts.release(cut);
         }
-        CutProgress progress = progress(cuts, step == CutStep.BEGIN ? hold.contribution() : ShardCut.NONE);
+        CutProgress progress = progress(cuts, step == CutStep.BEGIN ? marked.contribution() : ShardCut.NONE);
         request.respond(socket -> AdminResponseEncoder.cutTaken(socket, request.number(), progress));
     }
 
@@ -73,35 +82,55 @@ public final class CutRequestHandler {
         }
     }
 
-    private void begin(AdminRequest request, PrimaryCuts cuts) throws RequestRejectedException {
+    private void arm(long token, PrimaryCuts cuts) throws RequestRejectedException {
+        if (token == 0) {
+            throw rejection("cut has no token");
+        }
         if (!progress(cuts, ShardCut.NONE).isReady()) {
             throw rejection("broker is not a shard whose standby follows it, or has only just started");
         }
-        endHold();
-        fence.beforeSnapshot(clock.time());
-        cuts.mark();
-        hold = new Hold(cuts.contribution(), request.holdOtherClients(), loop.schedule(HOLD_MS, this::endHold));
+        forget();
+        armed = new Armed(token, loop.nanoTime() + TimeUnit.MILLISECONDS.toNanos(CutTokenFrames.LIFETIME_MS));
     }
 
-    /** A cut that is not whole is abandoned. */
-    private void end(ShardCut cut, PrimaryCuts cuts) throws RequestRejectedException {
-        boolean hasLasted =
-                hold != null && cut.parts().containsAll(hold.contribution().parts());
-        endHold();
-        if (hasLasted) {
-            // A successor may be serving clients already. If so, this mark is never committed, and so never shipped.
-            cuts.mark();
-        } else if (cut.isWhole()) {
-            throw rejection("shard has restarted or failed over, or the cut took too long: limitMs=" + HOLD_MS);
+    /** Writes the mark if this shard is armed with the token. That needs no permission, since only an administrator can arm it. */
+    public void onToken(long token) {
+        if (armed == null || armed.token() != token) {
+            return;
+        }
+        boolean isInTime = loop.nanoTime() - armed.expiryNs() < 0;
+        armed = null;
+        PrimaryCuts cuts = site.orElseThrow();
+        if (isInTime && progress(cuts, ShardCut.NONE).isReady()) {
+            fence.beforeSnapshot(clock.time());
+            if (cuts.tryMark()) {
+                marked = new Marked(token, cuts.contribution(), loop.schedule(LIMIT_MS, this::forget));
+                loop.setCutToken(token);
+            }
         }
     }
 
-    private void endHold() {
-        if (hold != null) {
-            hold.expiry().cancel();
-            hold.release().run();
-            hold = null;
-            loop.requestCycle();
+    private void requireMarked(long token) throws RequestRejectedException {
+        if (marked == null || marked.token() != token) {
+            throw rejection("shard has restarted, failed over or lost its standby, or the cut took too long: limitMs="
+                    + LIMIT_MS);
+        }
+    }
+
+    private void end(long token, PrimaryCuts cuts) throws RequestRejectedException {
+        requireMarked(token);
+        forget();
+        // A successor may be serving clients already. If so, this mark is never committed, and so never shipped.
+        if (!cuts.tryMark()) {
+            throw rejection("shard has no standby that follows it, or its disk is full");
+        }
+    }
+
+    private void forget() {
+        if (marked != null) {
+            marked.expiry().cancel();
+            marked = null;
+            loop.setCutToken(0);
         }
     }
 

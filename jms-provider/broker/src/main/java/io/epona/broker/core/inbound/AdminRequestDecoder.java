@@ -31,6 +31,7 @@ import io.epona.protocol.wire.CreateDestinationDecoder;
 import io.epona.protocol.wire.CreateScheduleDecoder;
 import io.epona.protocol.wire.CreateSubscriptionDecoder;
 import io.epona.protocol.wire.CutStep;
+import io.epona.protocol.wire.CutTokenDecoder;
 import io.epona.protocol.wire.DeleteDestinationDecoder;
 import io.epona.protocol.wire.DeleteScheduleDecoder;
 import io.epona.protocol.wire.DeleteSubscriptionDecoder;
@@ -178,6 +179,11 @@ public final class AdminRequestDecoder {
                 PutBacklogDecoder frame = new PutBacklogDecoder().wrapAndApplyHeader(buffer, offset, header);
                 run(connection, frame.request(), request -> handover.put(request, frame));
             }
+            case CutTokenDecoder.TEMPLATE_ID ->
+                backups.cuts()
+                        .onToken(new CutTokenDecoder()
+                                .wrapAndApplyHeader(buffer, offset, header)
+                                .token());
             case TakeCutDecoder.TEMPLATE_ID ->
                 decode(connection, new TakeCutDecoder().wrapAndApplyHeader(buffer, offset, header));
             case SetShardMapDecoder.TEMPLATE_ID ->
@@ -380,7 +386,7 @@ public final class AdminRequestDecoder {
 
     private void decode(BrokerConnection connection, TakeCutDecoder frame) {
         CutStep step = EnumFieldDecoder.of(frame::step, CutStep.NULL_VAL);
-        run(connection, frame.request(), request -> backups.cuts().handle(request, step, frame.cut()));
+        run(connection, frame.request(), request -> backups.cuts().handle(request, step, frame.token(), frame.cut()));
     }
 
     private void decode(BrokerConnection connection, ReadBackupDecoder frame) {

@@ -26,6 +26,7 @@ import io.epona.logging.AsyncLogger;
 import io.epona.protocol.ConnectionEnding;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.shard.ShardPromotion;
 import io.epona.protocol.transport.FrameCpuPrefetcher;
 import io.epona.protocol.transport.FrameStream;
 import java.util.ArrayList;
@@ -264,6 +265,8 @@ public final class ClientSocketHandler {
 
     private void onHello(HandshakeDecoder.Hello hello) {
         User user = authenticator.user(hello.id());
+        int version = Math.min(Protocol.VERSION, hello.protocolVersion());
+        announcePromotion(version);
         ShardMembership shards = sendDestinations.shards();
         HandshakeDecoder.Routing routing = hello.routing();
         if (routing != null && routing.mapId() != 0) {
@@ -273,7 +276,6 @@ public final class ClientSocketHandler {
             }
         }
 
-        int version = Math.min(Protocol.VERSION, hello.protocolVersion());
         int wantedMs = (int) Math.min(settings.maxHeartbeatMs(), hello.heartbeatMs());
 
         try {
@@ -287,6 +289,7 @@ public final class ClientSocketHandler {
             timer.cancel();
             connection = admission.connection();
             connection.setProtocolVersion(version);
+            socket.setProtocolVersion(version);
             acceptor.connections()
                     .promotions()
                     .onHello(hello.id(), version, hello.isResuming(), routing != null && routing.mapId() != 0);
@@ -301,6 +304,14 @@ public final class ClientSocketHandler {
             welcome(version, admission.isResumed(), routing != null);
         } catch (RequestRejectedException e) {
             throw new ProtocolViolationException(e.code(), e.getMessage());
+        }
+    }
+
+    /** Precedes the check of the client's map, which rejects one that only the old site had. */
+    private void announcePromotion(int version) {
+        ShardPromotion promotion = acceptor.connections().promotions().shardPromotion();
+        if (promotion.exists() && version >= Protocol.SITE_EPOCH_VERSION && !socket.isGateway()) {
+            frames.shardsPromoted(socket, promotion);
         }
     }
 

@@ -73,6 +73,7 @@ public final class BrokerTransport implements BrokerEventLoop, DurabilityListene
     private boolean isSaturated;
     private long saturationChangedNs;
     private boolean hasFailed;
+    private long cutToken;
 
     /**
      * Starts the event loop.
@@ -220,14 +221,29 @@ public final class BrokerTransport implements BrokerEventLoop, DurabilityListene
         holders.add(holder);
         return () -> {
             holders.remove(holder);
-            heldPeers.forEach(BufferedClientSocket::markDirty);
-            heldPeers.clear();
+            releaseHeld();
         };
+    }
+
+    private void releaseHeld() {
+        heldPeers.forEach(BufferedClientSocket::markDirty);
+        heldPeers.clear();
+    }
+
+    @Override
+    public void setCutToken(long token) {
+        cutToken = token;
+        releaseHeld();
+    }
+
+    /** 0 outside a cut. */
+    long cutToken() {
+        return cutToken;
     }
 
     /** Whether a socket must not send now. If so, it is flushed again when a hold ends. */
     boolean defers(BufferedClientSocket socket) {
-        boolean isHeld = !holders.isEmpty() && !holders.contains(socket);
+        boolean isHeld = !holders.isEmpty() && !holders.contains(socket) || cutToken != 0 && socket.predatesCutTokens();
         if (isHeld) {
             heldPeers.add(socket);
         }
@@ -371,6 +387,8 @@ public final class BrokerTransport implements BrokerEventLoop, DurabilityListene
         });
         // No backup can rely on its hold now, since it cannot read its snapshot.
         holders.clear();
+        // Nor can a cut end.
+        cutToken = 0;
         core.stop(code, reason);
         // The core knows only the clients that have completed the handshake.
         last.forEach(BufferedClientSocket::close);

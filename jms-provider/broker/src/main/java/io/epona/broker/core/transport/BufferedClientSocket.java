@@ -4,6 +4,7 @@ import io.epona.broker.core.inbound.ClientSocketHandler;
 import io.epona.broker.session.outbound.ClientSocket;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.transport.CutTokenFrames;
 import io.epona.protocol.transport.FrameCpuPrefetcher;
 import io.epona.protocol.transport.FrameLink;
 import io.epona.protocol.transport.FrameListener;
@@ -28,6 +29,11 @@ final class BufferedClientSocket implements ClientSocket, FrameListener {
     private final boolean isBuiltInMonitor;
 
     private ClientSocketHandler handler;
+
+    /** 0 before the handshake, and for a gateway, whose clients have no cross-shard work. */
+    private int protocolVersion;
+
+    private long sentCutToken;
     private boolean isDirty;
     private boolean isHeldUp;
     private boolean isPaused;
@@ -110,8 +116,26 @@ final class BufferedClientSocket implements ClientSocket, FrameListener {
             return;
         }
         handler.onSent();
-        frames.writeTo(link);
+        send();
         resume();
+    }
+
+    private void send() {
+        long token = transport.cutToken();
+        if (token != 0 && token != sentCutToken && protocolVersion >= Protocol.SITE_EPOCH_VERSION) {
+            sentCutToken = token;
+            CutTokenFrames.write(token, link);
+        }
+        frames.writeTo(link);
+    }
+
+    @Override
+    public void setProtocolVersion(int version) {
+        protocolVersion = isGateway() ? 0 : version;
+    }
+
+    boolean predatesCutTokens() {
+        return protocolVersion != 0 && protocolVersion < Protocol.SITE_EPOCH_VERSION;
     }
 
     /** Resumes deliveries if they were paused and the socket is writable again. */
@@ -168,7 +192,7 @@ final class BufferedClientSocket implements ClientSocket, FrameListener {
     public void close() {
         isClosePending = true;
         if (!isClosed && !transport.defers(this)) {
-            frames.writeTo(link);
+            send();
             isClosed = true;
             link.close();
         }

@@ -10,6 +10,7 @@ import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.shard.BranchResolution;
 import io.epona.protocol.shard.ShardMap;
+import io.epona.protocol.shard.ShardPromotion;
 import io.epona.protocol.text.Utf8;
 import io.epona.protocol.wire.AcknowledgeConfirmedEncoder;
 import io.epona.protocol.wire.AuthenticatedEncoder;
@@ -33,6 +34,7 @@ import io.epona.protocol.wire.SendRateLimitEncoder;
 import io.epona.protocol.wire.SendRejectedEncoder;
 import io.epona.protocol.wire.SessionOpenedEncoder;
 import io.epona.protocol.wire.ShardMapChangedEncoder;
+import io.epona.protocol.wire.ShardsPromotedEncoder;
 import io.epona.protocol.wire.WelcomeEncoder;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.nio.charset.StandardCharsets;
@@ -112,6 +114,17 @@ public final class BrokerFrameEncoder {
                         .wrapAndApplyHeader(buffer, socket.offset(), header)
                         .shard((short) shard)
                         .putText(text, 0, text.length)
+                        .encodedLength());
+    }
+
+    public void shardsPromoted(ClientSocket socket, ShardPromotion promotion) {
+        String text = promotion.toString();
+        MutableDirectBuffer buffer =
+                socket.begin(HEADER + ShardsPromotedEncoder.promotionHeaderLength() + text.length());
+        socket.end(HEADER
+                + new ShardsPromotedEncoder()
+                        .wrapAndApplyHeader(buffer, socket.offset(), header)
+                        .promotion(text)
                         .encodedLength());
     }
 

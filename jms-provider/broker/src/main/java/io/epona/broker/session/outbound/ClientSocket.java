@@ -86,6 +86,9 @@ public interface ClientSocket {
     /** Raises the maximum frame length once the handshake is complete. */
     void onHandshakeComplete(int maxFrameLength);
 
+    /** Sets the version that the handshake has negotiated. */
+    default void setProtocolVersion(int version) {}
+
     /** Keeps the frames for all other sockets from being sent, until the returned task runs. */
     default Runnable holdOthers() {
         return () -> {};

@@ -160,14 +160,14 @@ public final class ShardRounds {
         }
     }
 
-    /** A limit for one shard, which is not consistent with the others. */
-    static ShardCut alone(SiteStatus status) {
-        return ShardCut.of(
-                0,
-                new ShardCut.Part(
-                        status.shard().number(),
-                        status.state().deploymentId(),
-                        status.shard().stored().sequence()));
+    /** Limits at the last mark that each standby has stored, which are not consistent with each other. */
+    static ShardCut alone(Collection<SiteStatus> standbys) {
+        List<ShardCut.Part> parts = standbys.stream()
+                .map(status -> status.state()
+                        .cutPart(
+                                status.shard().number(), status.shard().stored().sequence()))
+                .toList();
+        return new ShardCut(0, parts, Set.of(), Set.of());
     }
 
     static RequestRejectedException rejection(String reason) {

@@ -59,10 +59,10 @@ public final class ShardedPromotion {
             named.putAll(
                     rounds.await(standbys, ShardStep.STATUS, "the standbys to freeze", ShardedPromotion::isFrozen));
             if (isAlone) {
-                return promote(
-                        standbys,
-                        named,
-                        status -> status.role() == SiteRole.FENCED ? ShardCut.NONE : ShardRounds.alone(status));
+                ShardCut limits = ShardRounds.alone(named.values().stream()
+                        .filter(status -> status.role() == SiteRole.STANDBY)
+                        .toList());
+                return promote(standbys, named, status -> status.role() == SiteRole.FENCED ? ShardCut.NONE : limits);
             }
             ShardCut cut = chooseCut(named, isRepetition);
             List<ShardPort> added = ShardRounds.select(named, status -> sequenceOf(cut, status) == 0);
@@ -133,7 +133,7 @@ public final class ShardedPromotion {
                 .toList();
     }
 
-    /** Has all shards of a site forget an interrupted promotion or switchover, unless one of them has changed its role. */
+    /** Cancels an interrupted promotion or switchover on all shards of a site, unless one of them has changed its role. */
     public List<ShardOutcome> cancel() throws IOException, RequestRejectedException {
         Map<ShardPort, SiteStatus> before = rounds.survey(shards);
         Collection<SiteStatus> named = before.values();

@@ -110,7 +110,7 @@ public final class ShardedSwitchover {
             }
         }
         if (standbys.size() < shards.size()) {
-            rounds.run(standbys, ShardStep.RELEASE, shard -> ShardRounds.alone(sealed.get(shard)));
+            rounds.run(standbys, ShardStep.RELEASE, shard -> ShardRounds.alone(List.of(sealed.get(shard))));
         } else {
             ShardCut cut = ShardCut.join(sealed.values().stream()
                     .map(status -> status.shard().seal())

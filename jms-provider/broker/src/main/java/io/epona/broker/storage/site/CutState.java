@@ -5,16 +5,18 @@ import io.epona.broker.effects.ShardCutSetDecoder;
 import io.epona.broker.effects.ShardCutSetEncoder;
 import io.epona.buffer.NioBuffer;
 import io.epona.protocol.shard.ShardCut;
+import io.epona.protocol.shard.ShardPromotion;
 import org.agrona.DirectBuffer;
 
 /**
- * What a site of a shard has journaled about all shards.
+ * The journaled state of a shard's site that concerns all shards.
  *
  * @param cut on a standby, it has applied no effect beyond this
- * @param change what a command has begun, and has not finished on this shard
+ * @param change the change that a command has begun, and has not finished on this shard
+ * @param promotion the last one of this site, which clients must learn for as long as a replaced primary may serve
  */
-public record CutState(ShardCut cut, Change change) {
-    public static final CutState NONE = new CutState(ShardCut.NONE, Change.NONE);
+public record CutState(ShardCut cut, Change change, ShardPromotion promotion) {
+    public static final CutState NONE = new CutState(ShardCut.NONE, Change.NONE, ShardPromotion.NONE);
 
     /** The record type. */
     public static final int TYPE = ShardCutSetEncoder.TEMPLATE_ID;
@@ -28,20 +30,31 @@ public record CutState(ShardCut cut, Change change) {
         PROMOTION
     }
 
+    public CutState with(ShardCut newCut, Change newChange) {
+        return new CutState(newCut, newChange, promotion);
+    }
+
     static CutState of(ShardCutSetDecoder effect) {
-        return new CutState(ShardCut.parse(effect.cut()), Change.values()[effect.change()]);
+        return new CutState(
+                ShardCut.parse(effect.cut()),
+                Change.values()[effect.change()],
+                ShardPromotion.parse(effect.promotion()));
     }
 
     DirectBuffer encode() {
         String text = cut.toString();
+        String promotionText = promotion.toString();
         NioBuffer buffer = NioBuffer.allocate(MessageHeaderEncoder.ENCODED_LENGTH
                 + ShardCutSetEncoder.BLOCK_LENGTH
                 + ShardCutSetEncoder.cutHeaderLength()
-                + text.length());
+                + text.length()
+                + ShardCutSetEncoder.promotionHeaderLength()
+                + promotionText.length());
         new ShardCutSetEncoder()
                 .wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
                 .change((short) change.ordinal())
-                .cut(text);
+                .cut(text)
+                .promotion(promotionText);
         return buffer;
     }
 }

@@ -5,6 +5,7 @@ import io.epona.broker.effects.MessageHeaderEncoder;
 import io.epona.broker.effects.SiteStateSetDecoder;
 import io.epona.broker.effects.SiteStateSetEncoder;
 import io.epona.buffer.NioBuffer;
+import io.epona.protocol.shard.ShardCut;
 import org.agrona.DirectBuffer;
 
 /**
@@ -31,6 +32,11 @@ public record SiteState(long deploymentId, long siteId, SiteRole role, SiteEpoch
 
     public SiteState restorableFrom(long sequence) {
         return new SiteState(deploymentId, siteId, role, epoch, Math.max(restorableSequence, sequence));
+    }
+
+    /** This site's part of a cut at a mark. */
+    public ShardCut.Part cutPart(int shard, long sequence) {
+        return new ShardCut.Part(shard, deploymentId, sequence, epoch.forced().timeMs());
     }
 
     /** Decodes the body of a record of this {@link #TYPE}. */

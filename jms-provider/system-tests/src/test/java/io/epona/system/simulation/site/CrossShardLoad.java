@@ -1,13 +1,11 @@
 package io.epona.system.simulation.site;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-
 import io.epona.jms.EponaXAConnectionFactory;
 import io.epona.jms.SimulatedRuntimes;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.MoveOptions;
+import io.epona.jms.admin.ShardSupervisor;
 import io.epona.jms.admin.SimulatedAdmins;
-import io.epona.jms.link.Credentials;
 import io.epona.jms.session.ClientPlatform;
 import io.epona.protocol.BranchXid;
 import io.epona.system.simulation.world.Coroutine;
@@ -33,11 +31,13 @@ import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
 
-/** Applications whose transactions each send one id to two shards, and an operator who moves a backlog between shards. */
+/** Applications whose transactions each send one id to two shards, one that relays messages between them without a transaction, and an operator who moves a backlog between shards. */
 final class CrossShardLoad {
-    static final String SECOND = "second";
+    static final String SECOND = "second.ids";
+    static final String FIRST = "first.ids";
 
-    private static final String FIRST = "first";
+    private static final List<String> RING = List.of("first.ring", "second.ring");
+    private static final int RING_COUNT = 5;
     private static final String BACKLOG = "backlog";
     private static final int BACKLOG_COUNT = 40;
     private static final int RESOLUTION_MS = 15_000;
@@ -50,6 +50,11 @@ final class CrossShardLoad {
     private final Set<BranchXid> decided = new HashSet<>();
 
     private int lastId;
+    private boolean mayFail;
+
+    private interface Application {
+        void run(XAConnection connection) throws JMSException, XAException;
+    }
 
     CrossShardLoad(SiteWorld world) {
         this.world = world;
@@ -61,15 +66,21 @@ final class CrossShardLoad {
                 for (int id = 0; id < BACKLOG_COUNT; id++) {
                     send(session, producer, id, BACKLOG);
                 }
+                for (int id = 1; id <= RING_COUNT; id++) {
+                    send(session, producer, id, RING.get(0));
+                }
             }
         });
     }
 
-    private static XAConnection connect(ClientPlatform platform) throws JMSException {
+    static XAConnection connect(ClientPlatform platform) throws JMSException {
+        return factory(platform).createXAConnection();
+    }
+
+    private static EponaXAConnectionFactory factory(ClientPlatform platform) {
         return new EponaXAConnectionFactory(ShardedSites.address(0)
                         + "?heartbeatMs=1000&resumeTimeoutMs=0&requestTimeoutMs=0&sendTimeoutMs=300000")
-                .with(SimulatedRuntimes.on(platform))
-                .createXAConnection();
+                .with(SimulatedRuntimes.on(platform));
     }
 
     private void send(Session session, MessageProducer producer, int id, String... queues) throws JMSException {
@@ -82,13 +93,13 @@ final class CrossShardLoad {
 
     /** @param targets the shards that get the backlog in turn */
     void start(List<Integer> targets) {
-        Coroutine.start(process, "local", this::commitLocally);
-        Coroutine.start(process, "managed", this::commitByManager);
+        start("local", this::commitLocally);
+        start("managed", this::commitByManager);
+        start("relay", this::relay);
         Coroutine.start(process, "mover", () -> {
-            EponaAdmin admin =
-                    SimulatedAdmins.connect(ShardedSites.address(0), Credentials.ANONYMOUS, world.platform(process, 1));
+            ShardSupervisor.Connector connector = SimulatedAdmins.connector(world.platform(process, 1));
             for (int turn = 1; true; turn++) {
-                try {
+                try (EponaAdmin admin = connector.connect(ShardedSites.address(0))) {
                     admin.shards()
                             .move(
                                     "queue://" + BACKLOG,
@@ -105,12 +116,50 @@ final class CrossShardLoad {
         world.await("applications commit", () -> confirmed.size() > 10);
     }
 
+    private void start(String name, Application application) {
+        EponaXAConnectionFactory factory = factory(world.platform(process, 1));
+        Coroutine.start(process, name, () -> {
+            while (true) {
+                try (XAConnection connection = factory.createXAConnection()) {
+                    application.run(connection);
+                } catch (JMSException | XAException e) {
+                    if (!mayFail) {
+                        throw e;
+                    }
+                    pause(500);
+                }
+            }
+        });
+    }
+
+    /** From now on, an application whose call fails connects again. */
+    void expectPromotion() {
+        mayFail = true;
+    }
+
+    private void relay(XAConnection connection) throws JMSException {
+        Session session = connection.createSession(Session.CLIENT_ACKNOWLEDGE);
+        MessageProducer producer = session.createProducer(null);
+        List<MessageConsumer> consumers = List.of(
+                session.createConsumer(session.createQueue(RING.get(0))),
+                session.createConsumer(session.createQueue(RING.get(1))));
+        connection.start();
+        for (int from = 0; true; from = 1 - from) {
+            Message message = consumers.get(from).receive(100);
+            if (message != null) {
+                send(session, producer, message.getIntProperty("id"), RING.get(1 - from));
+                message.acknowledge();
+                pause(150);
+            }
+        }
+    }
+
     private void pause(int maxMs) {
         Coroutine.delay(VirtualScheduler.ms(world.random.nextInt(maxMs)));
     }
 
-    private void commitLocally() throws JMSException {
-        Session session = connect(world.platform(process, 1)).createSession(Session.SESSION_TRANSACTED);
+    private void commitLocally(XAConnection connection) throws JMSException {
+        Session session = connection.createSession(Session.SESSION_TRANSACTED);
         MessageProducer producer = session.createProducer(null);
         while (true) {
             int id = ++lastId;
@@ -126,8 +175,8 @@ final class CrossShardLoad {
         }
     }
 
-    private void commitByManager() throws JMSException, XAException {
-        XASession session = connect(world.platform(process, 1)).createXASession();
+    private void commitByManager(XAConnection connection) throws JMSException, XAException {
+        XASession session = connection.createXASession();
         MessageProducer producer = session.createProducer(null);
         XAResource resource = session.getXAResource();
         while (true) {
@@ -141,7 +190,9 @@ final class CrossShardLoad {
                 pause(150);
                 resource.prepare(xid);
             } catch (XAException e) {
-                assertEquals(XAException.XA_RBCOMMFAIL, e.errorCode, e.toString());
+                if (e.errorCode != XAException.XA_RBCOMMFAIL) {
+                    throw e;
+                }
                 continue;
             }
             decided.add(xid);
@@ -177,6 +228,11 @@ final class CrossShardLoad {
                     } else if (count > 1 || count == 0 && required.contains(id)) {
                         violations.add("lost or duplicated: id=" + id + " count=" + count);
                     }
+                }
+                Set<Integer> relayed = new TreeSet<>(drain(session, RING.get(0)));
+                relayed.addAll(drain(session, RING.get(1)));
+                if (relayed.size() != RING_COUNT) {
+                    violations.add("relayed message is lost: left=" + relayed);
                 }
                 List<Integer> backlog = drain(session, BACKLOG);
                 if (!backlog.equals(IntStream.range(0, BACKLOG_COUNT).boxed().toList())) {

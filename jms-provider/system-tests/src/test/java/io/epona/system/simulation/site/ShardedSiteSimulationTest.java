@@ -24,11 +24,13 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Shards change their site while applications commit across them, a backlog moves, brokers crash and commands die. */
 @Tag("slow")
 class ShardedSiteSimulationTest {
-    private static final int SEEDS = Integer.getInteger("epona.shardedSite.seeds", 8);
+    private static final int SEEDS = 8;
     private static final List<Integer> TWO = List.of(0, 1);
     private static final List<Integer> THREE = List.of(0, 1, 2);
     private static final ShardedSites.Change SWITCH_OVER =
@@ -65,7 +67,8 @@ class ShardedSiteSimulationTest {
 
     @TestFactory
     Stream<DynamicTest> shouldKeepTransactionsAndMovesWhole() {
-        return SeedTests.of(Seeds.each(LongStream.range(0, SEEDS)), this::run);
+        long minutes = Long.getLong("epona.minutes", 0);
+        return SeedTests.of(minutes > 0 ? Seeds.freshFor(minutes) : Seeds.each(LongStream.range(0, SEEDS)), this::run);
     }
 
     private void run(long seed) {
@@ -85,10 +88,33 @@ class ShardedSiteSimulationTest {
             }
         }
         disturb();
-        loseSite();
+        if (seed % 2 == 0) {
+            loseSite();
+            interrupt(PROMOTE);
+            sites.finish(THREE, PROMOTE);
+        } else {
+            promoteBesideTheOldSite();
+        }
+        assertEquals(List.of(), load.violations(required));
+    }
+
+    /** The applications go on at the old site, until the loss of one of its shards leads them to the promoted site. */
+    private void promoteBesideTheOldSite() {
+        load.expectPromotion();
+        sites.separate();
+        world.pass(SILENCE_MS);
         interrupt(PROMOTE);
         sites.finish(THREE, PROMOTE);
-        assertEquals(List.of(), load.violations(required));
+        sites.standby(world.random.nextInt(TWO.size())).broker().stop(SimulatedBroker.Stop.POWER_LOSS);
+        awaitCommitsAndStopOldSite(THREE);
+    }
+
+    private void awaitCommitsAndStopOldSite(List<Integer> shards) {
+        int count = load.confirmed().size();
+        world.await("applications commit", () -> load.confirmed().size() > count + 20);
+        world.await("supervisors find their site", () -> world.promotedSupervisorCount() == shards.size());
+        load.kill();
+        shards.forEach(shard -> sites.standby(shard).broker().stop(SimulatedBroker.Stop.POWER_LOSS));
     }
 
     private void addThirdShard() {
@@ -150,6 +176,45 @@ class ShardedSiteSimulationTest {
             sites.finish(TWO, isAlone ? PROMOTE_ALONE : PROMOTE);
             assertEquals(isAlone, load.violations(Set.of()).stream().anyMatch(line -> line.startsWith("torn")));
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, false", "1, false", "1, true"})
+    void shouldNotMixSitesInANewConnection(int lostShard, boolean isAlone) {
+        start(10);
+        sites.separate();
+        world.pass(SILENCE_MS);
+        sites.finish(TWO, isAlone ? PROMOTE_ALONE : PROMOTE);
+        sites.crash(sites.primary(lostShard));
+        sites.standby(lostShard).broker().stop(SimulatedBroker.Stop.POWER_LOSS);
+        load.expectPromotion();
+        load.start(TWO);
+        awaitCommitsAndStopOldSite(TWO);
+        assertEquals(List.of(), load.violations(load.confirmed()));
+    }
+
+    @Test
+    void shouldServeWithOneShardPromotedAlone() {
+        start(11);
+        sites.primary(1).broker().stop(SimulatedBroker.Stop.POWER_LOSS);
+        world.pass(SILENCE_MS);
+        sites.finish(List.of(1), PROMOTE_ALONE);
+        load.start(TWO);
+        load.kill();
+        assertEquals(List.of(), load.violations(load.confirmed()));
+    }
+
+    @Test
+    void shouldUseAShardThatIsAddedAfterAPromotion() {
+        start(12);
+        TWO.forEach(shard -> sites.primary(shard).broker().stop(SimulatedBroker.Stop.POWER_LOSS));
+        world.pass(SILENCE_MS);
+        sites.finish(TWO, PROMOTE);
+        addThirdShard();
+        sites.administer(admin -> admin.shards().move("queue://first.#", List.of(2), false, MoveOptions.DEFAULT));
+        load.start(THREE);
+        load.kill();
+        assertEquals(List.of(), load.violations(load.confirmed()));
     }
 
     @Test

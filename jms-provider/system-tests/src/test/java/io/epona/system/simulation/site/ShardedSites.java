@@ -17,6 +17,7 @@ import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /** Three brokers at two sites, with real supervisors and unequal links. The first two start as shards. */
 final class ShardedSites {
@@ -54,11 +55,11 @@ final class ShardedSites {
         awaitCaughtUp();
         administer(admin -> {
             admin.shards().add(address(1), MoveOptions.DEFAULT);
-            admin.shards().move("queue://" + CrossShardLoad.SECOND, List.of(1), false, MoveOptions.DEFAULT);
+            admin.shards().move("queue://second.#", List.of(1), false, MoveOptions.DEFAULT);
         });
     }
 
-    private static int port(int shard) {
+    static int port(int shard) {
         return 7000 + 10 * shard;
     }
 
@@ -107,6 +108,11 @@ final class ShardedSites {
         site.broker().stop(SimulatedBroker.Stop.POWER_LOSS);
         world.pass(world.random.nextInt(500));
         site.broker().start();
+    }
+
+    /** The sites lose contact for good, and clients still reach both. */
+    void separate() {
+        pairs.forEach(pair -> pair.partition(TimeUnit.DAYS.toNanos(1)));
     }
 
     /** The primaries fail one after the other. */

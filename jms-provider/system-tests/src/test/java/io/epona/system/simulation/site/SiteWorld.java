@@ -12,7 +12,6 @@ import io.epona.jms.SimulatedRuntimes;
 import io.epona.jms.admin.ShardCutter;
 import io.epona.jms.admin.ShardSupervisor;
 import io.epona.jms.admin.SimulatedAdmins;
-import io.epona.jms.link.Credentials;
 import io.epona.jms.session.ClientPlatform;
 import io.epona.journal.JournalConfig;
 import io.epona.protocol.Durability;
@@ -25,6 +24,8 @@ import io.epona.system.simulation.world.SimulatedNetwork;
 import io.epona.system.simulation.world.SimulatedProcess;
 import io.epona.system.simulation.world.VirtualScheduler;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
@@ -53,6 +54,8 @@ final class SiteWorld implements AutoCloseable {
 
     /** Runs all clients. */
     final SimulatedProcess process;
+
+    private final Map<SimulatedProcess, SupervisedShard> supervised = new HashMap<>();
 
     SiteWorld(long seed) {
         random = new Random(new SplittableRandom(seed).nextLong());
@@ -90,8 +93,8 @@ final class SiteWorld implements AutoCloseable {
 
     /** For {@link SimulatedBroker#onStart}. A slow supervisor leaves time for whole transactions between two shards' marks. */
     void supervise(SimulatedProcess host, SupervisedShard local) {
-        ShardSupervisor supervisor = new ShardSupervisor(
-                local, false, uri -> SimulatedAdmins.connect(uri, Credentials.ANONYMOUS, platform(host, 20)));
+        ShardSupervisor supervisor = new ShardSupervisor(local, false, SimulatedAdmins.connector(platform(host, 20)));
+        supervised.put(host, local);
         ShardCutter cutter = supervisor.newCutter();
         Coroutine.start(host, "supervisor", () -> {
             while (true) {
@@ -104,6 +107,15 @@ final class SiteWorld implements AutoCloseable {
                 Coroutine.delay(VirtualScheduler.ms(cutter.step()));
             }
         });
+    }
+
+    /** The number of running brokers that were promoted, and whose supervisor works. */
+    long promotedSupervisorCount() {
+        return supervised.entrySet().stream()
+                .filter(each -> each.getKey().isAlive()
+                        && each.getValue().forcedMs() != 0
+                        && each.getValue().state().isConnected())
+                .count();
     }
 
     EponaRuntime newRuntime(int latencyMs) {

@@ -1,0 +1,52 @@
+package io.epona.jms.session;
+
+import io.epona.protocol.transport.CutTokenFrames;
+import io.epona.protocol.transport.FrameLink;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/**
+ * The tokens of the cuts that a runtime has recently seen. Each link forwards them ahead of its next frames, so that a shard writes its mark
+ * before any consequence of another shard's log after that cut. Event loop only, unless stated.
+ */
+public final class CutTokens {
+    /** All shards were armed before a token arrives, so it has expired by then. */
+    private static final long RETENTION_NS = TimeUnit.MILLISECONDS.toNanos(2 * CutTokenFrames.LIFETIME_MS);
+
+    private final ArrayDeque<Seen> recent = new ArrayDeque<>();
+    private final LongSupplier nanoTime;
+    private volatile long count;
+
+    private record Seen(long token, long number, long timeNs) {}
+
+    public CutTokens(LongSupplier nanoTime) {
+        this.nanoTime = nanoTime;
+    }
+
+    public void add(long token) {
+        long nowNs = nanoTime.getAsLong();
+        recent.removeIf(seen -> nowNs - seen.timeNs > RETENTION_NS);
+        if (recent.stream().noneMatch(seen -> seen.token == token)) {
+            Seen seen = new Seen(token, count + 1, nowNs);
+            recent.add(seen);
+            count = seen.number;
+        }
+    }
+
+    /** The number of tokens so far. Any thread. */
+    long count() {
+        return count;
+    }
+
+    /** Writes the tokens that have arrived since an earlier {@link #count}, and have not expired. */
+    void writeSince(long earlierCount, FrameLink link) {
+        long nowNs = nanoTime.getAsLong();
+        for (Seen seen : List.copyOf(recent)) {
+            if (seen.number > earlierCount && nowNs - seen.timeNs <= RETENTION_NS) {
+                CutTokenFrames.write(seen.token, link);
+            }
+        }
+    }
+}
