@@ -196,7 +196,11 @@ final class ShardSite {
 
     void advance(ShardCut cut) throws RequestRejectedException {
         require(isFrozen() && !is(SiteRole.PRIMARY), "forced promotion was cancelled, or is finished");
-        require(is(SiteRole.FENCED) || standby.adopt(cut), "standby has passed the cut, or lacks its records");
+        if (is(SiteRole.FENCED) && cut.isShort() && !cut.isWhole()) {
+            write(cut, change());
+        } else {
+            require(standby.adopt(cut), "standby has passed the cut, or lacks its records");
+        }
     }
 
     void requireFrozenAt(ShardCut cut) throws RequestRejectedException {

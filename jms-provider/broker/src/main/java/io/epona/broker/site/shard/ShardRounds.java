@@ -5,6 +5,7 @@ import io.epona.broker.site.ShardStep;
 import io.epona.broker.site.SitePhase;
 import io.epona.broker.site.SiteStatus;
 import io.epona.broker.storage.site.SiteMark;
+import io.epona.broker.storage.site.SiteRole;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.shard.ShardCut;
 import io.epona.protocol.shard.ShardSets;
@@ -160,12 +161,15 @@ public final class ShardRounds {
         }
     }
 
-    /** Limits at the last mark that each standby has stored, which are not consistent with each other. */
+    /** Limits at the last mark that each standby has stored, which are not consistent with each other. A fenced site applies nothing more. */
     static ShardCut alone(Collection<SiteStatus> standbys) {
         List<ShardCut.Part> parts = standbys.stream()
                 .map(status -> status.state()
                         .cutPart(
-                                status.shard().number(), status.shard().stored().sequence()))
+                                status.shard().number(),
+                                status.role() == SiteRole.FENCED
+                                        ? 0
+                                        : status.shard().stored().sequence()))
                 .toList();
         return new ShardCut(0, parts, Set.of(), Set.of());
     }

@@ -12,7 +12,6 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
 
 /**
  * Forces the promotion of all shards' standbys at the last cut that any of them knows to be released. All have stored that, and none has passed it.
@@ -59,16 +58,16 @@ public final class ShardedPromotion {
             named.putAll(
                     rounds.await(standbys, ShardStep.STATUS, "the standbys to freeze", ShardedPromotion::isFrozen));
             if (isAlone) {
-                ShardCut limits = ShardRounds.alone(named.values().stream()
-                        .filter(status -> status.role() == SiteRole.STANDBY)
-                        .toList());
-                return promote(standbys, named, status -> status.role() == SiteRole.FENCED ? ShardCut.NONE : limits);
+                return promote(
+                        standbys,
+                        named,
+                        ShardRounds.alone(standbys.stream().map(named::get).toList()));
             }
             ShardCut cut = chooseCut(named, isRepetition);
             List<ShardPort> added = ShardRounds.select(named, status -> sequenceOf(cut, status) == 0);
             rounds.run(added, ShardStep.CANCEL);
             return promote(
-                    standbys.stream().filter(shard -> !added.contains(shard)).toList(), named, status -> cut);
+                    standbys.stream().filter(shard -> !added.contains(shard)).toList(), named, cut);
         } catch (IOException | RequestRejectedException e) {
             throw new IOException("forced promotion is unfinished, repeat it: " + e.getMessage(), e);
         }
@@ -110,18 +109,17 @@ public final class ShardedPromotion {
         return cut;
     }
 
-    private List<ShardOutcome> promote(
-            List<ShardPort> frozen, Map<ShardPort, SiteStatus> named, Function<SiteStatus, ShardCut> cuts)
+    private List<ShardOutcome> promote(List<ShardPort> frozen, Map<ShardPort, SiteStatus> named, ShardCut cut)
             throws IOException, RequestRejectedException {
-        Function<ShardPort, ShardCut> cutOf = shard -> cuts.apply(named.get(shard));
-        rounds.run(frozen, ShardStep.ADVANCE, cutOf);
+
+        rounds.run(frozen, ShardStep.ADVANCE, shard -> cut);
         Map<ShardPort, SiteStatus> before = rounds.await(
                 frozen,
                 ShardStep.STATUS,
                 "the standbys to apply the log",
-                status -> status.shard().cut().equals(cuts.apply(status))
+                status -> status.shard().cut().equals(cut)
                         && status.mark().sequence() >= sequenceOf(status.shard().cut(), status));
-        Map<ShardPort, ShardStep.Result> promoted = rounds.run(frozen, ShardStep.PROMOTE, cutOf);
+        Map<ShardPort, ShardStep.Result> promoted = rounds.run(frozen, ShardStep.PROMOTE, shard -> cut);
         Map<ShardPort, SiteStatus> after = rounds.awaitServing(frozen);
         return shards.stream()
                 .map(shard -> frozen.contains(shard)

@@ -194,6 +194,27 @@ class ShardedSiteSimulationTest {
     }
 
     @Test
+    void shouldNotMixSitesAfterAFencedSiteIsPromoted() {
+        start(13);
+        sites.separate();
+        world.pass(SILENCE_MS);
+        sites.finish(TWO, PROMOTE);
+        sites.pairs.forEach(pair -> pair.partition(0));
+        TWO.forEach(shard -> awaitProblem(sites.standby(shard), SiteProblem.Kind.FENCED));
+        sites.separate();
+        world.pass(SILENCE_MS);
+        sites.finish(TWO, PROMOTE_ALONE);
+        world.pass(SILENCE_MS);
+        sites.primary(0).broker().stop(SimulatedBroker.Stop.POWER_LOSS);
+        world.scheduler.after(VirtualScheduler.ms(SILENCE_MS), sites.primary(0).broker()::start);
+        load.expectPromotion();
+        load.start(List.of(0));
+        load.kill();
+        TWO.forEach(shard -> sites.standby(shard).broker().stop(SimulatedBroker.Stop.POWER_LOSS));
+        assertEquals(List.of(), load.violations(load.confirmed()));
+    }
+
+    @Test
     void shouldServeWithOneShardPromotedAlone() {
         start(11);
         sites.primary(1).broker().stop(SimulatedBroker.Stop.POWER_LOSS);
