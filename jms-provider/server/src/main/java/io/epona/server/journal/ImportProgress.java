@@ -105,6 +105,10 @@ final class ImportProgress implements AutoCloseable {
                         "cannot read the import's progress; another import of this file is running, or its queue was changed:"
                                 + " destination=queue://" + queue);
             }
+            if (count < importedCount) {
+                throw new JMSException("the broker has lost a part of this import, as in a forced promotion: confirmed="
+                        + importedCount + " found=" + count);
+            }
             importedCount = count;
             holdsCursor = true;
         }
@@ -114,6 +118,7 @@ final class ImportProgress implements AutoCloseable {
     /** Adds the next cursor to a transaction that has sent all entries up to the current one. */
     void beforeCommit() throws JMSException {
         producer.send(newCursor());
+        importedCount = entryCount;
         holdsCursor = false;
     }
 
