@@ -310,6 +310,11 @@ public final class AeronAgreement implements Agreement {
     }
 
     @Override
+    public long wantedFreeSpace(int segmentLength) {
+        return new NodeDiskBudget(settings.logLength(), segmentLength).logThreshold();
+    }
+
+    @Override
     public long journalCapacity() {
         return healthMonitor.disk().journalCapacity();
     }

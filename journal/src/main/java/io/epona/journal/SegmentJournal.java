@@ -375,6 +375,11 @@ public final class SegmentJournal implements Journal {
         maintenance.keepFilesFor(position);
     }
 
+    /** Sets the disk space that {@linkplain #keepFilesFor kept files} must leave to others, such as a Raft log. */
+    public void setWantedFreeSpace(long length) {
+        capacity.setWantedFreeSpace(length);
+    }
+
     @Override
     public JournalCursor cursor(long position, long limit) {
         return cursor(position, limit, hotTail::find, damage::onDamaged);

@@ -35,6 +35,7 @@ public final class JournalCapacity {
     private volatile long newestEnd;
     private volatile long oversize;
     private volatile long addedReserve;
+    private volatile long wantedFreeSpace;
 
     public JournalCapacity(StorageDirectory directory, int segmentLength) {
         this.directory = directory;
@@ -114,7 +115,12 @@ public final class JournalCapacity {
 
     /** Whether optional files must be removed. That is earlier than a broker shortens its history. */
     public boolean isNearlyFull() {
-        return end - newestEnd < reserveLength() + (long) NEARLY_FULL_SEGMENTS * segmentLength;
+        return end - newestEnd < reserveLength() + (long) NEARLY_FULL_SEGMENTS * segmentLength + wantedFreeSpace;
+    }
+
+    /** Makes the disk {@linkplain #isNearlyFull nearly full} this much earlier. */
+    public void setWantedFreeSpace(long bytes) {
+        wantedFreeSpace = bytes;
     }
 
     /**

@@ -19,6 +19,10 @@ import java.util.function.LongConsumer;
 public final class JournalSegmentRecycler {
     private static final AsyncLogger LOGGER = AsyncLogger.of(JournalSegmentRecycler.class);
     private static final int ZEROS_LENGTH = 1024 * 1024;
+
+    /** While removals are suspended, other files may fill the disk of an idle journal. */
+    private static final long SPACE_CHECK_NS = TimeUnit.SECONDS.toNanos(1);
+
     /**
      * How long to wait before requesting an fsync: a growing log is synced anyway, and an extra fsync stalls the
      * writer.
@@ -109,7 +113,10 @@ public final class JournalSegmentRecycler {
                 return DiskFullSegmentReserve.RETRY_NS;
             }
         }
-        return isWaiting() ? awaitSync(isUrgent) : DiskFullSegmentReserve.NOTHING_TO_DO;
+        if (isWaiting()) {
+            return awaitSync(isUrgent);
+        }
+        return waiting.isEmpty() ? DiskFullSegmentReserve.NOTHING_TO_DO : SPACE_CHECK_NS;
     }
 
     /** Recycles an eligible segment if no recycled spare is left, which is faster than creating a file. */

@@ -74,6 +74,11 @@ public interface Agreement extends AutoCloseable {
         return Long.MAX_VALUE;
     }
 
+    /** The free disk space below which this node starts to economize, so the journal must keep no optional files. */
+    default long wantedFreeSpace(int segmentLength) {
+        return 0;
+    }
+
     /** How long the leader's journal may be for the nodes with a full disk to hold it. Any thread; never blocks. */
     default long journalCapacity() {
         return Long.MAX_VALUE;

@@ -89,6 +89,7 @@ public final class LeaderFollowerStateMachine implements Agreement.Member, AutoC
         ReplicationProgress recovered = new ReplicationProgress(
                 onRecovered, new ReplicationBatchIndex(config.segmentLength() / MARKS_PER_SEGMENT));
         SegmentJournal opened = SegmentJournal.open(config, recovered, new FilesListener());
+        opened.setWantedFreeSpace(consensus.wantedFreeSpace(config.segmentLength()));
         Journal journal = null;
         try {
             journal = follow(new FollowerJournal(config.directory(), opened, onRecovered, recovered, clock), listener);

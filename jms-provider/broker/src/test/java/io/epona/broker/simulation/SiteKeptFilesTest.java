@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.settings.SiteSettings;
 import io.epona.broker.storage.site.MarkId;
+import io.epona.journal.SegmentJournal;
 import io.epona.journal.SimulatedStore;
 import io.epona.testing.Seeds;
 import io.epona.testing.driver.RestartKind;
@@ -97,6 +98,18 @@ class SiteKeptFilesTest {
         compactWithoutStandby(false);
 
         scenario.write(LAG_SEGMENTS);
+
+        awaitFilesRemoved();
+    }
+
+    @Test
+    void shouldRemoveThemForTheSpaceThatOthersWant() {
+        compactWithoutStandby(false);
+        long diskLength = 100L * SiteScenario.SEGMENT_LENGTH;
+        primary.limitDisks(diskLength);
+        assertKeepsFiles();
+
+        ((SegmentJournal) primary.journal()).setWantedFreeSpace(diskLength);
 
         awaitFilesRemoved();
     }
