@@ -74,7 +74,7 @@ final class GatewayConsumer implements GatewayWorker {
         }
         // Automatic acknowledgement loses messages unless the client reads to the end.
         boolean mayBeAutomatic = workload.scenario.isHealthy() && !isTransacted && source != Source.JOBS;
-        if (mayBeAutomatic && !isForwarding && random.nextInt(4) == 0) {
+        if (mayBeAutomatic && !isForwarding && random.nextInt(4) < 2) {
             consume(connection, AckMode.AUTO);
             connection.close(Exit.ORDERLY);
             subscription.receiveRest();
