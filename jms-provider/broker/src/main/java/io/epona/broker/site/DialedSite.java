@@ -53,7 +53,12 @@ final class DialedSite {
 
     /** Whether it is the primary of another deployment, and the two sites name each other, as after a restore. */
     boolean isRival() {
-        return isForeignPrimary() && mutualSiteId == last.state().siteId() && isRecent(requestedNs);
+        return isForeignPrimary() && isMutual();
+    }
+
+    /** Whether it also sends requests to this site. */
+    boolean isMutual() {
+        return mutualSiteId == last.state().siteId() && isRecent(requestedNs);
     }
 
     /** Whether it is the primary of another deployment, and has become that after this site's epoch began. */

@@ -13,7 +13,7 @@ import io.epona.journal.JournalOpenException;
  * Decides whether a primary, or a site without a role, may serve after its journal was opened. Confined to the journal's owner.
  *
  * <p>A journal without a role may be empty, restored, or new to sites, and cannot tell whether a silent partner serves. It therefore begins a deployment
- * only for a partner that waits for a seed, or by force.
+ * only for a partner that asks it for a seed, or by force.
  */
 final class SiteStartup {
     private final boolean startsAsStandby;
@@ -25,6 +25,9 @@ final class SiteStartup {
 
     /** Whether a copy of this journal serves at the other site, so that this one must not. */
     private boolean isServedByCopy;
+
+    /** Whether another deployment has got its primary since this site's last mark. Its silence or restart does not end that. */
+    private boolean mayBeReplaced;
 
     private boolean isForced;
 
@@ -65,6 +68,10 @@ final class SiteStartup {
         // A cluster that lists its own nodes has only heard its former leader.
         isServedByCopy &= !isCluster;
         isServedByCopy |= mismatch.kind() == SiteProblem.Kind.SAME_SITE && status.phase() == SitePhase.SERVING;
+        // A replacement's next request fences this site. One that has served beside it must not stop its failovers.
+        mayBeReplaced &= mismatch.exists();
+        mayBeReplaced |= dialed.isLaterPrimary()
+                && dialed.state().epoch().startedMs() >= store.lastMark().timeMs();
     }
 
     /** Lets a site without a role begin a deployment. */
@@ -87,7 +94,7 @@ final class SiteStartup {
             }
             return Decision.SEED;
         }
-        return isForced || other.role() == SiteRole.SEEDING ? Decision.SERVE : Decision.WAIT;
+        return isForced || other.role() == SiteRole.SEEDING && dialed.isMutual() ? Decision.SERVE : Decision.WAIT;
     }
 
     private Decision decideAsPrimary() throws JournalOpenException {
@@ -100,9 +107,6 @@ final class SiteStartup {
                             + standbySequence + " primaryMark=" + mark.sequence(),
                     null);
         }
-        // A replacement's next request fences this site. One that has served beside it must not stop its failovers.
-        boolean mayBeReplaced =
-                dialed.isLaterPrimary() && dialed.state().epoch().startedMs() >= mark.timeMs();
         return partner.hasBeenAsked() && !isServedByCopy && !mayBeReplaced ? Decision.SERVE : Decision.WAIT;
     }
 }

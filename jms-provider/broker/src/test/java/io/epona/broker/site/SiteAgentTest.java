@@ -207,6 +207,10 @@ class SiteAgentTest {
         assertWaits(emptied, "has no role");
         emptied.ask(new Site("other"));
         assertWaits(emptied, "not a standby yet");
+        Site seededElsewhere = new Site("seeding", true);
+        runUntil(() -> seededElsewhere.is(SiteRole.SEEDING), seededElsewhere);
+        emptied.ask(seededElsewhere);
+        assertWaits(emptied, "otherRole=seeding");
 
         runUntil(() -> emptied.is(SiteRole.STANDBY), emptied, east);
     }
@@ -263,6 +267,9 @@ class SiteAgentTest {
         east = new Site("east");
         east.ask(replacement);
         assertWaits(east, "another deployment");
+        nowNs += TimeUnit.MINUTES.toNanos(1);
+        east.agent.onUnreachable("down");
+        assertWaits(east, "cause=down");
 
         runUntil(() -> east.is(SiteRole.FENCED), east, replacement);
 

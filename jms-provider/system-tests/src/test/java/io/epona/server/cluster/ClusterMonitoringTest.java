@@ -19,8 +19,9 @@ import io.epona.server.http.HttpBrokerFixture;
 import io.epona.server.shell.BrokerReports;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -100,7 +101,9 @@ class ClusterMonitoringTest {
 
     @Test
     void shouldReportTheClusterOnTheSitePort() throws Exception {
-        List<String> addresses = new ArrayList<>();
+        List<Integer> ports = List.of(Ports.next(), Ports.next(), Ports.next());
+        String addresses = ports.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
+        Iterator<Integer> unused = ports.iterator();
         int standbyPort = Ports.next();
         SiteEndpoint partner = SiteEndpoint.of("127.0.0.1:" + standbyPort);
         BrokerNode standby = BrokerNode.start(
@@ -109,15 +112,14 @@ class ClusterMonitoringTest {
                         .port(0)
                         .journal(journal -> journal.segmentLength(1 << 20))
                         .site(new SiteSettings(true, 1L << 30, 0))
-                        .siteLink(standbyPort, SiteEndpoint.of("127.0.0.1:" + Ports.next())),
+                        .siteLink(standbyPort, SiteEndpoint.of(addresses)),
                 broker -> {});
         try (standby;
-                MonitoredNodes nodes = new MonitoredNodes(directory, null, builder -> {
-                    int port = Ports.next();
-                    addresses.add("127.0.0.1:" + port);
-                    return builder.site(SiteSettings.DEFAULT).siteLink(port, partner);
-                })) {
-            String site = "--site=" + String.join(",", addresses);
+                MonitoredNodes nodes = new MonitoredNodes(
+                        directory,
+                        null,
+                        builder -> builder.site(SiteSettings.DEFAULT).siteLink(unused.next(), partner))) {
+            String site = "--site=" + addresses;
             nodes.elect(1);
             assertFollows(nodes, 0, 1);
             nodes.stop(2);
