@@ -177,7 +177,14 @@ public final class XaRequestExecutor {
             connection.authorizer().audit("decided", "xid", xid, "as", verb, "xaCode", result.code());
         }
         long epoch = branches.backupFence().epoch();
-        session.afterDurable(socket -> frames.branchResponse(socket, request, session.number(), result, epoch));
+        boolean isVote = verb == BranchVerb.PREPARE && requested.shards() == 0;
+        session.afterDurable(socket -> {
+            if (isVote) {
+                // The transaction manager may commit another branch through a process without the cut's token.
+                socket.holdUntilCutEnds();
+            }
+            frames.branchResponse(socket, request, session.number(), result, epoch);
+        });
     }
 
     private XaBranchResult authorizeAndComplete(BrokerConnection connection, XaCompleteRequest requested) {

@@ -22,7 +22,7 @@ import org.agrona.concurrent.EpochClock;
  * it first receives that token, from the supervisor or from a client, and then passes the token on ahead of its output. Event loop only.
  */
 public final class CutRequestHandler {
-    /** From the mark to the end of a cut. It bounds the pause of clients that are too old to forward tokens. */
+    /** From the mark to the end of a cut. It bounds the pause of the connections whose output is held. */
     private static final long LIMIT_MS = 500;
 
     /** The first cut of a run {@linkplain BackupFence fences} the XA branches that clients have not replayed by then. */

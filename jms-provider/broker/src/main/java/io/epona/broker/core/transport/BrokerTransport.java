@@ -243,7 +243,7 @@ public final class BrokerTransport implements BrokerEventLoop, DurabilityListene
 
     /** Whether a socket must not send now. If so, it is flushed again when a hold ends. */
     boolean defers(BufferedClientSocket socket) {
-        boolean isHeld = !holders.isEmpty() && !holders.contains(socket) || cutToken != 0 && socket.predatesCutTokens();
+        boolean isHeld = !holders.isEmpty() && !holders.contains(socket) || cutToken != 0 && socket.awaitsCut(cutToken);
         if (isHeld) {
             heldPeers.add(socket);
         }

@@ -34,6 +34,7 @@ final class BufferedClientSocket implements ClientSocket, FrameListener {
     private int protocolVersion;
 
     private long sentCutToken;
+    private long heldCutToken;
     private boolean isDirty;
     private boolean isHeldUp;
     private boolean isPaused;
@@ -134,8 +135,14 @@ final class BufferedClientSocket implements ClientSocket, FrameListener {
         protocolVersion = isGateway() ? 0 : version;
     }
 
-    boolean predatesCutTokens() {
-        return protocolVersion != 0 && protocolVersion < Protocol.SITE_EPOCH_VERSION;
+    @Override
+    public void holdUntilCutEnds() {
+        heldCutToken = transport.cutToken();
+    }
+
+    /** A client that is too old to forward tokens waits for every cut. */
+    boolean awaitsCut(long token) {
+        return token == heldCutToken || protocolVersion != 0 && protocolVersion < Protocol.SITE_EPOCH_VERSION;
     }
 
     /** Resumes deliveries if they were paused and the socket is writable again. */

@@ -89,6 +89,9 @@ public interface ClientSocket {
     /** Sets the version that the handshake has negotiated. */
     default void setProtocolVersion(int version) {}
 
+    /** During a cut, sends nothing more until all shards have written their marks. */
+    default void holdUntilCutEnds() {}
+
     /** Keeps the frames for all other sockets from being sent, until the returned task runs. */
     default Runnable holdOthers() {
         return () -> {};

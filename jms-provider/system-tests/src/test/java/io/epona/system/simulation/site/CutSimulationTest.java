@@ -5,13 +5,19 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.epona.protocol.BranchXid;
 import io.epona.system.simulation.world.SimulatedBroker;
 import io.epona.testing.Seeds;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.Session;
 import jakarta.jms.XAConnection;
+import jakarta.jms.XASession;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
+import javax.transaction.xa.XAException;
+import javax.transaction.xa.XAResource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -91,6 +97,55 @@ class CutSimulationTest {
             input.acknowledge();
             connection.close();
         });
+        promoteAt(sequence);
+
+        world.run(() -> {
+            Session promoted = CrossShardLoad.connect(world.newPlatform(1)).createSession();
+            assertFalse(hasMessage(promoted, CrossShardLoad.FIRST), "the output follows the cut");
+            assertTrue(hasMessage(promoted, CrossShardLoad.SECOND), "the input is lost as well");
+        });
+    }
+
+    @Test
+    void shouldNotCommitABranchBeforeTheCutIfAnotherProcessHasPreparedAfterIt() {
+        BranchXid first = BranchXid.of(1, new byte[] {1}, new byte[] {1});
+        BranchXid second = BranchXid.of(1, new byte[] {1}, new byte[] {2});
+        List<XAResource> resources = new ArrayList<>();
+        world.run(() -> {
+            resources.add(sendInNewProcess(first, CrossShardLoad.FIRST));
+            resources.add(sendInNewProcess(second, CrossShardLoad.SECOND));
+            resources.get(1).prepare(second);
+        });
+        world.pass(5_000);
+        long sequence = awaitFirstMark();
+
+        world.run(() -> {
+            resources.get(0).prepare(first);
+            resources.get(1).commit(second, false);
+        });
+        promoteAt(sequence);
+
+        world.run(() -> {
+            XAResource promoted = CrossShardLoad.connect(world.newPlatform(1))
+                    .createXASession()
+                    .getXAResource();
+            assertEquals(
+                    List.of(second),
+                    Stream.of(promoted.recover(XAResource.TMSTARTRSCAN))
+                            .map(BranchXid::of)
+                            .toList());
+        });
+    }
+
+    private XAResource sendInNewProcess(BranchXid xid, String queue) throws JMSException, XAException {
+        XASession branch = CrossShardLoad.connect(world.newPlatform(1)).createXASession();
+        branch.getXAResource().start(xid, XAResource.TMNOFLAGS);
+        branch.createProducer(branch.createQueue(queue)).send(branch.createMessage());
+        branch.getXAResource().end(xid, XAResource.TMSUCCESS);
+        return branch.getXAResource();
+    }
+
+    private void promoteAt(long sequence) {
         long id = sites.primary(0).status().state().deploymentId();
         world.await(
                 "cut is released", () -> sites.standby(0).status().shard().cut().sequenceOf(id) == sequence);
@@ -98,11 +153,6 @@ class CutSimulationTest {
         sites.loseActiveSite();
         world.pass(4_000);
         sites.finish(List.of(0, 1), commands -> commands.promotion().run(false));
-        world.run(() -> {
-            Session promoted = CrossShardLoad.connect(world.newPlatform(1)).createSession();
-            assertFalse(hasMessage(promoted, CrossShardLoad.FIRST), "the output follows the cut");
-            assertTrue(hasMessage(promoted, CrossShardLoad.SECOND), "the input is lost as well");
-        });
     }
 
     private static boolean hasMessage(Session session, String queue) throws JMSException {
