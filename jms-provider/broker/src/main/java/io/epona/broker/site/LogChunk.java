@@ -1,5 +1,6 @@
 package io.epona.broker.site;
 
+import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
@@ -12,8 +13,19 @@ import java.util.zip.CRC32C;
  * @param hasMore whether the primary has further durable records
  */
 public record LogChunk(
-        SiteRequest.Fetch start, LogOffset end, long seedSequence, byte[] records, int checksum, boolean hasMore) {
-    static int checksumOf(byte[] records) {
+        SiteRequest.Fetch start, LogOffset end, long seedSequence, ByteBuffer records, int checksum, boolean hasMore) {
+    /** A view with a position of its own. */
+    @Override
+    public ByteBuffer records() {
+        return records.slice();
+    }
+
+    /** The size of the records. */
+    public int length() {
+        return records.remaining();
+    }
+
+    static int checksumOf(ByteBuffer records) {
         CRC32C crc = new CRC32C();
         crc.update(records);
         return (int) crc.getValue();

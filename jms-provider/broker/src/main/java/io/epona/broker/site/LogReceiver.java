@@ -10,6 +10,7 @@ import io.epona.journal.Journal;
 import io.epona.journal.JournalRecordView;
 import io.epona.journal.RecoveredRecordHandler;
 import io.epona.journal.segment.JournalRecordFormat;
+import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
@@ -109,7 +110,7 @@ final class LogReceiver {
         }
         if (isSeeding()) {
             // Checked before the chunk is taken, so that the seed can continue once there is room.
-            requireRoom(4L * (pending.length() + chunk.records().length));
+            requireRoom(4L * (pending.length() + chunk.length()));
         }
         long start = journal.appendPosition();
         received = LogOffset.NONE;
@@ -125,9 +126,9 @@ final class LogReceiver {
         return true;
     }
 
-    private void add(byte[] records) throws SiteProblemException {
+    private void add(ByteBuffer records) throws SiteProblemException {
         long limit = Math.min(MAX_PENDING_LENGTH, Runtime.getRuntime().maxMemory() / HEAP_DIVISOR);
-        if (pending.length() + records.length > limit) {
+        if (pending.length() + records.remaining() > limit) {
             pending.clear();
             throw new SiteProblemException(SiteProblem.Kind.INTERVAL_TOO_LONG, "limit=" + limit);
         }
@@ -199,7 +200,7 @@ final class LogReceiver {
             return false;
         }
         spooled.clear();
-        store.spool().read(next, journal, spooled::addAll);
+        store.spool().read(next, journal, bytes -> spooled.addAll(ByteBuffer.wrap(bytes)));
         if (!isReleased && spooled.hasEffects()) {
             withheldSequence = next;
             return false;

@@ -36,7 +36,6 @@ final class LogShipper {
     private final StandbyProgress progress;
     private final LongSupplier nanoTime;
     private final long runId;
-    private final ShippedRecords records = new ShippedRecords();
     private final JournalRecordView view = new JournalRecordView();
 
     /** The ends of the last chunks. A read at any other position that a request names would look like damage. */
@@ -69,7 +68,7 @@ final class LogShipper {
     }
 
     /** Takes a standby's acknowledgement, and returns the first chunk that it lacks. */
-    LogChunk fetch(SiteRequest.Fetch fetch, SiteStatus standby) throws SiteProblemException {
+    LogChunk fetch(SiteRequest.Fetch fetch, SiteStatus standby, ShippedRecords records) throws SiteProblemException {
         syncLastMark();
         seenAppended = journal.appendPosition();
         boolean isSeed = fetch.after().equals(MarkId.NONE);
@@ -78,7 +77,7 @@ final class LogShipper {
         if (isSeed && !isContinued) {
             progress.onSeedStarted();
             // The live records of the last dropped segment may have their only copies at the very end of the log.
-            return read(start, journal.oldestPosition(), marks.request());
+            return read(start, journal.oldestPosition(), marks.request(), records);
         }
         long position = isContinued ? fetch.received().position() : positionOf(fetch.after());
         if (isSeed) {
@@ -86,16 +85,17 @@ final class LogShipper {
         } else if (standby.role() == SiteRole.STANDBY) {
             progress.onAcknowledged(standby.mark(), standby.markTimeMs());
         }
-        return read(start, position, 0);
+        return read(start, position, 0, records);
     }
 
     /** The chunk after one that was just shipped; empty if its records have been dropped. */
-    Optional<LogChunk> next(LogChunk previous) throws SiteProblemException {
+    Optional<LogChunk> next(LogChunk previous, ShippedRecords records) throws SiteProblemException {
         return canContinue(previous.end())
                 ? Optional.of(read(
                         new SiteRequest.Fetch(previous.start().after(), previous.end()),
                         previous.end().position(),
-                        0))
+                        0,
+                        records))
                 : Optional.empty();
     }
 
@@ -131,7 +131,9 @@ final class LogShipper {
         }
     }
 
-    private LogChunk read(SiteRequest.Fetch start, long position, long seedSequence) throws SiteProblemException {
+    private LogChunk read(SiteRequest.Fetch start, long position, long seedSequence, ShippedRecords records)
+            throws SiteProblemException {
+        records.clear();
         long limit = siteJournal.durablePosition();
         long length =
                 Math.min(MAX_CHUNK_LENGTH, MIN_CHUNK_LENGTH + RATE_FACTOR * (journal.appendPosition() - seenAppended));
@@ -154,15 +156,18 @@ final class LogShipper {
         if (chunkEnds.add(end) && chunkEnds.size() > REMEMBERED_CHUNKS) {
             chunkEnds.remove(chunkEnds.iterator().next());
         }
-        byte[] bytes = records.take();
         return new LogChunk(
-                start, new LogOffset(runId, end), seedSequence, bytes, LogChunk.checksumOf(bytes), end < limit);
+                start,
+                new LogOffset(runId, end),
+                seedSequence,
+                records.view(),
+                LogChunk.checksumOf(records.view()),
+                end < limit);
     }
 
     /** Compaction must be free to drop the damage, after which a new seed succeeds. */
     private SiteProblemException unreadable(JournalFailedException cause) {
         cursor = null;
-        records.clear();
         progress.forget();
         return new SiteProblemException(SiteProblem.Kind.UNREADABLE_LOG, "cause=" + cause.getMessage());
     }

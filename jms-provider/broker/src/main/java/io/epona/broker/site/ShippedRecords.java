@@ -6,10 +6,11 @@ import io.epona.broker.storage.site.SiteMark;
 import io.epona.buffer.NioBuffer;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalRecordView;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /** A buffer of records in transit, each with its {@link RecordPrefix}, and a cursor. Not thread-safe. */
-final class ShippedRecords {
+public final class ShippedRecords {
     /** The space that a large message has taken beyond this is freed. */
     private static final int KEPT_CAPACITY = 2 * 1024 * 1024;
 
@@ -28,9 +29,9 @@ final class ShippedRecords {
         record.buffer().getBytes(record.offset(), bytes, offset + RecordPrefix.LENGTH, record.length());
     }
 
-    void addAll(byte[] records) {
-        int offset = extend(records.length);
-        System.arraycopy(records, 0, bytes, offset, records.length);
+    void addAll(ByteBuffer records) {
+        int offset = extend(records.remaining());
+        records.get(bytes, offset, records.remaining());
     }
 
     private int extend(int added) {
@@ -51,11 +52,9 @@ final class ShippedRecords {
         return length;
     }
 
-    /** Removes all records, and returns them. */
-    byte[] take() {
-        byte[] all = Arrays.copyOf(bytes, length);
-        clear();
-        return all;
+    /** All records, valid until the next change. */
+    ByteBuffer view() {
+        return ByteBuffer.wrap(bytes, 0, length);
     }
 
     void clear() {

@@ -286,8 +286,13 @@ public final class SiteAgent {
                 && siteJournal.durableState().role() == SiteRole.PRIMARY;
     }
 
-    /** Responds to the other site. While a response's chunk has more after it, {@link #nextResponse} saves a round trip. */
+    /** Responds to the other site. */
     public SiteResponse onRequest(SiteRequest request) {
+        return onRequest(request, new ShippedRecords());
+    }
+
+    /** @param buffer holds the records of the response's chunk until its next use */
+    public SiteResponse onRequest(SiteRequest request, ShippedRecords buffer) {
         SiteStatus standby = request.status();
         dialed.onRequest(standby);
         SiteProblem mismatch = standby.role() == SiteRole.NONE ? SiteProblem.NONE : onStatus(standby);
@@ -300,13 +305,13 @@ public final class SiteAgent {
                         SiteProblem.Kind.OLDER_VERSION,
                         "primary=" + versions.active() + " standby=" + standby.effectsVersion());
             }
-            return Optional.of(shipper.fetch(request.fetch().get(), standby));
+            return Optional.of(shipper.fetch(request.fetch().get(), standby, buffer));
         });
     }
 
-    /** A further response to the request that has got this chunk. */
-    public SiteResponse nextResponse(LogChunk previous) {
-        return ship(() -> isShipping() ? shipper.next(previous) : Optional.empty());
+    /** A further response to the request that has got this chunk, which saves a round trip. */
+    public SiteResponse nextResponse(LogChunk previous, ShippedRecords buffer) {
+        return ship(() -> isShipping() ? shipper.next(previous, buffer) : Optional.empty());
     }
 
     private interface ChunkSource {

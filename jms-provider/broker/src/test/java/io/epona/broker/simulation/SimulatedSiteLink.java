@@ -1,9 +1,11 @@
 package io.epona.broker.simulation;
 
 import io.epona.broker.site.LogChunk;
+import io.epona.broker.site.ShippedRecords;
 import io.epona.broker.site.SiteRequest;
 import io.epona.broker.site.SiteResponse;
 import io.epona.broker.site.link.SiteCodecRoundTrip;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Queue;
@@ -102,7 +104,7 @@ final class SimulatedSiteLink {
             SiteResponse response = agent.onRequest(request);
             send(response);
             for (int left = random.nextInt(MAX_RESPONSES); left > 0 && hasMore(response); left--) {
-                response = agent.nextResponse(response.chunk().orElseThrow());
+                response = agent.nextResponse(response.chunk().orElseThrow(), new ShippedRecords());
                 send(response);
             }
         });
@@ -124,7 +126,7 @@ final class SimulatedSiteLink {
     }
 
     private LogChunk carry(LogChunk chunk) {
-        if (chunk.records().length == 0) {
+        if (chunk.length() == 0) {
             return chunk;
         }
         return isFault() ? damage(chunk) : alteration.apply(chunk);
@@ -132,13 +134,15 @@ final class SimulatedSiteLink {
 
     /** Flips a bit of the records, or cuts them short. */
     LogChunk damage(LogChunk chunk) {
-        byte[] records = chunk.records().clone();
+        byte[] records = new byte[chunk.length()];
+        chunk.records().get(records);
         int offset = random.nextInt(records.length);
         records[offset] ^= (byte) (1 << random.nextInt(Byte.SIZE));
         return withRecords(chunk, random.nextBoolean() ? records : Arrays.copyOf(records, offset), chunk.checksum());
     }
 
     static LogChunk withRecords(LogChunk chunk, byte[] records, int checksum) {
-        return new LogChunk(chunk.start(), chunk.end(), chunk.seedSequence(), records, checksum, chunk.hasMore());
+        return new LogChunk(
+                chunk.start(), chunk.end(), chunk.seedSequence(), ByteBuffer.wrap(records), checksum, chunk.hasMore());
     }
 }

@@ -14,7 +14,6 @@ import io.epona.broker.storage.site.SiteRole;
 import io.epona.journal.JournalOpenException;
 import io.epona.testing.Seeds;
 import io.epona.testing.driver.RestartKind;
-import java.util.Arrays;
 import java.util.function.UnaryOperator;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.BeforeEach;
@@ -112,7 +111,8 @@ class SiteProblemsTest {
     @Test
     void shouldNotStoreARecordThatWasCutBeforeItsChecksumWasTaken() {
         sites.linkFrom(standby).alter(chunk -> {
-            byte[] records = Arrays.copyOf(chunk.records(), 11);
+            byte[] records = new byte[11];
+            chunk.records().get(records);
             CRC32C checksum = new CRC32C();
             checksum.update(records);
             return SimulatedSiteLink.withRecords(chunk, records, (int) checksum.getValue());

@@ -39,8 +39,13 @@ final class BlockReader {
         return constants[(int) ordinal];
     }
 
+    /** Like {@link #bytes}, without a copy. */
+    ByteBuffer slice() throws ProtocolException {
+        return take(number());
+    }
+
     byte[] bytes() throws ProtocolException {
-        ByteBuffer field = take(number());
+        ByteBuffer field = slice();
         byte[] bytes = new byte[field.remaining()];
         field.get(bytes);
         return bytes;

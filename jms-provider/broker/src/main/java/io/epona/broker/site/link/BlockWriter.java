@@ -11,7 +11,7 @@ import java.util.function.Function;
 /** Encodes the fields of a frame, or of a block within it. Fields are only ever added at the end of a block. */
 final class BlockWriter {
     /** Not joined, because one of them may be as long as the longest record. */
-    private final List<byte[]> parts = new ArrayList<>();
+    private final List<ByteBuffer> parts = new ArrayList<>();
 
     private int length;
 
@@ -19,7 +19,7 @@ final class BlockWriter {
         return add(ByteBuffer.allocate(Long.BYTES)
                 .order(ByteOrder.LITTLE_ENDIAN)
                 .putLong(value)
-                .array());
+                .flip());
     }
 
     BlockWriter flag(boolean value) {
@@ -31,7 +31,12 @@ final class BlockWriter {
     }
 
     BlockWriter bytes(byte[] value) {
-        return number(value.length).add(value);
+        return bytes(ByteBuffer.wrap(value));
+    }
+
+    /** @param value on the heap; it is not copied */
+    BlockWriter bytes(ByteBuffer value) {
+        return number(value.remaining()).add(value);
     }
 
     BlockWriter text(String value) {
@@ -55,14 +60,14 @@ final class BlockWriter {
         return block(list);
     }
 
-    private BlockWriter add(byte[] part) {
+    private BlockWriter add(ByteBuffer part) {
         parts.add(part);
-        length += part.length;
+        length += part.remaining();
         return this;
     }
 
-    List<byte[]> parts() {
-        return parts;
+    List<ByteBuffer> parts() {
+        return parts.stream().map(ByteBuffer::slice).toList();
     }
 
     int length() {

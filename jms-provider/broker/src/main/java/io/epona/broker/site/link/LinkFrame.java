@@ -38,9 +38,9 @@ record LinkFrame(FrameType type, BlockReader body) {
                 .putShort(PROTOCOL_ID);
         socket.write(header.putShort(headerChecksum(header)).array());
         CRC32C checksum = new CRC32C();
-        for (byte[] part : body.parts()) {
+        for (ByteBuffer part : body.parts()) {
+            socket.write(part.array(), part.arrayOffset(), part.remaining());
             checksum.update(part);
-            socket.write(part);
         }
         socket.write(allocate(Integer.BYTES).putInt((int) checksum.getValue()).array());
         socket.flush();

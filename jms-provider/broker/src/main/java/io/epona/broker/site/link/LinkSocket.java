@@ -143,12 +143,16 @@ final class LinkSocket implements AutoCloseable {
     }
 
     void write(byte[] bytes) throws IOException {
+        write(bytes, 0, bytes.length);
+    }
+
+    void write(byte[] bytes, int start, int count) throws IOException {
         int written = 0;
-        while (written < bytes.length) {
+        while (written < count) {
             int offset = written;
             written += timed(() -> {
-                int length = Math.min(SLICE_LENGTH, bytes.length - offset);
-                out.write(bytes, offset, length);
+                int length = Math.min(SLICE_LENGTH, count - offset);
+                out.write(bytes, start + offset, length);
                 return length;
             });
         }

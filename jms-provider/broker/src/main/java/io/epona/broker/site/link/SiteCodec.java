@@ -195,7 +195,7 @@ final class SiteCodec {
                 fetch(in.block()),
                 new LogOffset(in.number(), in.number()),
                 in.number(),
-                in.bytes(),
+                in.slice(),
                 (int) in.number(),
                 in.flag());
     }

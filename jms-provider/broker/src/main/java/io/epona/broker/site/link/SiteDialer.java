@@ -76,7 +76,7 @@ final class SiteDialer implements Runnable {
 
     private void onResponse(SiteResponse response) {
         site.onResponse(response);
-        if (response.chunk().filter(chunk -> chunk.records().length > 0).isPresent()) {
+        if (response.chunk().filter(chunk -> chunk.length() > 0).isPresent()) {
             busyUntil = Deadline.in(IDLE_MS);
         }
     }

@@ -3,6 +3,7 @@ package io.epona.broker.site.link;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.site.LocalSite;
 import io.epona.broker.site.LogChunk;
+import io.epona.broker.site.ShippedRecords;
 import io.epona.broker.site.SiteRequest;
 import io.epona.broker.site.SiteResponse;
 import java.io.IOException;
@@ -17,6 +18,9 @@ final class SiteSession {
     private final SiteCluster cluster;
     private final ShardStepHandler shardSteps;
     private final RoundBudget budget = new RoundBudget();
+
+    /** Reused for each chunk, because garbage collections would pause the primary's clients. */
+    private final ShippedRecords buffer = new ShippedRecords();
 
     SiteSession(LinkSocket socket, SiteCaller caller, LocalSite site, RoleCommands commands, SiteCluster cluster) {
         this.socket = socket;
@@ -76,14 +80,15 @@ final class SiteSession {
     /** Sends all responses but the last, which it returns. */
     private SiteResponse replicate(SiteRequest request) throws IOException {
         budget.onRequest(System.nanoTime());
-        SiteResponse response = site.query(agent -> agent.onRequest(request)).orElseThrow(NoAgentException::new);
+        SiteResponse response =
+                site.query(agent -> agent.onRequest(request, buffer)).orElseThrow(NoAgentException::new);
         while (response.chunk().isPresent()) {
             LogChunk chunk = response.chunk().get();
-            if (!budget.spend(chunk.records().length, System.nanoTime()) || !chunk.hasMore()) {
+            if (!budget.spend(chunk.length(), System.nanoTime()) || !chunk.hasMore()) {
                 break;
             }
             LinkFrame.write(socket, FrameType.PARTIAL, SiteCodec.encode(response));
-            response = site.query(agent -> agent.nextResponse(chunk)).orElseThrow(NoAgentException::new);
+            response = site.query(agent -> agent.nextResponse(chunk, buffer)).orElseThrow(NoAgentException::new);
         }
         return response;
     }

@@ -1,12 +1,14 @@
 package io.epona.system.simulation.world;
 
 import io.epona.broker.site.LogChunk;
+import io.epona.broker.site.ShippedRecords;
 import io.epona.broker.site.SiteAgent;
 import io.epona.broker.site.SitePhase;
 import io.epona.broker.site.SiteRequest;
 import io.epona.broker.site.SiteResponse;
 import io.epona.broker.site.SiteStatus;
 import io.epona.broker.storage.site.SiteRole;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -89,17 +91,23 @@ public final class SimulatedSitePair {
             return response;
         }
         LogChunk chunk = response.chunk().orElseThrow();
-        byte[] records = chunk.records().clone();
+        byte[] records = new byte[chunk.length()];
+        chunk.records().get(records);
         records[scheduler.random().nextInt(records.length)] ^= 1;
         return new SiteResponse(
                 response.status(),
                 Optional.of(new LogChunk(
-                        chunk.start(), chunk.end(), chunk.seedSequence(), records, chunk.checksum(), chunk.hasMore())),
+                        chunk.start(),
+                        chunk.end(),
+                        chunk.seedSequence(),
+                        ByteBuffer.wrap(records),
+                        chunk.checksum(),
+                        chunk.hasMore())),
                 response.refusal());
     }
 
     private static boolean hasRecords(SiteResponse response) {
-        return response.chunk().filter(chunk -> chunk.records().length > 0).isPresent();
+        return response.chunk().filter(chunk -> chunk.length() > 0).isPresent();
     }
 
     /** The requests of one process, one at a time. */
@@ -134,7 +142,7 @@ public final class SimulatedSitePair {
                 List<SiteResponse> responses = new ArrayList<>(List.of(last));
                 while (responses.size() < MAX_CHUNKS
                         && last.chunk().filter(LogChunk::hasMore).isPresent()) {
-                    last = agent.nextResponse(last.chunk().orElseThrow());
+                    last = agent.nextResponse(last.chunk().orElseThrow(), new ShippedRecords());
                     responses.add(last);
                 }
                 if (isDisturbed()) {
