@@ -5,6 +5,7 @@ import io.epona.broker.settings.SiteEndpoint;
 import io.epona.broker.site.LocalSite;
 import io.epona.broker.site.LogChunk;
 import io.epona.broker.site.SitePhase;
+import io.epona.broker.site.SiteProblem;
 import io.epona.broker.site.SiteRequest;
 import io.epona.broker.site.SiteResponse;
 import io.epona.broker.site.SiteStatus;
@@ -46,7 +47,8 @@ final class SiteDialer implements Runnable {
                 while (!Thread.currentThread().isInterrupted()) {
                     SiteRequest request = site.nextRequest();
                     SiteResponse last = connection.replicate(request, this::onResponse);
-                    pause(delayMs(request, last), request.status().phase());
+                    long delayMs = delayMs(request, last, site.lastStatus(), !busyUntil.hasPassed());
+                    pause(delayMs, request.status().phase());
                 }
             } catch (NoAgentException | InterruptedIOException e) {
                 pauseMs = BUSY_MS;
@@ -81,9 +83,11 @@ final class SiteDialer implements Runnable {
         }
     }
 
-    private long delayMs(SiteRequest request, SiteResponse last) {
-        SiteStatus own = site.lastStatus();
-        if (last.refusal().exists() || last.chunk().isPresent() && own.problem().exists()) {
+    /** The pause before the next request, given this site's status after the last response. */
+    static long delayMs(SiteRequest request, SiteResponse last, SiteStatus own, boolean isBusy) {
+        // A shard's standby gets its next cut only by catching up.
+        boolean isFailing = own.problem().exists() && own.problem().kind() != SiteProblem.Kind.NO_CUTS;
+        if (last.refusal().exists() || last.chunk().isPresent() && isFailing) {
             return SLOW_MS;
         } else if (own.phase() == SitePhase.WAITING) {
             return IDLE_MS;
@@ -92,7 +96,7 @@ final class SiteDialer implements Runnable {
         } else if (last.chunk().filter(LogChunk::hasMore).isPresent()) {
             return 0;
         }
-        return last.status().phase().isTransient() || !busyUntil.hasPassed() ? BUSY_MS : IDLE_MS;
+        return last.status().phase().isTransient() || isBusy ? BUSY_MS : IDLE_MS;
     }
 
     /** Ends early with a new phase, of which the other site must learn. */
