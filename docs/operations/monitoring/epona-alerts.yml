@@ -364,7 +364,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.instance }} reports that the former primary is fenced: take its loss report, and reseed it"
+          summary: "{{ $labels.instance }} reports that the former primary is fenced: take its loss report or a journal export, and reseed it"
       # During a switchover, neither site is the primary for a moment.
       - alert: EponaSiteProblem
         expr: epona_site_problem{problem!~"unreachable|cut_off|log_not_kept|fenced"} == 1

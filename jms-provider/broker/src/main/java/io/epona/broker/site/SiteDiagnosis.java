@@ -36,8 +36,8 @@ final class SiteDiagnosis {
                     link.exists()
                             ? link.message()
                             : "otherRole=" + partner.status().role().label());
-        } else if (store.role() == SiteRole.FENCED || partner.is(SiteRole.FENCED)) {
-            return SiteProblem.Kind.FENCED.with("epoch=" + store.epoch().number());
+        } else if (store.role() == SiteRole.FENCED || store.role().isWritable() && partner.is(SiteRole.FENCED)) {
+            return SiteProblem.Kind.FENCED.with(fencedAdvice() + " (epoch=" + store.epoch().number() + ")");
         } else if (shard.unfinishedChange(phase).exists()) {
             return shard.unfinishedChange(phase);
         } else if (partner.is(SiteRole.STANDBY) && partner.ownProblem().kind() == SiteProblem.Kind.NO_CUTS) {
@@ -49,6 +49,17 @@ final class SiteDiagnosis {
         boolean hasPrimary = partner.is(SiteRole.PRIMARY) || phase == SitePhase.DEMOTED;
         return partner.problem()
                 .or(hasPrimary ? streamProblem.or(shard.lackOfCuts()) : SiteProblem.Kind.NO_PRIMARY.with(""));
+    }
+
+    /** The next step for the fenced site, which may have messages that exist nowhere else. */
+    String fencedAdvice() {
+        if (store.role() == SiteRole.FENCED && partner.is(SiteRole.SEEDING)) {
+            return "there is no primary, and the other site has no data; force a promotion here";
+        }
+        // A fence by another deployment leaves the site's own epoch in place.
+        return store.role() == SiteRole.FENCED && store.epoch().primarySiteId() == store.state().siteId()
+                ? "save its messages with epona journal export, and reseed it"
+                : "take its loss report, and reseed it";
     }
 
     void logChange(SitePhase phase) {

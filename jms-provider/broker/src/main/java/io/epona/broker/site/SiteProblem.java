@@ -22,7 +22,7 @@ public record SiteProblem(Kind kind, String detail) {
                 "this site has no role, and does not serve; start the other site as an empty standby, or force a promotion here"),
         NO_PRIMARY("neither site is the primary"),
         NO_STANDBY("the other site is not a standby yet"),
-        FENCED("the former primary is fenced; take its loss report, and reseed it"),
+        FENCED("the former primary is fenced"),
         OLDER_VERSION("the standby cannot read the primary's effects version; upgrade it"),
         LOG_NOT_KEPT(
                 "the standby is too far behind, or the primary's disk is filling up, so the log is no longer kept for it"),

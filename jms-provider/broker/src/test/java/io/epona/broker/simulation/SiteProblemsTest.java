@@ -158,6 +158,25 @@ class SiteProblemsTest {
         sites.await(() -> primary.isServing() || primary.status().role() == SiteRole.FENCED, "a fence");
         assertFalse(primary.isServing());
         assertRejected(primary, SiteAgent::promote, "while the primary responds");
+        assertRejected(primary, SiteAgent::promote, "take its loss report, and reseed it");
+    }
+
+    @Test
+    void shouldReportNoPrimaryIfTheFencedSiteHasTheOnlyCopy() {
+        primary.stop(RestartKind.POWER_LOSS);
+        promote(standby);
+        scenario.connect(standby);
+        primary.start();
+        awaitProblem(Kind.FENCED, primary, standby);
+
+        standby.empty();
+        standby.start();
+
+        awaitProblem(Kind.NO_PRIMARY, standby);
+        sites.await(() -> primary.status().problem().message().contains("force a promotion here"), "the advice");
+        promote(primary);
+        scenario.connect(primary);
+        scenario.assertSwitchesOver(primary);
     }
 
     @Test

@@ -275,6 +275,7 @@ class SiteAgentTest {
 
         assertFalse(east.isRecovered);
         assertEquals(SitePhase.SERVING, replacement.agent.phase());
+        assertTrue(east.agent.status().problem().message().contains("epona journal export"));
         east.agent.reseed();
         assertEquals(SitePhase.RESEED, east.agent.phase());
     }

@@ -7,12 +7,12 @@ import io.epona.jms.facade.EponaSession;
 import io.epona.jms.shard.ShardedConnection;
 import io.epona.jms.shard.ShardedSession;
 import io.epona.server.shell.BrokerLogin;
+import io.epona.tools.offline.ImportCursor;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
-import java.util.Map;
 
 /**
  * Makes an online import idempotent. The file has a queue with a single message, the <em>cursor</em>, which counts the imported entries. Each
@@ -20,22 +20,10 @@ import java.util.Map;
  * of the file waits while a transaction is open or in doubt. Confined to one thread.
  */
 final class ImportProgress implements AutoCloseable {
-    private static final String COUNT = "importedEntries";
     private static final String DUPLICATE_ID = DuplicateDetection.DEFAULT.idKey();
 
     /** Longer than the broker usually takes to roll back or resolve the transaction of a killed import. */
     private static final long CURSOR_TIMEOUT_MS = 30_000;
-
-    /** These override the patterns of the broker's configuration, which could drop, delay or repeat the cursor. */
-    private static final Map<String, String> QUEUE_PROPERTIES = Map.of(
-            "maxDeliveries", "0",
-            "redeliveryDelayMs", "0",
-            "ackTimeoutMs", "0",
-            "maxMessages", "0",
-            "maxBytes", "0",
-            "maxAgeMs", "0",
-            "duplicateWindow", "100",
-            "duplicateIdKey", DUPLICATE_ID);
 
     private final BrokerLogin login;
     private final String queue;
@@ -50,7 +38,7 @@ final class ImportProgress implements AutoCloseable {
     /** Connects, and changes nothing yet. */
     ImportProgress(BrokerLogin login, String fileDigest) throws JMSException {
         this.login = login;
-        queue = "epona.import." + fileDigest;
+        queue = ImportCursor.QUEUE_PREFIX + fileDigest;
         connection = (EponaConnection) login.connect();
         try {
             session = (EponaSession) connection.createSession(Session.SESSION_TRANSACTED);
@@ -72,11 +60,11 @@ final class ImportProgress implements AutoCloseable {
     /** Creates the queue and its first cursor, which duplicate detection drops in each later import. */
     void begin() throws JMSException {
         try (EponaAdmin admin = login.connectAdmin()) {
-            admin.setQueueProperties(queue, true, QUEUE_PROPERTIES);
+            admin.setQueueProperties(queue, true, ImportCursor.QUEUE_PROPERTIES);
         }
         producer = session.createProducer(session.createQueue(queue));
         Message first = newCursor();
-        first.setStringProperty(DUPLICATE_ID, "first");
+        first.setStringProperty(DUPLICATE_ID, ImportCursor.FIRST_ID);
         producer.send(first);
         session.commit();
         consumer = session.createConsumer(session.createQueue(queue));
@@ -85,7 +73,7 @@ final class ImportProgress implements AutoCloseable {
 
     private Message newCursor() throws JMSException {
         Message cursor = session.createMessage();
-        cursor.setLongProperty(COUNT, entryCount);
+        cursor.setLongProperty(ImportCursor.COUNT, entryCount);
         // On a partitioned queue, the group keeps all cursors on the shard that has the duplicate id.
         cursor.setStringProperty("JMSXGroupID", queue);
         return cursor;
@@ -100,9 +88,10 @@ final class ImportProgress implements AutoCloseable {
     boolean isImported() throws JMSException {
         if (!holdsCursor) {
             Message cursor = consumer.receive(CURSOR_TIMEOUT_MS);
-            if (cursor == null || !(cursor.getObjectProperty(COUNT) instanceof Long count)) {
+            if (cursor == null || !(cursor.getObjectProperty(ImportCursor.COUNT) instanceof Long count)) {
                 throw new JMSException(
-                        "cannot read the import's progress; another import of this file is running, or its queue was changed:"
+                        "cannot read the import's progress; another import of this file is running, one into the directory"
+ + " was interrupted, or its queue was changed:"
                                 + " destination=queue://" + queue);
             }
             if (count < importedCount) {

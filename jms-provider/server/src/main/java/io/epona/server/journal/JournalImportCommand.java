@@ -60,6 +60,12 @@ final class JournalImportCommand implements Callable<Integer> {
             description = "Import only the queued messages: no definitions, XA branches or consumed messages.")
     private boolean isMessagesOnly;
 
+        @Option(
+                names = "--once",
+                description =
+                        "Record the progress in the broker, and skip what an earlier --once has imported of the same file.")
+        private boolean isOnce;
+
     @Option(names = "--json", description = "Print the summary as JSON.")
     private boolean isJson;
 
@@ -101,17 +107,15 @@ final class JournalImportCommand implements Callable<Integer> {
                 description = "Import even if the result will differ from the source, as listed on standard error.")
         private boolean allowsDifferences;
 
-        @Option(
-                names = "--once",
-                description =
-                        "Record the progress in the broker, and skip what an earlier --once has imported of the same file.")
-        private boolean isOnce;
     }
 
     @Override
     public Integer call() throws CommandFailedException, IOException, JMSException {
         if (fromLine < 2) {
             throw new ParameterException(spec.commandLine(), "--from-line must be at least 2: value=" + fromLine);
+        }
+        if (isOnce && fromLine > 2) {
+            throw new ParameterException(spec.commandLine(), "--once continues by itself, omit --from-line");
         }
         StandardStreams streams = StandardStreams.of(spec);
         ExportFileImporter.TargetFactory target = target();
@@ -129,13 +133,10 @@ final class JournalImportCommand implements Callable<Integer> {
     private ExportFileImporter.TargetFactory target() throws CommandFailedException, IOException {
         if (importTargetOptions != null && importTargetOptions.directory != null) {
             NewDirectoryCheck.rejectMisread(importTargetOptions.directory);
-            return source -> JournalImportTarget.open(importTargetOptions.directory, InstantSource.system());
+            return source -> JournalImportTarget.open(importTargetOptions.directory, isOnce ? source.digest() : null, InstantSource.system());
         }
         RunningBrokerOptions broker =
                 importTargetOptions == null ? new RunningBrokerOptions() : importTargetOptions.broker;
-        if (broker.isOnce && fromLine > 2) {
-            throw new ParameterException(spec.commandLine(), "--once continues by itself, omit --from-line");
-        }
         String url = Optional.ofNullable(broker.url)
                 .or(BrokerLoginOptions::environmentUrl)
                 .orElseThrow(() -> new ParameterException(
@@ -145,7 +146,7 @@ final class JournalImportCommand implements Callable<Integer> {
         return source -> new BrokerImportTarget(
                 login,
                 broker.allowsDifferences,
-                broker.isOnce ? new ImportProgress(login, source.digest()) : null,
+                isOnce ? new ImportProgress(login, source.digest()) : null,
                 InstantSource.system());
     }
 }

@@ -7,8 +7,10 @@ import io.epona.journal.JournalLockedException;
 import io.epona.journal.JournalOpenException;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandFailedException;
+import io.epona.tools.offline.ImportCursor;
 import io.epona.tools.offline.OfflineMessageImporter;
 import io.epona.tools.transfer.ExportedBrokerState;
+import io.epona.tools.transfer.ImportedMessage;
 import io.epona.tools.transfer.InvalidImportException;
 import io.epona.tools.transfer.MessageImportEncoder;
 import java.io.IOException;
@@ -20,21 +22,34 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 /** Imports directly into the journal of a stopped broker. */
 final class JournalImportTarget implements MessageImportTarget {
     private final OfflineMessageImporter importer;
     private final MessageImportEncoder encoder = new MessageImportEncoder();
+    /** Null without {@code --once}. */
+    private final ImportCursor cursor;
+
     private ExportedBrokerState state;
     private long skippedCount;
     private boolean isFinished;
 
-    private JournalImportTarget(OfflineMessageImporter importer) {
+    /** The queued entries that earlier imports with {@code --once} have covered; empty if there was none. */
+    private OptionalLong importedCount = OptionalLong.empty();
+
+    private ImportedMessage lastRepeated;
+    private long entryCount;
+    private long repeatedCount;
+
+    private JournalImportTarget(OfflineMessageImporter importer, String fileDigest) {
+        cursor = fileDigest == null ? null : importer.cursor(fileDigest);
         this.importer = importer;
     }
 
-    static JournalImportTarget open(Path directory, InstantSource clock) throws CommandFailedException, IOException {
+    /** @param fileDigest null without {@code --once} */
+    static JournalImportTarget open(Path directory, String fileDigest, InstantSource clock) throws CommandFailedException, IOException {
         Path segments = segmentsOf(directory);
         if (ResyncJournalFile.isOfClusterNode(segments.toAbsolutePath().getParent())) {
             throw new CommandFailedException(
@@ -48,7 +63,7 @@ final class JournalImportTarget implements MessageImportTarget {
             throw new CommandFailedException(CliExitCode.FAILED, unusable.get(), null);
         }
         try {
-            return new JournalImportTarget(OfflineMessageImporter.open(segments, clock.millis()));
+            return new JournalImportTarget(OfflineMessageImporter.open(segments, clock.millis()), fileDigest);
         } catch (JournalLockedException e) {
             throw new CommandFailedException(
                     CliExitCode.FAILED, e.getMessage() + "; stop the broker, or send to it with --url", e);
@@ -78,6 +93,12 @@ final class JournalImportTarget implements MessageImportTarget {
             throw new InvalidImportException("--from-line could separate prepared XA branches from their messages;"
                     + " import the whole file into a new directory, or use --messages-only");
         }
+        if (cursor != null) {
+            if (importer.becomesShard(state) || !state.branches().isEmpty()) {
+                throw new InvalidImportException("--once cannot restore a shard or prepared XA branches; omit it, or use --messages-only");
+            }
+            importedCount = cursor.read();
+        }
         rejectConflicts(importer.conflicts(state, survey.firstNumber()), err);
     }
 
@@ -96,12 +117,46 @@ final class JournalImportTarget implements MessageImportTarget {
 
     @Override
     public void add(Map<String, Object> entry) throws InvalidImportException, IOException {
-        skippedCount += importer.add(encoder.write(entry)) ? 0 : 1;
+        ImportedMessage message = encoder.write(entry);
+        if (cursor != null) {
+            if (advance(message)) {
+                repeatedCount++;
+                return;
+            }
+            cursor.take();
+        }
+        skippedCount += importer.add(message) ? 0 : 1;
+    }
+
+    /** Counts an entry as an online import does, and returns whether an earlier import has covered it. */
+    private boolean advance(ImportedMessage message) {
+        if (message.branch() != null || message.history().isConsumed()) {
+            return importedCount.isPresent();
+        }
+        entryCount++;
+        // An online import may have stopped before these lines, but its publication has reached their subscriptions.
+        if (message.isCopyOf(lastRepeated)) {
+            return true;
+        }
+        lastRepeated = entryCount <= importedCount.orElse(0) ? message : null;
+        return lastRepeated != null;
     }
 
     @Override
-    public void finish() throws IOException {
+    public String resumeAdvice(long line) {
+        String advice = MessageImportTarget.super.resumeAdvice(line);
+        if (cursor == null) {
+            return advice;
+        }
+        return cursor.isTaken() ? advice + " instead of --once" : "repeat the command";
+    }
+
+    @Override
+    public void finish() throws InvalidImportException, IOException {
         importer.finish();
+        if (cursor != null && cursor.isTaken()) {
+            cursor.write(entryCount);
+        }
         importer.sync();
         isFinished = true;
     }
@@ -118,6 +173,9 @@ final class JournalImportTarget implements MessageImportTarget {
         if (skippedCount > 0) {
             warnings.add(
                     "messages were skipped, because their topic has no matching subscription: count=" + skippedCount);
+        }
+        if (repeatedCount > 0) {
+            warnings.add("messages were skipped, because they were consumed or are imported already: count=" + repeatedCount + " progress=" + cursor.queue());
         }
         if (importer.renumberedCount() > 0) {
             warnings.add("messages got a new arrival time, because they follow newer ones or had no valid time: count="
@@ -143,7 +201,7 @@ final class JournalImportTarget implements MessageImportTarget {
 
     @Override
     public long skippedCount() {
-        return skippedCount;
+        return skippedCount + repeatedCount;
     }
 
     @Override

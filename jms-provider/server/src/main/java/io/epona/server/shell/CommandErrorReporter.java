@@ -85,6 +85,7 @@ public final class CommandErrorReporter {
             return (unmatched.isUnknownOption() ? "unknown option: " : "unexpected argument: ") + word + hint;
         }
         String message = cause(e).replaceFirst("^Error: ", "");
-        return Character.toLowerCase(message.charAt(0)) + message.substring(1);
+        boolean startsWithLabel = message.length() > 1 && Character.isUpperCase(message.charAt(1));
+        return startsWithLabel ? message : Character.toLowerCase(message.charAt(0)) + message.substring(1);
     }
 }

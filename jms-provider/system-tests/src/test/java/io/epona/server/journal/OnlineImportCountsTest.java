@@ -162,6 +162,46 @@ class OnlineImportCountsTest {
     }
 
     @Test
+    void shouldShareTheProgressWithImportsIntoTheDirectory() throws Exception {
+        admin.setQueueProperties("orders", true, Map.of("maxMessages", "1", "atLimit", "refuse"));
+        String begunOnline = export(600, i -> message("queue://orders", null, "" + i));
+        String begunOffline = export(5, i -> message("queue://orders", null, "" + (600 + i)));
+        assertRun(1, "imported=256", importInto(broker.uri(), begunOnline, "--once"));
+        admin.setQueueProperties("orders", true, Map.of("maxMessages", "0"));
+        stop();
+
+        assertRun(0, "imported=344 leftOut=256", importOffline(begunOnline, "--once"));
+        assertRun(0, "imported=5 leftOut=0", importOffline(begunOffline, "--once"));
+        assertRun(0, "imported=0 leftOut=600", importOffline(begunOnline, "--once"));
+        assertRun(2, "DIR and", importOffline(begunOnline, "--allow-differences"));
+        start();
+        assertRun(0, "imported=0 leftOut=600", importInto(broker.uri(), begunOnline, "--once"));
+        assertRun(0, "imported=0 leftOut=5", importInto(broker.uri(), begunOffline, "--once"));
+        consumeOrders(605);
+        stop();
+        assertRun(0, "imported=0 leftOut=5", importOffline(begunOffline, "--once"));
+        start();
+
+        assertEquals(0, admin.queue("orders").messages());
+    }
+
+    @Test
+    void shouldRejectTheRepetitionOfAnIncompleteImportIntoTheDirectory() throws Exception {
+        String file = "{\"epona\":\"messages\",\"version\":1}\n" + message("queue://orders", null, "0") + "invalid\n";
+        stop();
+
+        assertRun(1, "imported=1 ", importOffline(file, "--once"));
+        assertRun(1, "cannot tell which messages", importOffline(file, "--once"));
+
+        start();
+        consumeOrders(1);
+    }
+
+    private CliRun importOffline(String file, String option) {
+        return CliRun.run(file, "journal", "import", directory.resolve("data").toString(), option);
+    }
+
+    @Test
     void shouldImportOnceIfTwoImportsRunTogether() throws Exception {
         String file = export(2_000, i -> message("queue://orders", null, "" + i));
         FutureTask<CliRun> other = new FutureTask<>(() -> importInto(broker.uri(), file, "--once"));

@@ -170,6 +170,27 @@ class SiteJournalToolsTest {
         }
     }
 
+    @Test
+    void shouldPointToAnExportIfAnotherDeploymentHasFencedTheSite() throws Exception {
+        try (TwoSites sites = new TwoSites(root.resolve("earlier"), TwoSites.SMALL_SEGMENT);
+                TwoSites later = new TwoSites(root.resolve("later"), TwoSites.SMALL_SEGMENT)) {
+            sites.start();
+            sites.standby.stop();
+            later.start();
+            later.standby.stop();
+            later.promote();
+            later.standby.stop();
+            Files.move(sites.standby.data, root.resolve("unused"));
+            Files.move(later.standby.data, sites.standby.data);
+            sites.standby.start();
+            sites.primary.awaitRole(SiteRole.FENCED);
+
+            String advice = "save them with epona journal export";
+            expect(1, advice, "site", "loss-report", sites.primary.data);
+            expect(1, advice, "site", "loss-report", sites.primary.data, "--new-site", sites.standby.data);
+        }
+    }
+
     private void assertRejectsWrongInput(TwoSites sites) {
         Path old = sites.primary.data;
         long mark = sites.standby.status().state().epoch().forced().mark().sequence();

@@ -47,7 +47,7 @@ import java.util.stream.IntStream;
  * until it is closed, and blocks on the disk. Not thread-safe.
  */
 public final class OfflineMessageImporter implements AutoCloseable {
-    private static final ProducerSequence NO_ORIGIN = new ProducerSequence(0, 0);
+    static final ProducerSequence NO_ORIGIN = new ProducerSequence(0, 0);
     /** 2000-01-01. Lower numbers are not times: earlier imports counted from 1. */
     private static final long MIN_ARRIVAL_US = 946_684_800_000_000L;
     /** A number that is further ahead would date all later messages of the broker in the future. */
@@ -160,6 +160,11 @@ public final class OfflineMessageImporter implements AutoCloseable {
             }
         }
         return conflicts;
+    }
+
+    /** The progress of a file in this journal. */
+    public ImportCursor cursor(String fileDigest) {
+        return new ImportCursor(state, writer.journal(), fileDigest);
     }
 
     /** Whether the import makes this journal the shard that was exported. */

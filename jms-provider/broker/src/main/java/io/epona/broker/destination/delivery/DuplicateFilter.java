@@ -154,15 +154,28 @@ public final class DuplicateFilter {
         store.record(destination.number(), effects);
     }
 
+    /** An id as a window stores it. */
+    public static UUID hashOf(String id) {
+        return hash(id, newDigest());
+    }
+
     /** A cryptographic hash, since a collision would drop a message. */
+    private static MessageDigest newDigest() {
+        try {
+            return MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every JDK has SHA-256", e);
+        }
+    }
+
     private UUID hash(String id) {
         if (digest == null) {
-            try {
-                digest = MessageDigest.getInstance("SHA-256");
-            } catch (NoSuchAlgorithmException e) {
-                throw new IllegalStateException("every JDK has SHA-256", e);
-            }
+            digest = newDigest();
         }
+        return hash(id, digest);
+    }
+
+    private static UUID hash(String id, MessageDigest digest) {
         ByteBuffer hash = ByteBuffer.wrap(digest.digest(id.getBytes(StandardCharsets.UTF_8)));
         return new UUID(hash.getLong(), hash.getLong());
     }
