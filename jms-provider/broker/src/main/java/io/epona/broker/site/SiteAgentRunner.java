@@ -74,7 +74,8 @@ public final class SiteAgentRunner implements AutoCloseable {
         PendingCall<T> pending = new PendingCall<>(ignored -> callAndPublish(call), new CompletableFuture<>());
         calls.add(pending);
         try {
-            if (isClosed) {
+            // The owner may have run the call already, and closed because of it.
+            if (isClosed && calls.remove(pending)) {
                 return Optional.empty();
             }
             wakeUp.run();
