@@ -474,7 +474,10 @@ public final class SiteAgent {
 
     private void requireSilentPrimary() throws RequestRejectedException {
         if (partner.is(SiteRole.PRIMARY) || dialed.isRival()) {
-            throw rejection("cannot force a promotion while the primary responds; " + (role() == SiteRole.FENCED ? "this site is fenced, so " + diagnosis.fencedAdvice() : "switch over, or stop it first"));
+            throw rejection("cannot force a promotion while the primary responds; "
+                    + (role() == SiteRole.FENCED
+                            ? "this site is fenced, so " + diagnosis.fencedAdvice()
+                            : "switch over, or stop it first"));
         }
     }
 

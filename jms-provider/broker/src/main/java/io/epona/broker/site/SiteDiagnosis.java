@@ -37,7 +37,8 @@ final class SiteDiagnosis {
                             ? link.message()
                             : "otherRole=" + partner.status().role().label());
         } else if (store.role() == SiteRole.FENCED || store.role().isWritable() && partner.is(SiteRole.FENCED)) {
-            return SiteProblem.Kind.FENCED.with(fencedAdvice() + " (epoch=" + store.epoch().number() + ")");
+            return SiteProblem.Kind.FENCED.with(
+                    fencedAdvice() + " (epoch=" + store.epoch().number() + ")");
         } else if (shard.unfinishedChange(phase).exists()) {
             return shard.unfinishedChange(phase);
         } else if (partner.is(SiteRole.STANDBY) && partner.ownProblem().kind() == SiteProblem.Kind.NO_CUTS) {
@@ -57,7 +58,8 @@ final class SiteDiagnosis {
             return "there is no primary, and the other site has no data; force a promotion here";
         }
         // A fence by another deployment leaves the site's own epoch in place.
-        return store.role() == SiteRole.FENCED && store.epoch().primarySiteId() == store.state().siteId()
+        return store.role() == SiteRole.FENCED
+                        && store.epoch().primarySiteId() == store.state().siteId()
                 ? "save its messages with epona journal export, and reseed it"
                 : "take its loss report, and reseed it";
     }

@@ -91,7 +91,7 @@ final class ImportProgress implements AutoCloseable {
             if (cursor == null || !(cursor.getObjectProperty(ImportCursor.COUNT) instanceof Long count)) {
                 throw new JMSException(
                         "cannot read the import's progress; another import of this file is running, one into the directory"
- + " was interrupted, or its queue was changed:"
+                                + " was interrupted, or its queue was changed:"
                                 + " destination=queue://" + queue);
             }
             if (count < importedCount) {

@@ -60,11 +60,11 @@ final class JournalImportCommand implements Callable<Integer> {
             description = "Import only the queued messages: no definitions, XA branches or consumed messages.")
     private boolean isMessagesOnly;
 
-        @Option(
-                names = "--once",
-                description =
-                        "Record the progress in the broker, and skip what an earlier --once has imported of the same file.")
-        private boolean isOnce;
+    @Option(
+            names = "--once",
+            description =
+                    "Record the progress in the broker, and skip what an earlier --once has imported of the same file.")
+    private boolean isOnce;
 
     @Option(names = "--json", description = "Print the summary as JSON.")
     private boolean isJson;
@@ -106,7 +106,6 @@ final class JournalImportCommand implements Callable<Integer> {
                 names = "--allow-differences",
                 description = "Import even if the result will differ from the source, as listed on standard error.")
         private boolean allowsDifferences;
-
     }
 
     @Override
@@ -133,7 +132,8 @@ final class JournalImportCommand implements Callable<Integer> {
     private ExportFileImporter.TargetFactory target() throws CommandFailedException, IOException {
         if (importTargetOptions != null && importTargetOptions.directory != null) {
             NewDirectoryCheck.rejectMisread(importTargetOptions.directory);
-            return source -> JournalImportTarget.open(importTargetOptions.directory, isOnce ? source.digest() : null, InstantSource.system());
+            return source -> JournalImportTarget.open(
+                    importTargetOptions.directory, isOnce ? source.digest() : null, InstantSource.system());
         }
         RunningBrokerOptions broker =
                 importTargetOptions == null ? new RunningBrokerOptions() : importTargetOptions.broker;

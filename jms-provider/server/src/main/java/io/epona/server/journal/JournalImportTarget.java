@@ -49,7 +49,8 @@ final class JournalImportTarget implements MessageImportTarget {
     }
 
     /** @param fileDigest null without {@code --once} */
-    static JournalImportTarget open(Path directory, String fileDigest, InstantSource clock) throws CommandFailedException, IOException {
+    static JournalImportTarget open(Path directory, String fileDigest, InstantSource clock)
+            throws CommandFailedException, IOException {
         Path segments = segmentsOf(directory);
         if (ResyncJournalFile.isOfClusterNode(segments.toAbsolutePath().getParent())) {
             throw new CommandFailedException(
@@ -95,7 +96,8 @@ final class JournalImportTarget implements MessageImportTarget {
         }
         if (cursor != null) {
             if (importer.becomesShard(state) || !state.branches().isEmpty()) {
-                throw new InvalidImportException("--once cannot restore a shard or prepared XA branches; omit it, or use --messages-only");
+                throw new InvalidImportException(
+                        "--once cannot restore a shard or prepared XA branches; omit it, or use --messages-only");
             }
             importedCount = cursor.read();
         }
@@ -175,7 +177,8 @@ final class JournalImportTarget implements MessageImportTarget {
                     "messages were skipped, because their topic has no matching subscription: count=" + skippedCount);
         }
         if (repeatedCount > 0) {
-            warnings.add("messages were skipped, because they were consumed or are imported already: count=" + repeatedCount + " progress=" + cursor.queue());
+            warnings.add("messages were skipped, because they were consumed or are imported already: count="
+                    + repeatedCount + " progress=" + cursor.queue());
         }
         if (importer.renumberedCount() > 0) {
             warnings.add("messages got a new arrival time, because they follow newer ones or had no valid time: count="

@@ -66,16 +66,21 @@ public final class ImportCursor {
      */
     public OptionalLong read() throws InvalidImportException {
         if (state.shards().map() != null) {
-            throw new InvalidImportException("--once needs --url for a shard, because another shard may have the progress");
+            throw new InvalidImportException(
+                    "--once needs --url for a shard, because another shard may have the progress");
         }
         MessageQueue queue = state.destinations().findQueue(uri.name());
-        if (queue == null || queue.messageCount() == 0 && state.destinations().duplicateIds().idCount(queue.number()) == 0) {
+        if (queue == null
+                || queue.messageCount() == 0
+                        && state.destinations().duplicateIds().idCount(queue.number()) == 0) {
             return OptionalLong.empty();
         }
         String count = queue.messageCount() == 1 ? readCount(queue) : null;
         if (count == null || !count.matches("[0-9]{1,18}")) {
-            throw new InvalidImportException("cannot tell which messages are imported already; an import of this file into the directory"
-                    + " was interrupted, or its queue was changed; import the rest with --from-line instead of --once: destination=" + uri);
+            throw new InvalidImportException(
+                    "cannot tell which messages are imported already; an import of this file into the directory"
+                            + " was interrupted, or its queue was changed; import the rest with --from-line instead of --once: destination="
+                            + uri);
         }
         return OptionalLong.of(Long.parseLong(count));
     }
@@ -119,13 +124,20 @@ public final class ImportCursor {
 
     /** Replaces the cursor that was taken, after all other records of the import. */
     public void write(long count) throws InvalidImportException {
-        Map<String, Object> properties = Map.of(COUNT, Map.of("long", count), "JMSXGroupID", Map.of("string", uri.name()));
+        Map<String, Object> properties =
+                Map.of(COUNT, Map.of("long", count), "JMSXGroupID", Map.of("string", uri.name()));
         byte[] message = new MessageImportEncoder()
                 .write(Map.of("destination", uri.toString(), "bodyKind", "empty", "properties", properties))
                 .encoded();
         IntArrayList queues = new IntArrayList();
         queues.addInt(queueNumber);
-        state.effects().messageAdded(state.numbers().take(), OfflineMessageImporter.NO_ORIGIN, queues, false, JournalEffectWriter.StoredMessage.of(message));
+        state.effects()
+                .messageAdded(
+                        state.numbers().take(),
+                        OfflineMessageImporter.NO_ORIGIN,
+                        queues,
+                        false,
+                        JournalEffectWriter.StoredMessage.of(message));
     }
 
     public DestinationUri queue() {

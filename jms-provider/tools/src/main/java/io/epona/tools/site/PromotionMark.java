@@ -23,9 +23,13 @@ final class PromotionMark {
             throw oldSite.failure(
                     "this is not the journal of a former primary; after a reseed, that is in the subdirectory reseeded",
                     " role=" + state.role().label());
-        } else if (state.role() == SiteRole.FENCED && !state.epoch().supersedes(oldSite.servedEpoch()) && state.epoch().primarySiteId() == state.siteId()) {
-            throw oldSite.failure("another deployment has replaced this site, so they have no common mark; its messages may exist"
-                    + " nowhere else, save them with epona journal export", "");
+        } else if (state.role() == SiteRole.FENCED
+                && !state.epoch().supersedes(oldSite.servedEpoch())
+                && state.epoch().primarySiteId() == state.siteId()) {
+            throw oldSite.failure(
+                    "another deployment has replaced this site, so they have no common mark; its messages may exist"
+                            + " nowhere else, save them with epona journal export",
+                    "");
         } else if (newSite != null
                 && (newSite.state().deploymentId() != state.deploymentId()
                         || newSite.state().siteId() == state.siteId()
@@ -50,8 +54,10 @@ final class PromotionMark {
 
     private static MarkId recorded(SiteLog oldSite, SiteEpoch later) throws IOException {
         if (later.forced().equals(oldSite.servedEpoch().forced())) {
-            throw oldSite.failure("no promotion was forced since this journal served, so there is no mark to compare with;"
- + " save its messages with epona journal export", "");
+            throw oldSite.failure(
+                    "no promotion was forced since this journal served, so there is no mark to compare with;"
+                            + " save its messages with epona journal export",
+                    "");
         }
         return later.forced().mark();
     }
