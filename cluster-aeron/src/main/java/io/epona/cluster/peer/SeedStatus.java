@@ -23,7 +23,7 @@ public record SeedStatus(Stage stage, long run, long position, String problem) {
         /** An origin whose journal does not change in this run until it is a member. */
         CLOSED,
         COPYING,
-        /** Has a durable copy of a closed journal. */
+        /** The node has a durable copy of a closed journal. */
         COPIED,
         /** Belongs to the cluster, so that no single broker starts in its directory. */
         MEMBER

@@ -32,7 +32,7 @@ final class ModelStandby {
     /** Whether the standby has a complete seed, which must last. */
     private boolean isSeeded;
 
-    /** What the runs must reach together. */
+    /** The coverage that the runs must reach together. */
     enum Event {
         SEED_OF_COMPACTED_LOG,
         SWITCHOVER,

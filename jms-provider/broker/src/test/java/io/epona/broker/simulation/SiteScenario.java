@@ -46,7 +46,7 @@ final class SiteScenario {
     private final BrokerSimulation simulation;
     private final WireClients clients;
 
-    /** What the clients have last read, or had confirmed. */
+    /** The state that the clients have last read, or had confirmed. */
     private Contents confirmed = Contents.EMPTY;
 
     /** Differs from that while the outcome of a transaction is open. */

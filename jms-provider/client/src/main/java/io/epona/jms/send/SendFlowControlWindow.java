@@ -321,7 +321,7 @@ public final class SendFlowControlWindow {
         earlierRunTo = writtenTo;
     }
 
-    /** What was written so far has an unknown outcome, unless the promoted site has it. */
+    /** The sends so far have an unknown outcome, unless the promoted site has them. */
     public void onForcedPromotion() {
         lostSiteTo = writtenTo;
     }

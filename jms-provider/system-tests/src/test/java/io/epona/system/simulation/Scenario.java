@@ -53,7 +53,7 @@ record Scenario(
     /** Leaves room for the headers. */
     static final int MESSAGE_SIZE_LIMIT = MAX_MESSAGE_LENGTH + 64 * KIB;
 
-    /** What the second site adds to each port of the first. */
+    /** The offset of the second site's ports. */
     static final int SECOND_SITE = 100;
 
     private static final int HEALTHY_ONE_IN = 4;

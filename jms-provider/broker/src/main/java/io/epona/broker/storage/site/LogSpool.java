@@ -121,7 +121,7 @@ public final class LogSpool {
         }
     }
 
-    /** What a checkpoint must repeat: the start, and the last mark. */
+    /** The entries that a checkpoint must repeat: the start, and the last mark. */
     List<DirectBuffer> snapshot() {
         if (isEmpty()) {
             return List.of();

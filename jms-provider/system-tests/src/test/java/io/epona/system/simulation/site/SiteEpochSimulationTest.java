@@ -25,7 +25,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What clients make of an old site that still serves, and what a promoted site makes of old clients. */
+/** Current clients beside an old site that still serves, and old clients at a promoted site. */
 class SiteEpochSimulationTest {
     private static final int EAST = 7667;
     private static final int WEST = 7767;
