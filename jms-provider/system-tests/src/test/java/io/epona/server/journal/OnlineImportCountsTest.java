@@ -197,6 +197,26 @@ class OnlineImportCountsTest {
         consumeOrders(1);
     }
 
+    @Test
+    void shouldImportAMessageOnceThatOnlyOneSubscriptionHasLost() throws Exception {
+        try (JMSContext context = new EponaConnectionFactory(broker.uri()).createContext()) {
+            context.createSharedDurableConsumer(context.createTopic("news"), "s0");
+            context.createSharedDurableConsumer(context.createTopic("news"), "s1");
+        }
+        String file = export(
+                1,
+                i -> "{\"destination\":\"topic://news\",\"subscriptions\":[{\"name\":\"s0\",\"shared\":true}],"
+                        + "\"bodyKind\":\"text\",\"body\":\"\"}\n");
+        stop();
+
+        assertRun(0, "imported=1 leftOut=0", importOffline(file, "--once"));
+        assertRun(0, "imported=0 leftOut=1", importOffline(file, "--once"));
+        start();
+        assertRun(0, "imported=0 leftOut=1", importInto(broker.uri(), file, "--once", "--allow-differences"));
+
+        assertEquals(1, admin.topic("news").messages());
+    }
+
     private CliRun importOffline(String file, String option) {
         return CliRun.run(file, "journal", "import", directory.resolve("data").toString(), option);
     }
