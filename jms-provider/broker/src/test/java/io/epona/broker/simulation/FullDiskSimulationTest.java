@@ -155,6 +155,18 @@ class FullDiskSimulationTest {
     }
 
     @Test
+    void shouldNotSpendTheLastOfTheReserveOnNearlyEmptySegmentsWhileOthersAwaitRemoval() {
+        FullDiskScenario disk = new FullDiskScenario(Seeds.fixed(1), 100);
+        List<ModelDestinationName> mix = new ArrayList<>(Collections.nCopies(24, FORGOTTEN));
+        mix.add(KEPT);
+        disk.fill(mix, 5_000);
+
+        disk.deleteWithoutRemovals(FORGOTTEN);
+
+        assertTrue(disk.journal().freeLength() >= SEGMENT_LENGTH / 8, disk.journal()::describeSpace);
+    }
+
+    @Test
     void shouldDropSegmentsThatACrashBringsBackToAFullDiskDuringTheGracePeriod() {
         FullDiskScenario disk = new FullDiskScenario(Seeds.any(), 30);
         disk.store(List.of(FORGOTTEN), 5_000, 10L * SEGMENT_LENGTH);

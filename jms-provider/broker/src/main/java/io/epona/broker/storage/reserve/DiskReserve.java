@@ -170,8 +170,11 @@ public final class DiskReserve {
     /** Whether compaction can start on a segment with so much to copy. A copy that stops halfway would only take space. */
     public boolean hasRoomToCompact(long length) {
         // If dropped segments await their removal, it is better to wait for them: after a crash they are back.
+        // That holds for an empty segment too, since its drop takes records.
         boolean isRemovalDue = journal.capacity() - journal.logLength() > journal.freeLength();
-        long margin = Math.min(length, journal.segmentLength() / (isRemovalDue ? MIN_FREE_DIVISOR : MARGIN_DIVISOR));
+        long margin = isRemovalDue
+                ? journal.segmentLength() / MIN_FREE_DIVISOR
+                : Math.min(length, journal.segmentLength() / MARGIN_DIVISOR);
         return !journal.isFull() || length + margin < journal.freeLength();
     }
 
