@@ -25,6 +25,7 @@ import jakarta.jms.JMSContext;
 import jakarta.jms.JMSException;
 import jakarta.jms.JMSRuntimeException;
 import jakarta.jms.XAJMSContext;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
@@ -172,7 +173,8 @@ class RestoredShardTest {
         try (XAJMSContext context = new EponaXAConnectionFactory(uri(0)).createXAContext();
                 EponaAdmin admin = EponaAdmin.connect(uri(0))) {
             // Only the topic's shard knows that a prepared branch has a message for the subscription.
-            Xid xid = BranchXid.of(1, new byte[] {1}, new byte[] {1});
+            Xid xid = BranchXid.of(
+                    1, directory.getFileName().toString().getBytes(StandardCharsets.UTF_8), new byte[] {1});
             context.getXAResource().start(xid, XAResource.TMNOFLAGS);
             publish(context, 0);
             context.getXAResource().end(xid, XAResource.TMSUCCESS);

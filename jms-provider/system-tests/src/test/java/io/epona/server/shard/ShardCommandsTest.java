@@ -17,6 +17,7 @@ import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
 import jakarta.jms.JMSException;
 import jakarta.jms.XAJMSContext;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -220,7 +221,8 @@ class ShardCommandsTest {
     @Test
     void shouldListAndResolveABranchOnEachOfItsShards() throws Exception {
         shards.startTwo();
-        BranchXid xid = BranchXid.of(7, new byte[] {1}, new byte[0]);
+        BranchXid xid =
+                BranchXid.of(7, directory.getFileName().toString().getBytes(StandardCharsets.UTF_8), new byte[0]);
         try (XAJMSContext context = new EponaXAConnectionFactory(shards.uri(0)).createXAContext()) {
             XAResource resource = context.getXAResource();
             resource.start(xid, XAResource.TMNOFLAGS);

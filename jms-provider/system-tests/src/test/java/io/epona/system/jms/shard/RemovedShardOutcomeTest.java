@@ -7,7 +7,6 @@ import io.epona.demo.ConditionPoller;
 import io.epona.jms.EponaJms;
 import io.epona.jms.admin.MoveOptions;
 import io.epona.jms.destination.EponaQueue;
-import io.epona.protocol.BranchXid;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.BranchResponseDecoder;
@@ -85,7 +84,7 @@ class RemovedShardOutcomeTest extends ShardedJmsTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void shouldKeepTheOutcomeOfAOnePhaseCommitUnknown(boolean isRepeated) throws Exception {
-        Xid xid = BranchXid.of(1, new byte[] {1}, new byte[] {1});
+        Xid xid = xid("branch");
         XASession session = connect(uri(0)).createXASession();
         XAResource resource = session.getXAResource();
         resource.start(xid, XAResource.TMNOFLAGS);

@@ -28,7 +28,6 @@ import jakarta.jms.Session;
 import jakarta.jms.XAConnection;
 import jakarta.jms.XASession;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -40,7 +39,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
-import javax.transaction.xa.Xid;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -524,9 +522,5 @@ class ShardCommitOrderTest extends ShardedJmsTest {
             resource.prepare(xid(name));
         }
         resource.commit(xid(name), isOnePhase);
-    }
-
-    private Xid xid(String name) {
-        return BranchXid.of(1, (directory.getFileName() + name).getBytes(StandardCharsets.UTF_8), new byte[0]);
     }
 }

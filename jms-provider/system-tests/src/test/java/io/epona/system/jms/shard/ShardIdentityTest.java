@@ -49,7 +49,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
-import javax.transaction.xa.Xid;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -60,7 +59,6 @@ import org.junit.jupiter.api.function.Executable;
 class ShardIdentityTest extends ShardedJmsTest {
     private static final Queue REMOTE = new EponaQueue("remote");
     private static final Queue LOCAL = new EponaQueue("local");
-    private static final Xid XID = BranchXid.of(1, new byte[] {9}, new byte[] {9});
 
     private UnaryOperator<BrokerBuilder> changes = UnaryOperator.identity();
 
@@ -133,10 +131,10 @@ class ShardIdentityTest extends ShardedJmsTest {
     void shouldNeitherRecoverNorConsumeUntilABrokerThatMustBeAShardIsOne() throws Exception {
         // The transaction manager recovers in a new process, which does not know where the branch has its work.
         XASession working = connect(uri(1) + "?shardRouting=0").createXASession();
-        working.getXAResource().start(XID, XAResource.TMNOFLAGS);
+        working.getXAResource().start(xid("branch"), XAResource.TMNOFLAGS);
         send(working, REMOTE, null, "prepared");
-        working.getXAResource().end(XID, XAResource.TMSUCCESS);
-        working.getXAResource().prepare(XID);
+        working.getXAResource().end(xid("branch"), XAResource.TMSUCCESS);
+        working.getXAResource().prepare(xid("branch"));
         changes = builder -> builder.shardRequired(true);
         empty(0);
         try (EponaRuntime process = new EponaRuntime()) {
@@ -146,9 +144,9 @@ class ShardIdentityTest extends ShardedJmsTest {
                 Session session = connection.createSession();
 
                 assertUnavailable(() -> resource.recover(XAResource.TMSTARTRSCAN));
-                assertUnavailable(() -> resource.commit(XID, false));
-                assertUnavailable(() -> resource.rollback(XID));
-                assertUnavailable(() -> resource.forget(XID));
+                assertUnavailable(() -> resource.commit(xid("branch"), false));
+                assertUnavailable(() -> resource.rollback(xid("branch")));
+                assertUnavailable(() -> resource.forget(xid("branch")));
                 assertFails(ErrorCode.WRONG_SHARD, "setting=shardRequired", () -> session.createConsumer(REMOTE));
                 assertFails(
                         ErrorCode.WRONG_SHARD,
@@ -158,8 +156,8 @@ class ShardIdentityTest extends ShardedJmsTest {
             replace(0, 1);
             try (XAConnection connection = factory.createXAConnection(USER, Login.PASSWORD)) {
                 XAResource resource = connection.createXASession().getXAResource();
-                assertEquals(List.of(XID), List.of(resource.recover(XAResource.TMSTARTRSCAN)));
-                resource.commit(XID, false);
+                assertEquals(List.of(xid("branch")), List.of(resource.recover(XAResource.TMSTARTRSCAN)));
+                resource.commit(xid("branch"), false);
             }
         }
         assertEquals(

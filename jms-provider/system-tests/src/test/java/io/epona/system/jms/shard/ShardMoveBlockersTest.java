@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.MoveOptions;
 import io.epona.jms.destination.EponaQueue;
-import io.epona.protocol.BranchXid;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.wire.HelloDecoder;
 import io.epona.system.proxy.FrameProxy;
@@ -14,7 +13,6 @@ import io.epona.testing.production.Login;
 import jakarta.jms.JMSException;
 import jakarta.jms.Session;
 import jakarta.jms.XASession;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import javax.transaction.xa.XAResource;
 import org.junit.jupiter.api.Test;
@@ -88,9 +86,5 @@ class ShardMoveBlockersTest extends ShardedJmsTest {
             receive(plain.createConsumer(new EponaQueue(name)), isConsumed ? 0 : 1);
             admin.shards().resume(BOUNDED);
         }
-    }
-
-    private BranchXid xid(String name) {
-        return BranchXid.of(1, (directory.getFileName() + name).getBytes(StandardCharsets.UTF_8), new byte[0]);
     }
 }

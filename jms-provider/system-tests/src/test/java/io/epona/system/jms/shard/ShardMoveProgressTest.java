@@ -12,7 +12,6 @@ import io.epona.protocol.report.ReportType;
 import jakarta.jms.JMSException;
 import jakarta.jms.Session;
 import jakarta.jms.XASession;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import javax.transaction.xa.XAResource;
@@ -105,8 +104,7 @@ class ShardMoveProgressTest extends ShardedJmsTest {
     @Test
     void shouldNameTheBranchThatHasAMessage() throws Exception {
         fill(ORDERS, 1);
-        BranchXid xid =
-                BranchXid.of(1, directory.getFileName().toString().getBytes(StandardCharsets.UTF_8), new byte[0]);
+        BranchXid xid = xid("branch");
         XASession session = connect(uri(0)).createXASession();
         session.getXAResource().start(xid, XAResource.TMNOFLAGS);
         receive(session.createConsumer(ORDERS), 1);

@@ -12,7 +12,6 @@ import io.epona.jms.admin.NamedReplay;
 import io.epona.jms.admin.Replay;
 import io.epona.jms.destination.EponaQueue;
 import io.epona.jms.destination.EponaTopic;
-import io.epona.protocol.BranchXid;
 import io.epona.protocol.ErrorCode;
 import io.epona.system.proxy.FrameProxy;
 import io.epona.testing.production.Login;
@@ -233,7 +232,7 @@ class ShardOutageTest extends ShardedJmsTest {
 
     @Test
     void shouldCommitAPreparedBranchWhoseOwnConnectionCannotReachItsShard() throws Exception {
-        Xid xid = BranchXid.of(1, new byte[] {1}, new byte[] {1});
+        Xid xid = xid("branch");
         try (FrameProxy proxy = new FrameProxy(port(0))) {
             XASession session = connect(proxy.uri() + SHORT_OUTAGE).createXASession();
             session.getXAResource().start(xid, XAResource.TMNOFLAGS);

@@ -12,7 +12,6 @@ import io.epona.jms.admin.MoveOptions;
 import io.epona.jms.admin.ShardStatus;
 import io.epona.jms.destination.EponaQueue;
 import io.epona.jms.destination.EponaTopic;
-import io.epona.protocol.BranchXid;
 import io.epona.protocol.ErrorCode;
 import io.epona.testing.production.Login;
 import jakarta.jms.Connection;
@@ -27,7 +26,6 @@ import jakarta.jms.Session;
 import jakarta.jms.TemporaryQueue;
 import jakarta.jms.Topic;
 import jakarta.jms.XASession;
-import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.Enumeration;
 import java.util.List;
@@ -158,7 +156,7 @@ class ShardRoutingTest extends ShardedJmsTest {
 
     @Test
     void shouldRecoverAndCommitAnXaBranchOfSeveralShardsAfterRestarts() throws Exception {
-        Xid xid = BranchXid.of(1, directory.getFileName().toString().getBytes(StandardCharsets.UTF_8), new byte[0]);
+        Xid xid = xid("branch");
         try (EponaRuntime runtime = new EponaRuntime()) {
             XASession session = new EponaXAConnectionFactory(uri(1))
                     .with(runtime)

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.destination.EponaQueue;
-import io.epona.protocol.BranchXid;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.BranchResponseDecoder;
 import io.epona.protocol.wire.HeartbeatDecoder;
@@ -15,7 +14,6 @@ import io.epona.testing.production.Login;
 import jakarta.jms.Queue;
 import jakarta.jms.XAConnection;
 import jakarta.jms.XASession;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
@@ -48,7 +46,7 @@ class ShardXaMoveTest extends ShardedJmsTest {
 
     @Override
     void beforeSharding() throws Exception {
-        xid = BranchXid.of(1, directory.getFileName().toString().getBytes(StandardCharsets.UTF_8), new byte[0]);
+        xid = xid("branch");
         early = connect(uri(0)).createXASession().getXAResource();
     }
 

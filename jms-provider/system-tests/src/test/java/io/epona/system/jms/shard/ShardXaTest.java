@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.epona.jms.destination.EponaQueue;
-import io.epona.protocol.BranchXid;
 import io.epona.protocol.wire.EndBranchDecoder;
 import io.epona.system.proxy.FrameProxy;
 import jakarta.jms.JMSException;
@@ -28,7 +27,7 @@ class ShardXaTest extends ShardedJmsTest {
 
     @Test
     void shouldRollBackAfterAFailedPrepareWhileTheEndOfAJoinedSessionIsOnItsWay() throws Exception {
-        Xid xid = BranchXid.of(1, new byte[] {1}, new byte[] {1});
+        Xid xid = xid("branch");
         try (FrameProxy proxy = new FrameProxy(port(0))) {
             XASession first = connect(uri(0)).createXASession();
             XASession joined = connect(proxy.uri() + "?earlyBranchEnds=1").createXASession();
@@ -64,7 +63,7 @@ class ShardXaTest extends ShardedJmsTest {
 
     @Test
     void shouldRollBackWhileAnotherThreadIsEndingTheBranch() throws Exception {
-        Xid xid = BranchXid.of(1, new byte[] {2}, new byte[] {1});
+        Xid xid = xid("branch");
         try (FrameProxy proxy = new FrameProxy(port(0))) {
             XASession session = connect(proxy.uri() + "?earlyBranchEnds=0").createXASession();
             XAResource resource = session.getXAResource();
@@ -94,7 +93,7 @@ class ShardXaTest extends ShardedJmsTest {
         XASession working = connect(uri(0)).createXASession();
         Map<Xid, XAResource> resources = new HashMap<>();
         for (byte i = 0; i < GROUPS; i++) {
-            Xid xid = BranchXid.of(1, new byte[] {3}, new byte[] {i});
+            Xid xid = xid("branch" + i);
             resources.put(xid, failed.createXASession().getXAResource());
             working.getXAResource().start(xid, XAResource.TMNOFLAGS);
             send(working, ORDERS, null, "m");

@@ -16,6 +16,7 @@ import io.epona.jms.EponaXAConnectionFactory;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.MoveOptions;
 import io.epona.jms.admin.ShardStatus;
+import io.epona.protocol.BranchXid;
 import io.epona.protocol.ErrorCode;
 import io.epona.testing.production.Login;
 import io.epona.testing.production.ProductionConditions;
@@ -27,6 +28,7 @@ import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
 import jakarta.jms.TextMessage;
 import jakarta.jms.XAConnection;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -161,6 +163,11 @@ abstract class ShardedJmsTest {
         connections.add(connection);
         connection.start();
         return connection;
+    }
+
+    /** Unique to this test: the client remembers the unfinished branches of earlier tests until they are garbage-collected. */
+    BranchXid xid(String name) {
+        return BranchXid.of(1, (directory.getFileName() + name).getBytes(StandardCharsets.UTF_8), new byte[0]);
     }
 
     /** @param group null for none */

@@ -3,13 +3,11 @@ package io.epona.system.jms.shard;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.epona.jms.destination.EponaQueue;
-import io.epona.protocol.BranchXid;
 import io.epona.testing.Seeds;
 import jakarta.jms.JMSException;
 import jakarta.jms.Queue;
 import jakarta.jms.XAConnection;
 import jakarta.jms.XASession;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -45,7 +43,7 @@ class XaCallOrderTest extends ShardedJmsTest {
         for (int run = 0; run < RUNS; run++) {
             List<Call> calls = new ArrayList<>(List.of(Call.BEGIN));
             random.ints(CALLS, 0, Call.values().length).forEach(index -> calls.add(Call.values()[index]));
-            Xid xid = BranchXid.of(1, Integer.toString(run).getBytes(StandardCharsets.UTF_8), new byte[] {1});
+            Xid xid = xid("run" + run);
 
             assertEquals(results(single, xid, calls), results(sharded, xid, calls));
         }
