@@ -123,7 +123,8 @@ public record BrokerState(
     public void open(Journal journal) {
         effects.open(journal);
         history.open(journal);
-        if (site.role() != SiteRole.NONE) {
+        // A restored copy has marks without a role, and its log may be that of a seeded site.
+        if (site.role() != SiteRole.NONE || site.lastMark().sequence() > 0) {
             history.segments().setDroppedElsewhere(history.gaps().lastDroppedByLeaders());
         }
         bodies.open(journal);

@@ -3,12 +3,14 @@ package io.epona.broker.simulation;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.epona.testing.SeedTests;
+import io.epona.testing.Seeds;
 import io.epona.testing.driver.ModelTestFeature;
 import io.epona.testing.scenario.ModelTestRunner;
 import java.util.EnumSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 /** {@link CoreSimulationTest} with a {@linkplain ModelStandby standby site}, which takes over at most restarts. */
@@ -22,6 +24,12 @@ class CoreSimulationStandbyTest {
             EnumSet.allOf(ModelTestFeature.class),
             CoreSimulationTest.OPERATIONS,
             Integer.getInteger("epona.shrinkRuns", CoreSimulationTest.SHRINK_RUNS));
+
+    /** This run seeds a compacted log, promotes it, restores its backup, and replays from before the seed. */
+    @Test
+    void shouldReportAHistoryGapInTheBackupOfASeededSite() {
+        check.run(Seeds.fixed(685_848_011_911L));
+    }
 
     @TestFactory
     Stream<DynamicTest> shouldDoWhatTheModelPredictsAtWhicheverSiteServes() {
