@@ -163,7 +163,7 @@ class SmallHeapToolsSystemTest {
         List<String> options = List.of(
                 "-Xmx" + HEAP + "m",
                 "-XX:+UseSerialGC",
-                // The default keeps a third for young objects, and an import then spends its time in full collections.
+                // The default keeps a third for young objects, and an import's live data nearly fills the rest.
                 "-XX:NewRatio=6",
                 "-XX:+ExitOnOutOfMemoryError",
                 "-Djava.io.tmpdir=" + temporary);
