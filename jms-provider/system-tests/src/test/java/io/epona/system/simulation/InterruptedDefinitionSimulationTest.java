@@ -85,6 +85,10 @@ class InterruptedDefinitionSimulationTest {
     private static final class Run {
         private static final long TIMEOUT_NS = TimeUnit.MINUTES.toNanos(10);
         private static final long REPAIR_NS = TimeUnit.MINUTES.toNanos(1);
+
+        /** Long enough for a repair, and below the request timeout, which could end the call before it has created anything. */
+        private static final long CREATION_PAUSE_NS = SlowChangeCheck.REPAIR_DELAY_NS + TimeUnit.SECONDS.toNanos(10);
+
         private static final int ROUNDS = 4;
         private static final int MESSAGE_COUNT = 32;
         private static final String TOPIC = "prices";
@@ -169,7 +173,7 @@ class InterruptedDefinitionSimulationTest {
                 if (rejection != null || isConfirmed) {
                     break;
                 }
-                victim.process().pause(2 * SlowChangeCheck.REPAIR_DELAY_NS);
+                victim.process().pause(CREATION_PAUSE_NS);
                 await(thread);
                 complete((session, admin) -> checkHistory(name, admin));
             }
