@@ -187,14 +187,10 @@ final class BrokerImportTarget implements MessageImportTarget {
     }
 
     @Override
-    public void add(Map<String, Object> entry) throws InvalidImportException, JMSException {
+    public void add(Map<String, Object> entry, long line) throws InvalidImportException, JMSException {
         ImportedMessage message = encoder.write(asSend(entry));
         EncodedMessage headers = message.headers();
         boolean isQueued = message.branch() == null && !message.history().isConsumed();
-        // The count must depend on neither the time nor --messages-only.
-        if (progress != null && isQueued) {
-            progress.onEntry();
-        }
         if (message.isCopyOf(previous)) {
             return;
         }
@@ -206,7 +202,7 @@ final class BrokerImportTarget implements MessageImportTarget {
             return;
         }
         previous = message;
-        if (progress != null && progress.isImported()) {
+        if (progress != null && progress.isImported(line)) {
             repeatedCount++;
         } else {
             send(message, headers);
@@ -348,7 +344,7 @@ final class BrokerImportTarget implements MessageImportTarget {
         }
         if (repeatedCount > 0) {
             warnings.add("messages were skipped, because they are imported already: count=" + repeatedCount
-                    + " progress=queue://" + progress.queue());
+                    + " progress=" + progress.queue());
         }
         if (unsubscribedCount > 0) {
             warnings.add("messages were published but not queued, because their topic has no matching durable"

@@ -119,7 +119,7 @@ final class ExportFileImporter {
             throw new InterruptedIOException("interrupted by a signal");
         }
         long before = target.confirmedCount();
-        target.add(entry);
+        target.add(entry, source.lineNumber());
         if (target.confirmedCount() > before) {
             // The target may have confirmed only the earlier messages, while it stored a long body.
             resumeLine = nextLine;

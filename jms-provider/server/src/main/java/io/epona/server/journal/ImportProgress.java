@@ -1,23 +1,25 @@
 package io.epona.server.journal;
 
 import io.epona.broker.settings.DuplicateDetection;
+import io.epona.jms.admin.DestinationInfo;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.facade.EponaConnection;
 import io.epona.jms.facade.EponaSession;
 import io.epona.jms.shard.ShardedConnection;
 import io.epona.jms.shard.ShardedSession;
 import io.epona.server.shell.BrokerLogin;
-import io.epona.tools.offline.ImportCursor;
+import io.epona.tools.transfer.DestinationUri;
+import io.epona.tools.transfer.ImportCursor;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
+import java.util.Map;
 
 /**
- * Makes an online import idempotent. The file has a queue with a single message, the <em>cursor</em>, which counts the imported entries. Each
- * transaction of the import consumes the cursor and sends the next one. So the count is atomic with the messages, and another import
- * of the file waits while a transaction is open or in doubt. Confined to one thread.
+ * Makes an online import idempotent. Each transaction of the import consumes the {@link ImportCursor} and sends the next one.
+ * So the progress is atomic with the messages, and another import of the file waits while a transaction is open or in doubt. Confined to one thread.
  */
 final class ImportProgress implements AutoCloseable {
     private static final String DUPLICATE_ID = DuplicateDetection.DEFAULT.idKey();
@@ -26,19 +28,19 @@ final class ImportProgress implements AutoCloseable {
     private static final long CURSOR_TIMEOUT_MS = 30_000;
 
     private final BrokerLogin login;
-    private final String queue;
+    private final DestinationUri queue;
     private final EponaConnection connection;
     private final EponaSession session;
     private MessageProducer producer;
     private MessageConsumer consumer;
     private boolean holdsCursor;
-    private long importedCount;
-    private long entryCount;
+    private ImportCursor cursor = ImportCursor.START;
+    private long currentLine;
 
     /** Connects, and changes nothing yet. */
     ImportProgress(BrokerLogin login, String fileDigest) throws JMSException {
         this.login = login;
-        queue = ImportCursor.QUEUE_PREFIX + fileDigest;
+        queue = ImportCursor.queueOf(fileDigest);
         connection = (EponaConnection) login.connect();
         try {
             session = (EponaSession) connection.createSession(Session.SESSION_TRANSACTED);
@@ -59,59 +61,68 @@ final class ImportProgress implements AutoCloseable {
 
     /** Creates the queue and its first cursor, which duplicate detection drops in each later import. */
     void begin() throws JMSException {
+        boolean isEmpty;
         try (EponaAdmin admin = login.connectAdmin()) {
-            admin.setQueueProperties(queue, true, ImportCursor.QUEUE_PROPERTIES);
+            admin.setQueueProperties(queue.name(), true, ImportCursor.QUEUE_PROPERTIES);
+            DestinationInfo info = admin.queue(queue.name());
+            isEmpty = info == null || info.messages() == 0;
         }
-        producer = session.createProducer(session.createQueue(queue));
-        Message first = newCursor();
-        first.setStringProperty(DUPLICATE_ID, ImportCursor.FIRST_ID);
-        producer.send(first);
-        session.commit();
-        consumer = session.createConsumer(session.createQueue(queue));
+        producer = session.createProducer(session.createQueue(queue.name()));
+        // An offline import may have left its cursor and the duplicate id on a shard that this send would not reach.
+        if (isEmpty) {
+            Message first = messageOf(ImportCursor.START);
+            first.setStringProperty(DUPLICATE_ID, ImportCursor.START_ID);
+            producer.send(first);
+            session.commit();
+        }
+        consumer = session.createConsumer(session.createQueue(queue.name()));
         connection.start();
     }
 
-    private Message newCursor() throws JMSException {
-        Message cursor = session.createMessage();
-        cursor.setLongProperty(ImportCursor.COUNT, entryCount);
-        // On a partitioned queue, the group keeps all cursors on the shard that has the duplicate id.
-        cursor.setStringProperty("JMSXGroupID", queue);
-        return cursor;
+    private Message messageOf(ImportCursor next) throws JMSException {
+        Message message = session.createMessage();
+        for (Map.Entry<String, String> property : next.properties(queue).entrySet()) {
+            message.setStringProperty(property.getKey(), property.getValue());
+        }
+        return message;
     }
 
-    /** Moves to the file's next queued message. */
-    void onEntry() {
-        entryCount++;
-    }
-
-    /** Whether the current entry is imported already. Blocks until the open transaction holds the cursor. */
-    boolean isImported() throws JMSException {
+    /** Moves to the message that begins at a line, and returns whether it is imported already. Blocks until the open transaction holds the cursor. */
+    boolean isImported(long line) throws JMSException {
+        currentLine = line;
         if (!holdsCursor) {
-            Message cursor = consumer.receive(CURSOR_TIMEOUT_MS);
-            if (cursor == null || !(cursor.getObjectProperty(ImportCursor.COUNT) instanceof Long count)) {
-                throw new JMSException(
-                        "cannot read the import's progress; another import of this file is running, one into the directory"
-                                + " was interrupted, or its queue was changed:"
-                                + " destination=queue://" + queue);
-            }
-            if (count < importedCount) {
-                throw new JMSException("the broker has lost a part of this import, as in a forced promotion: confirmed="
-                        + importedCount + " found=" + count);
-            }
-            importedCount = count;
+            cursor = receiveCursor();
             holdsCursor = true;
         }
-        return entryCount <= importedCount;
+        return cursor.covers(line, line);
     }
 
-    /** Adds the next cursor to a transaction that has sent all entries up to the current one. */
+    private ImportCursor receiveCursor() throws JMSException {
+        Message message = consumer.receive(CURSOR_TIMEOUT_MS);
+        ImportCursor found = ImportCursor.parse(
+                        message == null ? null : message.getStringProperty(ImportCursor.PROPERTY))
+                .orElseThrow(() -> new JMSException(
+                        "cannot read the import's progress; another import of this file is running, or its queue was changed: progress="
+                                + queue));
+        if (found.isUnfinishedOffline()) {
+            throw new JMSException(
+                    "an import of this file into the directory was interrupted; stop the broker, and give the directory in place of --url: progress="
+                            + queue);
+        } else if (found.line() < cursor.line()) {
+            throw new JMSException("the broker has lost a part of this import, as in a forced promotion: confirmedLine="
+                    + cursor.line() + " foundLine=" + found.line());
+        }
+        return found;
+    }
+
+    /** Adds the next cursor to a transaction that has sent all messages up to the current one. */
     void beforeCommit() throws JMSException {
-        producer.send(newCursor());
-        importedCount = entryCount;
+        cursor = new ImportCursor(currentLine, false);
+        producer.send(messageOf(cursor));
         holdsCursor = false;
     }
 
-    String queue() {
+    DestinationUri queue() {
         return queue;
     }
 

@@ -7,9 +7,10 @@ import io.epona.journal.JournalLockedException;
 import io.epona.journal.JournalOpenException;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandFailedException;
-import io.epona.tools.offline.ImportCursor;
+import io.epona.tools.offline.ImportCursorStore;
 import io.epona.tools.offline.OfflineMessageImporter;
 import io.epona.tools.transfer.ExportedBrokerState;
+import io.epona.tools.transfer.ImportCursor;
 import io.epona.tools.transfer.ImportedMessage;
 import io.epona.tools.transfer.InvalidImportException;
 import io.epona.tools.transfer.MessageImportEncoder;
@@ -22,7 +23,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 /** Imports directly into the journal of a stopped broker. */
@@ -30,21 +30,21 @@ final class JournalImportTarget implements MessageImportTarget {
     private final OfflineMessageImporter importer;
     private final MessageImportEncoder encoder = new MessageImportEncoder();
     /** Null without {@code --once}. */
-    private final ImportCursor cursor;
+    private final ImportCursorStore cursors;
 
     private ExportedBrokerState state;
     private long skippedCount;
     private boolean isFinished;
 
-    /** The queued entries that earlier imports with {@code --once} have covered; empty if there was none. */
-    private OptionalLong importedCount = OptionalLong.empty();
+    /** The progress of earlier imports. */
+    private ImportCursor imported = ImportCursor.START;
 
-    private ImportedMessage lastRepeated;
-    private long entryCount;
+    private ImportedMessage publication;
+    private long publicationLine;
     private long repeatedCount;
 
     private JournalImportTarget(OfflineMessageImporter importer, String fileDigest) {
-        cursor = fileDigest == null ? null : importer.cursor(fileDigest);
+        cursors = fileDigest == null ? null : importer.cursorStore(fileDigest);
         this.importer = importer;
     }
 
@@ -94,12 +94,15 @@ final class JournalImportTarget implements MessageImportTarget {
             throw new InvalidImportException("--from-line could separate prepared XA branches from their messages;"
                     + " import the whole file into a new directory, or use --messages-only");
         }
-        if (cursor != null) {
-            if (importer.becomesShard(state) || !state.branches().isEmpty()) {
+        if (cursors != null) {
+            // The progress of a catch-up is a message number, and the cursors shift those.
+            if (importer.becomesShard(state)
+                    || !state.branches().isEmpty()
+                    || !state.catchUps().isEmpty()) {
                 throw new InvalidImportException(
-                        "--once cannot restore a shard or prepared XA branches; omit it, or use --messages-only");
+                        "--once cannot restore a shard, prepared XA branches or a catch-up; omit it, or use --messages-only");
             }
-            importedCount = cursor.read();
+            imported = cursors.read();
         }
         rejectConflicts(importer.conflicts(state, survey.firstNumber()), err);
     }
@@ -115,50 +118,40 @@ final class JournalImportTarget implements MessageImportTarget {
     @Override
     public void begin() throws InvalidImportException {
         importer.begin(state);
+        if (cursors != null) {
+            cursors.begin();
+        }
     }
 
     @Override
-    public void add(Map<String, Object> entry) throws InvalidImportException, IOException {
+    public void add(Map<String, Object> entry, long line) throws InvalidImportException, IOException {
         ImportedMessage message = encoder.write(entry);
-        if (cursor != null) {
-            if (advance(message)) {
-                repeatedCount++;
-                return;
-            }
-            cursor.take();
+        if (!message.isCopyOf(publication)) {
+            publication = message;
+            publicationLine = line;
         }
-        skippedCount += importer.add(message) ? 0 : 1;
+        if (imported.covers(line, publicationLine)) {
+            repeatedCount++;
+        } else if (!importer.add(message, () -> record(new ImportCursor(line, true)))) {
+            skippedCount++;
+        }
     }
 
-    /** Counts an entry as an online import does, and returns whether an earlier import has covered it. */
-    private boolean advance(ImportedMessage message) {
-        if (message.branch() != null || message.history().isConsumed()) {
-            return importedCount.isPresent();
+    private void record(ImportCursor cursor) throws InvalidImportException {
+        if (cursors != null) {
+            cursors.write(cursor);
         }
-        entryCount++;
-        // An online import may have stopped before these lines, but its publication has reached their subscriptions.
-        if (message.isCopyOf(lastRepeated)) {
-            return true;
-        }
-        lastRepeated = entryCount <= importedCount.orElse(0) ? message : null;
-        return lastRepeated != null;
     }
 
     @Override
     public String resumeAdvice(long line) {
-        String advice = MessageImportTarget.super.resumeAdvice(line);
-        if (cursor == null) {
-            return advice;
-        }
-        return cursor.isTaken() ? advice + " instead of --once" : "repeat the command";
+        return cursors == null ? MessageImportTarget.super.resumeAdvice(line) : "repeat the command";
     }
 
     @Override
     public void finish() throws InvalidImportException, IOException {
         importer.finish();
-        if (cursor != null && cursor.isTaken()) {
-            cursor.write(entryCount);
-        }
+        record(ImportCursor.END);
         importer.sync();
         isFinished = true;
     }
@@ -177,8 +170,8 @@ final class JournalImportTarget implements MessageImportTarget {
                     "messages were skipped, because their topic has no matching subscription: count=" + skippedCount);
         }
         if (repeatedCount > 0) {
-            warnings.add("messages were skipped, because they were consumed or are imported already: count="
-                    + repeatedCount + " progress=" + cursor.queue());
+            warnings.add("messages were skipped, because they are imported already: count=" + repeatedCount
+                    + " progress=" + cursors.queue());
         }
         if (importer.renumberedCount() > 0) {
             warnings.add("messages got a new arrival time, because they follow newer ones or had no valid time: count="

@@ -25,8 +25,9 @@ interface MessageImportTarget extends AutoCloseable {
      * Adds a message. It is durable only after {@link #confirm}, or after the target has confirmed a batch on its own.
      *
      * @param entry a line of the export
+     * @param line its number
      */
-    void add(Map<String, Object> entry) throws InvalidImportException, IOException, JMSException;
+    void add(Map<String, Object> entry, long line) throws InvalidImportException, IOException, JMSException;
 
     /** Whether the last message has covered this line, too. An import that began at the line would repeat that message. */
     default boolean isCovered(Map<String, Object> entry) throws InvalidImportException {

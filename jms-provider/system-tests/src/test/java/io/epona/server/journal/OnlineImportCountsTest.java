@@ -1,5 +1,10 @@
 package io.epona.server.journal;
 
+import static io.epona.server.journal.Imports.ID;
+import static io.epona.server.journal.Imports.assertRun;
+import static io.epona.server.journal.Imports.export;
+import static io.epona.server.journal.Imports.importInto;
+import static io.epona.server.journal.Imports.message;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -21,14 +26,8 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
-import java.util.function.IntFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -38,7 +37,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** What an import into a running broker counts as imported is stored, and it names whatever else happens. */
 @Tag("slow")
 class OnlineImportCountsTest {
-    private static final String ID = "JMS_Epona_DuplicateId";
     private static final long TIMEOUT_MS = 30_000;
 
     @TempDir
@@ -143,109 +141,6 @@ class OnlineImportCountsTest {
     }
 
     @Test
-    void shouldImportOnceAcrossAFailureARestartAndARepetition() throws Exception {
-        admin.setQueueProperties("orders", true, Map.of("maxMessages", "1", "atLimit", "refuse"));
-        String file = export(600, i -> message("queue://orders", "same", "" + i));
-        assertRun(1, "incomplete, repeat the command", importInto(broker.uri(), file, "--once"));
-        admin.setQueueProperties("orders", true, Map.of("maxMessages", "0"));
-        stop();
-        start();
-
-        assertRun(2, "omit --from-line", importInto(broker.uri(), file, "--once", "--from-line", "258"));
-        assertRun(0, "imported=344 leftOut=256", importInto(broker.uri(), file, "--once"));
-        consumeOrders(600);
-        assertRun(0, "imported already: count=600", importInto(broker.uri(), file, "--once", "--messages-only"));
-
-        assertEquals(0, admin.queue("orders").messages());
-        String other = export(1, i -> message("queue://orders", null, ""));
-        assertRun(0, "imported=1 ", importInto(broker.uri(), other, "--once"));
-    }
-
-    @Test
-    void shouldShareTheProgressWithImportsIntoTheDirectory() throws Exception {
-        admin.setQueueProperties("orders", true, Map.of("maxMessages", "1", "atLimit", "refuse"));
-        String begunOnline = export(600, i -> message("queue://orders", null, "" + i));
-        String begunOffline = export(5, i -> message("queue://orders", null, "" + (600 + i)));
-        assertRun(1, "imported=256", importInto(broker.uri(), begunOnline, "--once"));
-        admin.setQueueProperties("orders", true, Map.of("maxMessages", "0"));
-        stop();
-
-        assertRun(0, "imported=344 leftOut=256", importOffline(begunOnline, "--once"));
-        assertRun(0, "imported=5 leftOut=0", importOffline(begunOffline, "--once"));
-        assertRun(0, "imported=0 leftOut=600", importOffline(begunOnline, "--once"));
-        assertRun(2, "DIR and", importOffline(begunOnline, "--allow-differences"));
-        start();
-        assertRun(0, "imported=0 leftOut=600", importInto(broker.uri(), begunOnline, "--once"));
-        assertRun(0, "imported=0 leftOut=5", importInto(broker.uri(), begunOffline, "--once"));
-        consumeOrders(605);
-        stop();
-        assertRun(0, "imported=0 leftOut=5", importOffline(begunOffline, "--once"));
-        start();
-
-        assertEquals(0, admin.queue("orders").messages());
-    }
-
-    @Test
-    void shouldRejectTheRepetitionOfAnIncompleteImportIntoTheDirectory() throws Exception {
-        String file = "{\"epona\":\"messages\",\"version\":1}\n" + message("queue://orders", null, "0") + "invalid\n";
-        stop();
-
-        assertRun(1, "imported=1 ", importOffline(file, "--once"));
-        assertRun(1, "cannot tell which messages", importOffline(file, "--once"));
-
-        start();
-        consumeOrders(1);
-    }
-
-    @Test
-    void shouldImportAMessageOnceThatOnlyOneSubscriptionHasLost() throws Exception {
-        try (JMSContext context = new EponaConnectionFactory(broker.uri()).createContext()) {
-            context.createSharedDurableConsumer(context.createTopic("news"), "s0");
-            context.createSharedDurableConsumer(context.createTopic("news"), "s1");
-        }
-        String file = export(
-                1,
-                i -> "{\"destination\":\"topic://news\",\"subscriptions\":[{\"name\":\"s0\",\"shared\":true}],"
-                        + "\"bodyKind\":\"text\",\"body\":\"\"}\n");
-        stop();
-
-        assertRun(0, "imported=1 leftOut=0", importOffline(file, "--once"));
-        assertRun(0, "imported=0 leftOut=1", importOffline(file, "--once"));
-        start();
-        assertRun(0, "imported=0 leftOut=1", importInto(broker.uri(), file, "--once", "--allow-differences"));
-
-        assertEquals(1, admin.topic("news").messages());
-    }
-
-    private CliRun importOffline(String file, String option) {
-        return CliRun.run(file, "journal", "import", directory.resolve("data").toString(), option);
-    }
-
-    @Test
-    void shouldImportOnceIfTwoImportsRunTogether() throws Exception {
-        String file = export(2_000, i -> message("queue://orders", null, "" + i));
-        FutureTask<CliRun> other = new FutureTask<>(() -> importInto(broker.uri(), file, "--once"));
-        new Thread(other, "other-import").start();
-
-        assertRun(0, "ok=true", importInto(broker.uri(), file, "--once"));
-        assertRun(0, "ok=true", other.get(TIMEOUT_MS, TimeUnit.MILLISECONDS));
-
-        consumeOrders(2_000);
-    }
-
-    private void consumeOrders(int count) throws Exception {
-        assertEquals(count, admin.queue("orders").messages());
-        try (JMSContext context =
-                new EponaConnectionFactory(broker.uri()).createContext(JMSContext.SESSION_TRANSACTED)) {
-            JMSConsumer consumer = context.createConsumer(context.createQueue("orders"));
-            for (int i = 0; i < count; i++) {
-                assertEquals("" + i, consumer.receiveBody(String.class, TIMEOUT_MS));
-            }
-            context.commit();
-        }
-    }
-
-    @Test
     void shouldNameTheFirstUnconfirmedLineAfterAFailure() throws Exception {
         admin.setQueueProperties("orders", true, Map.of("maxMessages", "1", "atLimit", "refuse"));
         String file = export(600, i -> message("queue://orders", "same", "" + i));
@@ -343,30 +238,5 @@ class OnlineImportCountsTest {
         Matcher line = Pattern.compile("continue with --from-line (\\d+)").matcher(err.toString());
         assertTrue(line.find(), err::toString);
         return line.group(1);
-    }
-
-    /** @param id null for none */
-    private static String message(String destination, String id, String body) {
-        return "{\"destination\":\"" + destination + "\","
-                + (id == null ? "" : "\"properties\":{\"" + ID + "\":{\"string\":\"" + id + "\"}},")
-                + "\"bodyKind\":\"text\",\"body\":\"" + body + "\"}\n";
-    }
-
-    private static String export(int count, IntFunction<String> messages) {
-        return "{\"epona\":\"messages\",\"version\":2}\n"
-                + IntStream.range(0, count).mapToObj(messages).collect(Collectors.joining())
-                + "{\"record\":\"end\",\"messages\":" + count + ",\"complete\":true}\n";
-    }
-
-    private static CliRun importInto(String uri, String file, String... options) {
-        return CliRun.run(
-                file,
-                Stream.concat(Stream.of("journal", "import", "--url", uri), Stream.of(options))
-                        .toArray(String[]::new));
-    }
-
-    private static void assertRun(int exitCode, String text, CliRun run) {
-        assertEquals(exitCode, run.exitCode(), run::toString);
-        assertTrue((run.out() + " " + run.err()).contains(text), run::toString);
     }
 }

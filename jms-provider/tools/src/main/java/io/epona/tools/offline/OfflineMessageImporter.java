@@ -78,6 +78,11 @@ public final class OfflineMessageImporter implements AutoCloseable {
     private long appendedCount;
     private long durableCount;
 
+    /** Writes effects that are atomic with a message. */
+    public interface Progress {
+        void record() throws InvalidImportException;
+    }
+
     private OfflineMessageImporter(Path directory, long nowMs) throws JournalOpenException {
         this.nowMs = nowMs;
         BrokerRecovery recovery = new BrokerRecovery(state);
@@ -163,8 +168,8 @@ public final class OfflineMessageImporter implements AutoCloseable {
     }
 
     /** The progress of a file in this journal. */
-    public ImportCursor cursor(String fileDigest) {
-        return new ImportCursor(state, writer.journal(), fileDigest);
+    public ImportCursorStore cursorStore(String fileDigest) {
+        return new ImportCursorStore(state, writer.journal(), fileDigest);
     }
 
     /** Whether the import makes this journal the shard that was exported. */
@@ -192,6 +197,11 @@ public final class OfflineMessageImporter implements AutoCloseable {
      * @throws JournalFailedException if the journal has failed
      */
     public boolean add(ImportedMessage message) throws InvalidImportException, IOException {
+        return add(message, () -> {});
+    }
+
+    /** Like {@link #add(ImportedMessage)}. The progress is recorded in the message's record group, unless a branch has sent it. */
+    public boolean add(ImportedMessage message, Progress progress) throws InvalidImportException, IOException {
         if (writer.journal().isFull()) {
             // Writing on until the journal fails would leave an unknown number of unconfirmed messages in it.
             sync();
@@ -208,7 +218,7 @@ public final class OfflineMessageImporter implements AutoCloseable {
         } else if (message.targets().isEmpty() && !message.history().isConsumed()) {
             return false;
         } else {
-            append(message);
+            append(message, progress);
         }
         appendedCount++;
         if (writer.isSyncDue()) {
@@ -236,22 +246,27 @@ public final class OfflineMessageImporter implements AutoCloseable {
         }
     }
 
-    private void append(ImportedMessage message) throws InvalidImportException, IOException {
+    private void append(ImportedMessage message, Progress progress) throws InvalidImportException, IOException {
         queues.clear();
         for (ImportedMessage.Target target : message.targets()) {
             queues.addInt(definitions.queueNumber(message.destination(), target.subscription()));
         }
         StoredMessage stored = storeBody(message);
         long sourceNumber = message.history().number();
-        if (message.isCopyOf(previous) && queues.stream().noneMatch(previousQueues::contains)) {
-            state.bodies().addReference(stored, 0, previousNumber, false);
-            appendCopy(message, stored);
-        } else {
-            previous = message;
-            previousNumber = nextNumber(sourceNumber);
-            previousQueues.clear();
-            state.bodies().addReference(stored, 0, previousNumber, true);
-            appendOriginal(message, stored);
+        // A crash must not separate a message from its delivery counts, its due times and the progress.
+        try (RecordGroup group = effects.openGroup()) {
+            if (message.isCopyOf(previous) && queues.stream().noneMatch(previousQueues::contains)) {
+                state.bodies().addReference(stored, 0, previousNumber, false);
+                appendCopy(message, stored);
+            } else {
+                previous = message;
+                previousNumber = nextNumber(sourceNumber);
+                previousQueues.clear();
+                state.bodies().addReference(stored, 0, previousNumber, true);
+                appendOriginal(message, stored);
+            }
+            progress.record();
+            group.end();
         }
         previousQueues.addAll(queues);
         branches.onNumbered(sourceNumber, previousNumber);
@@ -278,27 +293,22 @@ public final class OfflineMessageImporter implements AutoCloseable {
         state.numbers().refine();
     }
 
-    /** Writes one record group, so that a crash cannot separate a message from its delivery counts and due times. */
     private void appendOriginal(ImportedMessage message, StoredMessage stored) {
         long rescheduledMs = message.history().rescheduledMs();
-        try (RecordGroup group = effects.openGroup()) {
-            if (rescheduledMs != ImportedMessage.AS_SENT && effects.versions().allows(EffectType.HISTORY_RESCHEDULED)) {
-                new HistoryRecordEncoder(effects).rescheduled(new long[] {previousNumber}, new long[] {rescheduledMs});
-            }
-            List<Integer> requeued = IntStream.range(0, queues.size())
-                    .filter(i -> !message.targets().get(i).isAsSent())
-                    .boxed()
-                    .toList();
-            effects.messageAdded(previousNumber, NO_ORIGIN, queues, false, stored);
-            for (int i = 0; i < requeued.size(); i++) {
-                ImportedMessage.Target target = message.targets().get(requeued.get(i));
-                long dueMs =
-                        target.dueMs() == ImportedMessage.AS_SENT ? 0 : target.dueMs() == 0 ? PAST_MS : target.dueMs();
-                RequeuedMessages entry = new RequeuedMessages();
-                entry.add(previousNumber, target.deliveryCount(), dueMs);
-                new RequeueRecordEncoder(effects).write(queues.getInt(requeued.get(i)), entry);
-            }
-            group.end();
+        if (rescheduledMs != ImportedMessage.AS_SENT && effects.versions().allows(EffectType.HISTORY_RESCHEDULED)) {
+            new HistoryRecordEncoder(effects).rescheduled(new long[] {previousNumber}, new long[] {rescheduledMs});
+        }
+        List<Integer> requeued = IntStream.range(0, queues.size())
+                .filter(i -> !message.targets().get(i).isAsSent())
+                .boxed()
+                .toList();
+        effects.messageAdded(previousNumber, NO_ORIGIN, queues, false, stored);
+        for (int i = 0; i < requeued.size(); i++) {
+            ImportedMessage.Target target = message.targets().get(requeued.get(i));
+            long dueMs = target.dueMs() == ImportedMessage.AS_SENT ? 0 : target.dueMs() == 0 ? PAST_MS : target.dueMs();
+            RequeuedMessages entry = new RequeuedMessages();
+            entry.add(previousNumber, target.deliveryCount(), dueMs);
+            new RequeueRecordEncoder(effects).write(queues.getInt(requeued.get(i)), entry);
         }
     }
 
