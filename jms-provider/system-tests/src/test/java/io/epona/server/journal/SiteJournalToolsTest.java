@@ -253,6 +253,37 @@ class SiteJournalToolsTest {
         }
     }
 
+    /** Sends with an id of the caller's choice, as an AMQP client does. */
+    private static void sendWithId(String uri, String id, String body) {
+        String export = """
+                {"epona":"messages","version":2}
+                {"destination":"queue://orders","messageId":"%s","bodyKind":"text","body":"%s"}
+                {"record":"end"}
+                """.formatted(id, body);
+        CliRun run = CliRun.run(export, "journal", "import", "--url", uri);
+        assertEquals(0, run.exitCode(), run::toString);
+    }
+
+    @Test
+    void shouldReportALostMessageWhoseIdIsReusedAtTheNewSite() throws Exception {
+        try (TwoSites sites = new TwoSites(root, LARGE_SEGMENT)) {
+            sites.start();
+            sites.standby.stop();
+            sendWithId(sites.primary.uri(), "ID:AMQP_ULONG:1", "lost");
+            sendWithId(sites.primary.uri(), "ID:AMQP_ULONG:2", "resent");
+            sites.promote();
+            sendWithId(sites.standby.uri(), "ID:AMQP_ULONG:1", "another");
+            sendWithId(sites.standby.uri(), "ID:AMQP_ULONG:2", "resent");
+            Path report = root.resolve("report");
+
+            expect(0, "", "site", "loss-report", sites.primary.data, "--new-site", sites.standby.data, "--to", report);
+
+            assertEquals(
+                    List.of("lost"),
+                    column(Files.readAllLines(report.resolve("lost.jsonl")), "queue://orders", "body"));
+        }
+    }
+
     @Test
     void shouldReportMessagesWithExternalBodies() throws Exception {
         try (TwoSites sites = new TwoSites(root, LARGE_SEGMENT)) {

@@ -79,6 +79,11 @@ public final class OfflineMessageReader implements Closeable {
         return message.isIntact() ? MessageExportDecoder.readHead(message.decode()) : ExportedMessage.DAMAGED;
     }
 
+    /** The body of an intact message that is in memory, and has no external body. */
+    public static ExportedMessage.Body bodyOf(StoredMessage message) {
+        return MessageExportDecoder.read(message.decode()).body();
+    }
+
     private StoredMessage find(long number, long position) throws IOException {
         if (runs.containsKey(position)) {
             return runs.get(position).get(number);

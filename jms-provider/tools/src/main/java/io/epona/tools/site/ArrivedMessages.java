@@ -14,11 +14,13 @@ import java.util.UUID;
 
 /**
  * Finds the lost messages that have reached the new site since its promotion: by an earlier import, or because it has
- * dead-lettered them too. They are compared by a hash of their id and destination, in a paged index. Not thread-safe.
+ * dead-lettered them too. They are compared by a hash of their id, destination, timestamp and body, in a paged index: an AMQP sender
+ * chooses its ids, and may use one again. An external body is not compared, since it may be deleted. Not thread-safe.
  */
 final class ArrivedMessages {
     private static final long MISSING = Long.BYTES;
     private static final long ARRIVED = 2 * Long.BYTES;
+    private static final long FNV_PRIME = 0x100000001b3L;
 
     private final PagedMessageIndex hashes;
     private final JournalMessageRecord record = new JournalMessageRecord();
@@ -30,7 +32,8 @@ final class ArrivedMessages {
     /** Called for each lost message, before {@link #search}. */
     void expect(ExportedMessage lost) {
         if (lost.headers().messageId() != null) {
-            hashes.put(hash(lost), MISSING, 0, 0);
+            hashes.put(hash(key(lost)), MISSING, 0, 0);
+            hashes.put(hash(key(lost), lost.body()), MISSING, 0, 0);
         }
     }
 
@@ -54,7 +57,11 @@ final class ArrivedMessages {
             String destination = newSite.queue(record.targets().queue(0))
                     .map(DestinationUri::toString)
                     .orElse(head.destination());
-            long hash = hash(destination, head);
+            String key = key(destination, head);
+            long hash = hash(key);
+            if (hashes.position(hash) == MISSING && record.stored().externalBody() == null) {
+                hash = hash(key, OfflineMessageReader.bodyOf(record.stored()));
+            }
             if (hashes.position(hash) == MISSING) {
                 hashes.put(hash, ARRIVED, 0, 0);
             }
@@ -62,21 +69,35 @@ final class ArrivedMessages {
     }
 
     boolean hasArrived(ExportedMessage lost) {
-        return hashes.position(hash(lost)) == ARRIVED;
+        long head = hashes.position(hash(key(lost)));
+        return head == ARRIVED || head == MISSING && hashes.position(hash(key(lost), lost.body())) == ARRIVED;
     }
 
-    private static long hash(ExportedMessage entry) {
+    private static String key(ExportedMessage entry) {
         boolean isWildcard = DestinationUri.parse(entry.destination()).isWildcard();
-        return hash(
+        return key(
                 isWildcard && entry.state() instanceof QueuedMessageState state
                         ? state.jmsDestination()
                         : entry.destination(),
                 entry);
     }
 
-    private static long hash(String destination, ExportedMessage message) {
-        UUID digest = UUID.nameUUIDFromBytes(
-                (message.headers().messageId() + " " + destination).getBytes(StandardCharsets.UTF_8));
+    private static String key(String destination, ExportedMessage message) {
+        return message.headers().messageId() + " " + destination + " "
+                + message.headers().timestamp();
+    }
+
+    private static long hash(String key, ExportedMessage.Body body) {
+        return hash(key + " " + checksum(String.valueOf(body.content() == null ? body.malformed() : body.content())));
+    }
+
+    /** Does not copy the text, which may take much of the heap. */
+    private static long checksum(String text) {
+        return text.chars().asLongStream().reduce(text.length(), (sum, each) -> (sum ^ each) * FNV_PRIME);
+    }
+
+    private static long hash(String text) {
+        UUID digest = UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8));
         return Math.max(1, digest.getLeastSignificantBits() & (1L << MessageNumbers.BITS) - 1);
     }
 }
