@@ -399,6 +399,31 @@ class SiteJournalToolsTest {
     }
 
     @Test
+    void shouldKeepTheHistoryGapInARestoredPointInTime() throws Exception {
+        try (TwoSites sites = new TwoSites(root, TwoSites.SMALL_SEGMENT)) {
+            sites.start();
+            expect(0, "", "destinations", "create", "queue://orders", "--url", sites.primary.uri());
+            send(sites.primary.uri(), "orders", "dropped");
+            expect(0, "dropped", "receive", "queue://orders", "--count", 1, "--url", sites.primary.uri());
+            awaitFirstSegmentDropped(sites, sites.standby.data);
+            sites.standby.stop();
+            Path data = root.resolve("earlier");
+            String latest = expect(1, "outside", "restore", "--until", "-1h", sites.standby.data, "--data", data)
+                    .toString()
+                    .replaceFirst(".*latest=(\\S+).*", "$1");
+
+            expect(0, "", "restore", "--until", latest, sites.standby.data, "--data", data);
+
+            try (EponaBroker plain =
+                    EponaBroker.builder().dataDirectory(data).port(0).start()) {
+                for (String uri : List.of(sites.primary.uri(), plain.uri())) {
+                    expect(1, "EPONA-5003", "messages", "replay", "queue://orders", "--from", "-1h", "--url", uri);
+                }
+            }
+        }
+    }
+
+    @Test
     void shouldStartANewDeploymentFromABackup() throws Exception {
         Path backup = root.resolve("backup");
         long original;

@@ -12,6 +12,7 @@ import io.epona.tools.backup.BackupProgress;
 import io.epona.tools.backup.BackupSummary;
 import io.epona.tools.backup.DataDirectoryRestore;
 import io.epona.tools.inspect.OfflineConsistencyCheck;
+import io.epona.tools.offline.CopiedSite;
 import io.epona.tools.offline.JournalRepairCopier;
 import io.epona.tools.offline.RestoredShardAmender;
 import java.io.IOException;
@@ -100,7 +101,8 @@ public final class PointInTimeRestore {
         try (JournalRepairCopier copy = new JournalRepairCopier(
                 target, position -> progress.onProgress(BackupProgress.Phase.COPYING, position - start, length))) {
             log.read(view -> {
-                if (view.position() < endPosition && SiteStore.isShipped(view.type()) && view.type() != SiteMark.TYPE) {
+                // The marks show that this log, which starts at position 0, may lack what the primary had dropped.
+                if (view.position() <= endPosition && SiteStore.isShipped(view.type())) {
                     copy.onRecord(view);
                 }
             });
@@ -109,6 +111,7 @@ public final class PointInTimeRestore {
         if (log.isDamaged()) {
             throw log.changed();
         }
+        CopiedSite.leaveDeployment(target, log.state());
         if (isShard && RestoredShardAmender.markRestored(target, reached.timeMs())) {
             progress.onWarning(
                     "export from this shard, or let it replace the original: if it is started, it is reconciled with the others");
