@@ -4,16 +4,20 @@ import static io.epona.server.site.ConfiguredSite.assertOutcome;
 import static io.epona.server.site.ConfiguredSite.await;
 import static io.epona.server.site.ConfiguredSite.awaitProgress;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.demo.LedgerLoad;
 import io.epona.jms.EponaConnectionFactory;
+import io.epona.jms.EponaXAConnectionFactory;
+import io.epona.protocol.BranchXid;
 import io.epona.server.certificate.HostCertificates;
 import io.epona.server.cli.CliRun;
 import io.epona.server.http.HttpBrokerFixture;
 import io.epona.testing.ManualBlock;
 import jakarta.jms.JMSContext;
 import jakarta.jms.TextMessage;
+import jakarta.jms.XAJMSContext;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -23,6 +27,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import javax.transaction.xa.XAException;
+import javax.transaction.xa.XAResource;
 import org.agrona.concurrent.SystemEpochClock;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -161,18 +167,7 @@ class ShardedSiteRunbookTest {
     /** Shard 0 has handed over both kept and lost messages. As in the manual, its redeliveries tell them apart. */
     private void importLostMessages() throws Exception {
         for (int shard = 0; shard < 2; shard++) {
-            assertOutcome(
-                    4,
-                    "handed over",
-                    CliRun.run(
-                            "",
-                            "site",
-                            "loss-report",
-                            nodes.get("west" + shard).data.toString(),
-                            "--new-site",
-                            nodes.get("east" + shard).data.toString(),
-                            "--to",
-                            directory.resolve("loss" + shard).toString()));
+            assertOutcome(4, "handed over", reportLoss("west", "east", shard));
         }
         List<String> uncertain = new ArrayList<>(Files.readAllLines(directory.resolve("loss1/uncertain.jsonl")));
         for (String redelivery : Files.readAllLines(directory.resolve("loss0/redelivered.jsonl"))) {
@@ -184,6 +179,62 @@ class ShardedSiteRunbookTest {
             assertOutcome(
                     0, "", run("app", "epona journal import --once --file " + directory.resolve(file + ".jsonl")));
         }
+    }
+
+    private CliRun reportLoss(String oldSite, String newSite, int shard) {
+        return CliRun.run(
+                "",
+                "site",
+                "loss-report",
+                nodes.get(oldSite + shard).data.toString(),
+                "--new-site",
+                nodes.get(newSite + shard).data.toString(),
+                "--to",
+                directory.resolve("loss" + shard).toString());
+    }
+
+    @Test
+    void shouldReportAllSendsOfABranchThatThePromotionRollsBack() throws Exception {
+        assertOutcome(0, "", run("ops", "epona shards add epona://east1:7667,west1:7667"));
+        assertOutcome(0, "", run("ops", "epona shards move queue://ticks --to 0,1"));
+        assertOutcome(0, "", run("ops", "epona shards move queue://part1 --to 1"));
+        EponaConnectionFactory factory =
+                new EponaConnectionFactory(localize("epona://east0:7667"), "app", HttpBrokerFixture.PASSWORD);
+        BranchXid xid = BranchXid.parse("1:01:01");
+        try (XAJMSContext first = sendInBranch(xid, 0)) {
+            first.getXAResource().prepare(xid);
+        }
+        try (XAJMSContext second = sendInBranch(xid, 1)) {
+            // An open branch writes no record, so the first wait may end with a cut that began before it.
+            awaitCut(factory, "west");
+            awaitCut(factory, "west");
+            nodes.get("west1").close();
+            second.getXAResource().prepare(xid);
+        }
+        nodes.get("east0").close();
+        nodes.get("east1").close();
+        nodes.get("west1").startWithSupervisor();
+        CliRun promotion = await(
+                () -> run("ops", "epona site promote --force --site west0:7666 --site west1:7666"),
+                run -> run.exitCode() == 0);
+        assertFalse(promotion.toString().contains("xid="), promotion::toString);
+
+        for (int shard : List.of(1, 0)) {
+            assertOutcome(0, "inBranches=1", reportLoss("east", "west", shard));
+            assertTrue(Files.readString(directory.resolve("loss" + shard + "/differences.jsonl"))
+                    .contains("branch-1.jsonl"));
+        }
+    }
+
+    /** The connection does not route, so the test decides when each shard prepares. */
+    private XAJMSContext sendInBranch(BranchXid xid, int shard) throws XAException {
+        XAJMSContext context = new EponaXAConnectionFactory(
+                        localize("epona://east" + shard + ":7667") + "&shardRouting=0")
+                .createXAContext("app", HttpBrokerFixture.PASSWORD);
+        context.getXAResource().start(xid, XAResource.TMNOFLAGS);
+        context.createProducer().send(context.createQueue("part" + shard), "");
+        context.getXAResource().end(xid, XAResource.TMSUCCESS);
+        return context;
     }
 
     private static void assertOrders(EponaConnectionFactory factory, List<String> expected) throws Exception {

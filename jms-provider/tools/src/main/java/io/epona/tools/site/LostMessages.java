@@ -135,13 +135,13 @@ final class LostMessages {
         output.write(file, entry);
     }
 
-    /** The new site does not know these branches, and their transaction manager may have decided to commit them. */
+    /** The new site may lack these branches, and their transaction manager may have decided to commit them. */
     private void writePreparedSends() throws IOException {
         try (OfflineMessageReader reader = oldSite.newReader(atEnd.bodies())) {
             for (PreparedBranchExport branch : atEnd.branches()) {
                 ExportedXaBranch exported = branch.exported();
                 if (!exported.isCommitting()
-                        && !oldAtMark.changes().branches().inDoubt().contains(exported.xid())
+                        && mayBeMissing(exported.xid())
                         && !branch.forEachSent(reader, entry -> writePrepared(exported.xid(), entry))) {
                     throw oldSite.changed();
                 }
@@ -149,6 +149,12 @@ final class LostMessages {
         } catch (UncheckedIOException e) {
             throw e.getCause();
         }
+    }
+
+    /** A promoted shard rolls back a branch that was prepared at the mark, if another shard had not prepared it by then. */
+    private boolean mayBeMissing(BranchXid xid) {
+        return atEnd.shard().isPresent()
+                || !oldAtMark.changes().branches().inDoubt().contains(xid);
     }
 
     private void writePrepared(BranchXid xid, ExportedMessage entry) {
