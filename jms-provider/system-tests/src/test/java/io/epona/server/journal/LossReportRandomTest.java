@@ -55,10 +55,12 @@ class LossReportRandomTest {
         try (TwoSites sites =
                 new TwoSites(directory, segmentLength, dropped == Dropped.MARK ? 2 << 20 : Long.MAX_VALUE, 0)) {
             diverge(sites, random, dropped);
-            List<Entry> promoted = entries(TwoSites.expect(0, "", "journal", "export", sites.standby.data)
-                    .out());
-            List<Entry> last = entries(TwoSites.expect(0, "", "journal", "export", sites.primary.data)
-                    .out());
+            List<String> atMark = TwoSites.expect(0, "", "journal", "export", sites.standby.data)
+                    .out();
+            List<String> atEnd = TwoSites.expect(0, "", "journal", "export", sites.primary.data)
+                    .out();
+            List<Entry> promoted = entries(atMark);
+            List<Entry> last = entries(atEnd);
 
             Path both = directory.resolve("both");
             TwoSites.expect(
@@ -74,6 +76,7 @@ class LossReportRandomTest {
                     "--new-site",
                     sites.standby.data);
             assertBalanced(promoted, last, both);
+            assertBranchInputs(atMark, atEnd, both);
 
             Path alone = directory.resolve("alone");
             CliRun run = TwoSites.run("site", "loss-report", sites.primary.data, "--mark", sites.mark(), "--to", alone);
@@ -214,9 +217,39 @@ class LossReportRandomTest {
                 .forEach(entry -> assertEquals(SiteWorkload.SEEKING_SUBSCRIPTION, entry.queue()));
     }
 
+    private static void assertBranchInputs(List<String> atMark, List<String> atEnd, Path report) throws IOException {
+        Map<Object, Set<Object>> expected = new HashMap<>();
+        for (Map<String, Object> branch : branches(atEnd)) {
+            for (Object queue : (List<?>) branch.get("consumed")) {
+                ((List<?>) ((Map<?, ?>) queue).get("numbers"))
+                        .forEach(number -> expected.computeIfAbsent(branch.get("xid"), key -> new HashSet<>())
+                                .add(number));
+            }
+        }
+        branches(atMark).forEach(branch -> expected.remove(branch.get("xid")));
+        Map<Object, Set<Object>> found = new HashMap<>();
+        for (Map<String, Object> branch : branches(Files.readAllLines(report.resolve("differences.jsonl")))) {
+            for (Object file : (List<?>) branch.getOrDefault("files", List.of())) {
+                if (file.toString().matches(".*(input|redelivered).*")) {
+                    read(report, file.toString())
+                            .forEach(entry -> found.computeIfAbsent(branch.get("xid"), key -> new HashSet<>())
+                                    .add(entry.number()));
+                }
+            }
+        }
+        assertEquals(expected, found);
+    }
+
+    private static List<Map<String, Object>> branches(List<String> lines) throws IOException {
+        return TwoSites.parse(lines).stream()
+                .filter(line -> "branch".equals(line.get("record")))
+                .toList();
+    }
+
     private static List<Entry> exported(Path report) throws IOException {
         List<Entry> all = new ArrayList<>();
-        for (String file : report.toFile().list((parent, name) -> name.matches("(lost|uncertain|branch-).*"))) {
+        for (String file :
+                report.toFile().list((parent, name) -> name.matches("(lost|uncertain|branch-(?!.*redelivered)).*"))) {
             all.addAll(read(report, file));
         }
         return all;

@@ -48,7 +48,7 @@ class SiteJournalToolsTest {
     @TempDir
     private Path root;
 
-    private static void send(String uri, String queue, String... bodies) {
+    static void send(String uri, String queue, String... bodies) {
         assertEquals(
                 0,
                 CliRun.run(String.join("\n", bodies), "send", "queue://" + queue, "--url", uri)
@@ -59,7 +59,7 @@ class SiteJournalToolsTest {
         return column(expect(0, "", "journal", "export", data).out(), destination, "body");
     }
 
-    private static List<Object> column(List<String> lines, String destination, String name) throws IOException {
+    static List<Object> column(List<String> lines, String destination, String name) throws IOException {
         return TwoSites.parse(lines).stream()
                 .filter(line -> destination.equals(line.get("destination")) && !line.containsKey("record"))
                 .map(line -> line.get(name))
@@ -157,12 +157,12 @@ class SiteJournalToolsTest {
                     column(Files.readAllLines(root.resolve("loss/redelivered.jsonl")), "queue://orders", "messageId"));
             assertEquals(
                     List.of(
-                            "branch prepared branch-1.jsonl",
-                            "branch none branch-2.jsonl",
+                            "branch prepared [branch-1.jsonl]",
+                            "branch none [branch-2.jsonl]",
                             "destination none null",
                             "subscription none null"),
                     TwoSites.parse(Files.readAllLines(root.resolve("loss/differences.jsonl"))).stream()
-                            .map(line -> line.get("record") + " " + line.get("atMark") + " " + line.get("file"))
+                            .map(line -> line.get("record") + " " + line.get("atMark") + " " + line.get("files"))
                             .distinct()
                             .toList());
             expect(0, " lost=0 ", "site", "loss-report", sites.primary.data, "--new-site", sites.standby.data);
@@ -250,37 +250,6 @@ class SiteJournalToolsTest {
                     column(Files.readAllLines(report.resolve("repeated.jsonl")), "queue://jobs", "body"));
             assertTrue(TwoSites.parse(Files.readAllLines(report.resolve("differences.jsonl"))).stream()
                     .anyMatch(line -> "schedule".equals(line.get("record")) && "none".equals(line.get("atEnd"))));
-        }
-    }
-
-    /** Sends with an id of the caller's choice, as an AMQP client does. */
-    private static void sendWithId(String uri, String id, String body) {
-        String export = """
-                {"epona":"messages","version":2}
-                {"destination":"queue://orders","messageId":"%s","bodyKind":"text","body":"%s"}
-                {"record":"end"}
-                """.formatted(id, body);
-        CliRun run = CliRun.run(export, "journal", "import", "--url", uri);
-        assertEquals(0, run.exitCode(), run::toString);
-    }
-
-    @Test
-    void shouldReportALostMessageWhoseIdIsReusedAtTheNewSite() throws Exception {
-        try (TwoSites sites = new TwoSites(root, LARGE_SEGMENT)) {
-            sites.start();
-            sites.standby.stop();
-            sendWithId(sites.primary.uri(), "ID:AMQP_ULONG:1", "lost");
-            sendWithId(sites.primary.uri(), "ID:AMQP_ULONG:2", "resent");
-            sites.promote();
-            sendWithId(sites.standby.uri(), "ID:AMQP_ULONG:1", "another");
-            sendWithId(sites.standby.uri(), "ID:AMQP_ULONG:2", "resent");
-            Path report = root.resolve("report");
-
-            expect(0, "", "site", "loss-report", sites.primary.data, "--new-site", sites.standby.data, "--to", report);
-
-            assertEquals(
-                    List.of("lost"),
-                    column(Files.readAllLines(report.resolve("lost.jsonl")), "queue://orders", "body"));
         }
     }
 

@@ -14,6 +14,7 @@ import io.epona.tools.transfer.ExportedBrokerState;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -37,7 +38,7 @@ final class DifferenceList {
             String xid,
             String atMark,
             String atEnd,
-            @Column(omit = IF_NULL) String file) implements Row {}
+            @Column(omit = IF_NULL) List<String> files) implements Row {}
 
     private record Change(Object atMark, Object atEnd) implements Row {}
 
@@ -48,7 +49,7 @@ final class DifferenceList {
         absent = promoted.isComplete() ? "none" : "unknown";
     }
 
-    void writeBranches(BranchesAfterMark branches, Map<BranchXid, String> files) throws IOException {
+    void writeBranches(BranchesAfterMark branches, Map<BranchXid, List<String>> files) throws IOException {
         for (BranchXid xid : branches.inDoubt()) {
             BranchOutcome outcome = branches.outcomes().get(xid);
             String last = outcome != null ? label(outcome) : atEnd.branches().find(xid) != null ? PREPARED : "unknown";

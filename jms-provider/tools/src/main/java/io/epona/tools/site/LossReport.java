@@ -37,6 +37,7 @@ public final class LossReport {
     /** The state with which the new primary started, from the log that has most of it. */
     private final StateAtMark promoted;
 
+    private final BranchFiles branches;
     private final LostMessages lost;
     private final RedeliveryList redeliveries;
     private final DifferenceList differences;
@@ -79,8 +80,9 @@ public final class LossReport {
                 .findFirst()
                 .or(() -> logs.stream().filter(StateAtMark::hasMark).findFirst())
                 .orElse(oldAtMark);
-        lost = new LostMessages(oldSite, atEnd, promoted, oldAtMark, output, nowMs);
-        redeliveries = new RedeliveryList(promoted, output);
+        branches = new BranchFiles(atEnd, oldAtMark.changes().branches().inDoubt());
+        redeliveries = new RedeliveryList(promoted, branches, this::nameOf, output);
+        lost = new LostMessages(oldSite, atEnd, promoted, oldAtMark, branches, redeliveries, output, nowMs);
         differences = new DifferenceList(promoted, atEnd.state(), output);
     }
 
@@ -126,8 +128,8 @@ public final class LossReport {
     private Summary write(MarkId mark, boolean mayMissArrivals) throws IOException {
         ChangesAfterMark changes = oldAtMark.changes();
         lost.write();
-        redeliveries.write(atEnd.queuesByNumber(), this::nameOf);
-        differences.writeBranches(changes.branches(), lost.branchFiles());
+        redeliveries.write(atEnd.queuesByNumber());
+        differences.writeBranches(changes.branches(), branches.files());
         differences.writeDefinitions();
         for (int subscription : changes.historyReaders()) {
             differences.write("seek", nameOf(subscription));
@@ -146,7 +148,7 @@ public final class LossReport {
                 redeliveries.count(),
                 lost.count(REPEATED),
                 lost.count(UNCERTAIN),
-                lost.branchFiles().values().stream().mapToLong(lost::count).sum(),
+                lost.countInBranches() + redeliveries.countInBranches(),
                 changes.consumedCount(),
                 differences.count(),
                 inexact);

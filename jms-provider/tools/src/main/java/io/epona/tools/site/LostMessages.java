@@ -1,5 +1,6 @@
 package io.epona.tools.site;
 
+import io.epona.broker.message.queue.MessageQueue;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.row.Row;
 import io.epona.tools.inspect.ExportedMessage;
@@ -18,8 +19,11 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -33,12 +37,21 @@ final class LostMessages {
     private final long nowMs;
     private final ArrivedMessages arrived;
     private final Set<QueueReference> queues = new HashSet<>();
-    private final Map<BranchXid, String> branchFiles = new HashMap<>();
+    private final BranchFiles branches;
+    private final RedeliveryList redeliveries;
     private final Map<String, Long> counts = new HashMap<>();
     private long damagedCount;
 
+    /**
+     * A message in those of its queues that share a file.
+     *
+     * @param consumer the undecided branch that has consumed it there
+     * @param isWhole whether the message has no other part
+     */
+    private record Part(long number, Set<MessageQueue> queues, Optional<BranchXid> consumer, boolean isWhole) {}
+
     private interface EntryHandler {
-        void onEntry(long number, ExportedMessage entry) throws IOException;
+        void onEntry(Part part, ExportedMessage entry) throws IOException;
     }
 
     LostMessages(
@@ -46,12 +59,16 @@ final class LostMessages {
             JournalExportSource atEnd,
             StateAtMark promoted,
             StateAtMark oldAtMark,
+            BranchFiles branches,
+            RedeliveryList redeliveries,
             LossReport.Output output,
             long nowMs) {
         this.oldSite = oldSite;
         this.atEnd = atEnd;
         this.promoted = promoted;
         this.oldAtMark = oldAtMark;
+        this.branches = branches;
+        this.redeliveries = redeliveries;
         this.output = output;
         this.nowMs = nowMs;
         arrived = new ArrivedMessages(oldAtMark.state().destinations().queueMemory());
@@ -59,7 +76,7 @@ final class LostMessages {
 
     /** Called before {@link #write}, if the new site's journal is available. */
     void findArrived(SiteLog newSite, long markPosition) throws IOException {
-        forEach((number, entry) -> {
+        forEach((part, entry) -> {
             if (!entry.isDamaged()) {
                 arrived.expect(entry);
             }
@@ -70,21 +87,34 @@ final class LostMessages {
     void write() throws IOException {
         output.beginExport(LossReport.LOST, atEnd.hasEnvelopes());
         counts.put(LossReport.LOST, 0L);
-        forEach((number, entry) -> {
-            if (entry.isDamaged()) {
-                damagedCount++;
-            } else {
-                // An online import cannot keep delivery counts, and would ask the operator to accept all differences
-                // for them.
-                write(
-                        fileOf(number, entry),
-                        entry.with(entry.destination(), ((QueuedMessageState) entry.state()).undelivered()));
-            }
-        });
+        forEach(this::writeQueued);
         writePreparedSends();
         writeDefinitions();
         for (Map.Entry<String, Long> file : counts.entrySet()) {
             output.endExport(file.getKey(), file.getValue());
+        }
+    }
+
+    private void writeQueued(Part part, ExportedMessage entry) throws IOException {
+        if (entry.isDamaged()) {
+            damagedCount++;
+            return;
+        }
+        String file = fileOf(part, entry);
+        if (part.consumer().isPresent() && file.equals(LossReport.LOST)) {
+            file = branches.lostInput(part.consumer().get());
+        } else {
+            listInput(part, entry);
+        }
+        // An online import cannot keep delivery counts, and would ask the operator to accept all differences for them.
+        write(file, entry.with(entry.destination(), ((QueuedMessageState) entry.state()).undelivered()));
+    }
+
+    private void listInput(Part part, ExportedMessage entry) throws IOException {
+        if (part.consumer().isPresent()) {
+            for (MessageQueue queue : part.queues()) {
+                redeliveries.writeLine(part.consumer(), queue.number(), part.number(), Optional.of(entry));
+            }
         }
     }
 
@@ -93,38 +123,50 @@ final class LostMessages {
                 atEnd, new RetainedMessageIndex(atEnd, Set.of()), uri -> true, false, nowMs);
         try (OfflineMessageReader reader = oldSite.newReader(atEnd.bodies())) {
             while (messages.next()) {
-                messages.omitQueues(
-                        queue -> promoted.hasMark() && promoted.contains(queue.number(), messages.number()));
+                messages.omitQueues(queue -> promoted.hasMark() && promoted.contains(queue.number(), messages.number())
+                        || branches.isConsumed(queue.number(), messages.number()));
                 messages.queues()
                         .filter(queue -> atEnd.state().destinations().queueByNumber(queue.number()) == queue)
                         .forEach(queue -> queues.add(QueueReference.of(queue)));
-                List<ExportedMessage> entries = messages.read(reader);
-                if (entries == null) {
-                    throw oldSite.changed();
-                }
-                for (ExportedMessage entry : entries) {
-                    handler.onEntry(messages.number(), entry);
+                for (Part part : partsOf(messages)) {
+                    List<ExportedMessage> entries = messages.read(reader, part.queues()::contains);
+                    if (entries == null) {
+                        throw oldSite.changed();
+                    }
+                    for (ExportedMessage entry : entries) {
+                        handler.onEntry(part, entry);
+                    }
                 }
             }
         }
     }
 
-    private String fileOf(long number, ExportedMessage entry) {
+    private List<Part> partsOf(ExportedMessageIterator messages) {
+        Map<Optional<BranchXid>, Set<MessageQueue>> byConsumer = new LinkedHashMap<>();
+        messages.queues()
+                .forEach(queue -> byConsumer
+                        .computeIfAbsent(
+                                branches.consumerOf(queue.number(), messages.number()), key -> new LinkedHashSet<>())
+                        .add(queue));
+        return byConsumer.entrySet().stream()
+                .map(each -> new Part(messages.number(), each.getValue(), each.getKey(), byConsumer.size() == 1))
+                .toList();
+    }
+
+    private String fileOf(Part part, ExportedMessage entry) {
+        long number = part.number();
         ChangesAfterMark changes = oldAtMark.changes();
-        if (arrived.hasArrived(entry) || changes.wasScheduled(number)) {
+        // An arrival does not tell which part was imported.
+        if (part.isWhole() && arrived.hasArrived(entry) || changes.wasScheduled(number)) {
             return LossReport.REPEATED;
         } else if (changes.wasSent(number)) {
-            return changes.branches().senderOf(number).map(this::branchFile).orElse(LossReport.LOST);
+            return changes.branches().senderOf(number).map(branches::sends).orElse(LossReport.LOST);
         }
         boolean isSendDropped = !oldAtMark.hasMark()
                 && promoted.hasMark()
                 && !changes.wasHandedOver(number)
                 && number > promoted.state().numbers().last();
         return isSendDropped ? LossReport.LOST : LossReport.UNCERTAIN;
-    }
-
-    private String branchFile(BranchXid xid) {
-        return branchFiles.computeIfAbsent(xid, key -> "branch-" + (branchFiles.size() + 1) + ".jsonl");
     }
 
     private void write(String file, ExportedMessage entry) throws IOException {
@@ -140,8 +182,7 @@ final class LostMessages {
         try (OfflineMessageReader reader = oldSite.newReader(atEnd.bodies())) {
             for (PreparedBranchExport branch : atEnd.branches()) {
                 ExportedXaBranch exported = branch.exported();
-                if (!exported.isCommitting()
-                        && mayBeMissing(exported.xid())
+                if (branches.isUndecided(exported.xid())
                         && !branch.forEachSent(reader, entry -> writePrepared(exported.xid(), entry))) {
                     throw oldSite.changed();
                 }
@@ -151,18 +192,12 @@ final class LostMessages {
         }
     }
 
-    /** A promoted shard rolls back a branch that was prepared at the mark, if another shard had not prepared it by then. */
-    private boolean mayBeMissing(BranchXid xid) {
-        return atEnd.shard().isPresent()
-                || !oldAtMark.changes().branches().inDoubt().contains(xid);
-    }
-
     private void writePrepared(BranchXid xid, ExportedMessage entry) {
         try {
             if (entry.isDamaged()) {
                 damagedCount++;
             } else {
-                write(branchFile(xid), entry.with(entry.destination(), null));
+                write(branches.sends(xid), entry.with(entry.destination(), null));
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -190,8 +225,11 @@ final class LostMessages {
         return counts.getOrDefault(file, 0L);
     }
 
-    Map<BranchXid, String> branchFiles() {
-        return branchFiles;
+    long countInBranches() {
+        return counts.keySet().stream()
+                .filter(file -> file.startsWith(BranchFiles.PREFIX))
+                .mapToLong(this::count)
+                .sum();
     }
 
     long damagedCount() {

@@ -5,6 +5,7 @@ import static io.epona.protocol.row.Column.Omit.IF_NULL;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.transaction.large.LargeTransaction;
 import io.epona.broker.transaction.large.LargeTransactionIterator;
+import io.epona.protocol.BranchXid;
 import io.epona.protocol.row.Column;
 import io.epona.protocol.row.Inline;
 import io.epona.protocol.row.Row;
@@ -19,7 +20,10 @@ import java.util.function.IntFunction;
 final class RedeliveryList {
     private final StateAtMark promoted;
     private final LossReport.Output output;
+    private final BranchFiles branches;
+    private final IntFunction<QueueReference.Columns> names;
     private long count;
+    private long countInBranches;
     private long unreadableCount;
 
     private record Line(
@@ -29,14 +33,20 @@ final class RedeliveryList {
             @Column(omit = IF_NULL) String correlationId)
             implements Row {}
 
-    RedeliveryList(StateAtMark promoted, LossReport.Output output) {
+    RedeliveryList(
+            StateAtMark promoted,
+            BranchFiles branches,
+            IntFunction<QueueReference.Columns> names,
+            LossReport.Output output) {
         this.promoted = promoted;
+        this.branches = branches;
+        this.names = names;
         this.output = output;
     }
 
-    void write(Map<Integer, MessageQueue> atEnd, IntFunction<QueueReference.Columns> names) throws IOException {
+    void write(Map<Integer, MessageQueue> atEnd) throws IOException {
         for (int queue : promoted.queueNumbers().distinct().sorted().toList()) {
-            write(merge(queue), atEnd.get(queue), names.apply(queue));
+            write(queue, atEnd.get(queue));
         }
     }
 
@@ -47,26 +57,45 @@ final class RedeliveryList {
                 .toList());
     }
 
-    private void write(LargeTransactionIterator entries, MessageQueue atEnd, QueueReference.Columns name)
-            throws IOException {
+    private void write(int queue, MessageQueue atEnd) throws IOException {
+        LargeTransactionIterator entries = merge(queue);
         while (entries.next()) {
             long number = entries.chunk().number(entries.index());
-            if (!entries.chunk().isGone(entries.index()) && !StateAtMark.holds(atEnd, number)) {
-                Optional<ExportedMessage.Headers> headers = promoted.head(
-                                number, entries.chunk().position(entries.index()))
-                        .map(ExportedMessage::headers);
-                count++;
-                unreadableCount += headers.isEmpty() ? 1 : 0;
-                output.write(
-                        LossReport.REDELIVERED,
-                        new Line(
-                                name,
-                                number,
-                                headers.map(ExportedMessage.Headers::messageId).orElse(null),
-                                headers.map(ExportedMessage.Headers::correlationId)
-                                        .orElse(null)));
+            Optional<BranchXid> consumer = branches.consumerOf(queue, number);
+            if (!entries.chunk().isGone(entries.index())
+                    && (consumer.isPresent()
+                            || branches.isConsumed(queue, number)
+                            || !StateAtMark.holds(atEnd, number))) {
+                writeLine(
+                        consumer,
+                        queue,
+                        number,
+                        promoted.head(number, entries.chunk().position(entries.index())));
             }
         }
+    }
+
+    /**
+     * @param consumer the undecided branch that has consumed the message
+     * @param message empty if it is damaged
+     */
+    void writeLine(Optional<BranchXid> consumer, int queue, long number, Optional<ExportedMessage> message)
+            throws IOException {
+        Optional<ExportedMessage.Headers> headers = message.map(ExportedMessage::headers);
+        count += consumer.isEmpty() ? 1 : 0;
+        countInBranches += consumer.isPresent() ? 1 : 0;
+        unreadableCount += headers.isEmpty() ? 1 : 0;
+        output.write(
+                consumer.map(branches::redeliveredInput).orElse(LossReport.REDELIVERED),
+                new Line(
+                        names.apply(queue),
+                        number,
+                        headers.map(ExportedMessage.Headers::messageId).orElse(null),
+                        headers.map(ExportedMessage.Headers::correlationId).orElse(null)));
+    }
+
+    long countInBranches() {
+        return countInBranches;
     }
 
     long count() {

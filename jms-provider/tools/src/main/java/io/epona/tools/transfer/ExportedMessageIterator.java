@@ -113,9 +113,18 @@ public final class ExportedMessageIterator {
      * @return an entry is damaged if the message fails its checksum; null if the running broker has relocated it
      */
     public List<ExportedMessage> read(OfflineMessageReader reader) throws IOException {
+        return read(reader, queue -> true);
+    }
+
+    /** Like {@link #read(OfflineMessageReader)}, for some of the message's queues. */
+    public List<ExportedMessage> read(OfflineMessageReader reader, Predicate<MessageQueue> isIncluded)
+            throws IOException {
         Map<Long, ExportedMessage> byPosition = new HashMap<>();
         Map<ExportedMessage, List<QueueEntry>> byContent = new LinkedHashMap<>();
         for (QueueEntry entry : entries) {
+            if (!isIncluded.test(entry.queue())) {
+                continue;
+            }
             if (!byPosition.containsKey(entry.position())) {
                 byPosition.put(entry.position(), reader.message(number, entry.position()));
             }

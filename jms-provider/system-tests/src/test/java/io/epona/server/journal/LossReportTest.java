@@ -1,0 +1,116 @@
+package io.epona.server.journal;
+
+import static io.epona.server.journal.SiteJournalToolsTest.column;
+import static io.epona.server.journal.SiteJournalToolsTest.send;
+import static io.epona.server.journal.TwoSites.expect;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.epona.jms.EponaXAConnectionFactory;
+import io.epona.protocol.BranchXid;
+import io.epona.server.cli.CliRun;
+import jakarta.jms.JMSConsumer;
+import jakarta.jms.XAJMSContext;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import javax.transaction.xa.XAResource;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The file that a loss report chooses for a message. */
+@Tag("slow")
+class LossReportTest {
+    private static final int LARGE_SEGMENT = 1 << 20;
+
+    @TempDir
+    private Path root;
+
+    @Test
+    void shouldSeparateTheInputOfABranchThatTheStandbyLacks() throws Exception {
+        try (TwoSites sites = new TwoSites(root, LARGE_SEGMENT)) {
+            sites.start();
+            String uri = sites.primary.uri();
+            sendWithId(uri, "ID:shipped", "shipped");
+            sites.awaitShipped();
+            sites.standby.stop();
+            send(uri, "orders", "input", "lost");
+            try (XAJMSContext context = new EponaXAConnectionFactory(uri).createXAContext()) {
+                BranchXid xid = BranchXid.parse("1:01:01");
+                context.getXAResource().start(xid, XAResource.TMNOFLAGS);
+                JMSConsumer orders = context.createConsumer(context.createQueue("orders"));
+                JMSConsumer news = context.createSharedDurableConsumer(context.createTopic("news"), "busy");
+                expect(0, "", "subscriptions", "create", "idle", "topic://news", "--client-id", "app", "--url", uri);
+                assertEquals(
+                        0,
+                        CliRun.run("headline", "send", "topic://news", "--url", uri)
+                                .exitCode());
+                assertEquals("shipped", orders.receiveBody(String.class, TwoSites.TIMEOUT_MS));
+                assertEquals("input", orders.receiveBody(String.class, TwoSites.TIMEOUT_MS));
+                assertEquals("headline", news.receiveBody(String.class, TwoSites.TIMEOUT_MS));
+                context.createProducer().send(context.createQueue("paid"), "output");
+                context.getXAResource().end(xid, XAResource.TMSUCCESS);
+                context.getXAResource().prepare(xid);
+            }
+            sites.primary.stop();
+
+            expect(
+                    0,
+                    " lost=2 redelivered=0 repeated=0 uncertain=0 inBranches=4 ",
+                    "site",
+                    "loss-report",
+                    sites.primary.data,
+                    "--mark",
+                    sites.mark(),
+                    "--to",
+                    root.resolve("report"));
+
+            assertEquals(List.of("lost"), reported("lost", "queue://orders", "body"));
+            assertEquals(List.of("output"), reported("branch-1", "queue://paid", "body"));
+            assertEquals(List.of("input"), reported("branch-1-input", "queue://orders", "body"));
+            assertEquals(List.of("ID:shipped"), reported("branch-1-redelivered", "queue://orders", "messageId"));
+            assertTrue(
+                    reported("lost", "topic://news", "subscriptions").toString().matches("(?!.*busy).*idle.*"));
+            assertTrue(reported("branch-1-input", "topic://news", "subscriptions")
+                    .toString()
+                    .matches("(?!.*idle).*busy.*"));
+        }
+    }
+
+    private List<Object> reported(String file, String destination, String name) throws IOException {
+        return column(Files.readAllLines(root.resolve("report/" + file + ".jsonl")), destination, name);
+    }
+
+    /** Sends with an id of the caller's choice, as an AMQP client does. */
+    private static void sendWithId(String uri, String id, String body) {
+        String export = """
+                {"epona":"messages","version":2}
+                {"destination":"queue://orders","messageId":"%s","bodyKind":"text","body":"%s"}
+                {"record":"end"}
+                """.formatted(id, body);
+        CliRun run = CliRun.run(export, "journal", "import", "--url", uri);
+        assertEquals(0, run.exitCode(), run::toString);
+    }
+
+    @Test
+    void shouldReportALostMessageWhoseIdIsReusedAtTheNewSite() throws Exception {
+        try (TwoSites sites = new TwoSites(root, LARGE_SEGMENT)) {
+            sites.start();
+            sites.standby.stop();
+            sendWithId(sites.primary.uri(), "ID:AMQP_ULONG:1", "lost");
+            sendWithId(sites.primary.uri(), "ID:AMQP_ULONG:2", "resent");
+            sites.promote();
+            sendWithId(sites.standby.uri(), "ID:AMQP_ULONG:1", "another");
+            sendWithId(sites.standby.uri(), "ID:AMQP_ULONG:2", "resent");
+            Path report = root.resolve("report");
+
+            expect(0, "", "site", "loss-report", sites.primary.data, "--new-site", sites.standby.data, "--to", report);
+
+            assertEquals(
+                    List.of("lost"),
+                    column(Files.readAllLines(report.resolve("lost.jsonl")), "queue://orders", "body"));
+        }
+    }
+}
