@@ -14,7 +14,10 @@ import jakarta.jms.XAJMSContext;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.transaction.xa.XAResource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -83,15 +86,73 @@ class LossReportTest {
         return column(Files.readAllLines(root.resolve("report/" + file + ".jsonl")), destination, name);
     }
 
-    /** Sends with an id of the caller's choice, as an AMQP client does. */
-    private static void sendWithId(String uri, String id, String body) {
-        String export = """
-                {"epona":"messages","version":2}
-                {"destination":"queue://orders","messageId":"%s","bodyKind":"text","body":"%s"}
-                {"record":"end"}
-                """.formatted(id, body);
+    private static void importLines(String uri, String... fields) {
+        String export = Stream.of(fields)
+                .map(each -> "{\"destination\":\"queue://orders\",\"bodyKind\":\"text\"," + each + "}\n")
+                .collect(Collectors.joining("", "{\"epona\":\"messages\",\"version\":2}\n", "{\"record\":\"end\"}\n"));
         CliRun run = CliRun.run(export, "journal", "import", "--url", uri);
         assertEquals(0, run.exitCode(), run::toString);
+    }
+
+    private static void expectReport(int exitCode, String counts, TwoSites sites) {
+        expect(exitCode, counts, "site", "loss-report", sites.primary.data, "--new-site", sites.standby.data);
+    }
+
+    @Test
+    void shouldCountEachArrivalWithoutAnIdOnce() {
+        String twin = "\"timestamp\":1000,\"body\":\"twin\"";
+        String anonymous = "\"body\":\"tick\"";
+        try (TwoSites sites = new TwoSites(root, LARGE_SEGMENT)) {
+            sites.start();
+            sites.standby.stop();
+            importLines(sites.primary.uri(), twin, twin, anonymous);
+            sites.promote();
+
+            importLines(sites.standby.uri(), twin, twin + ",\"correlationId\":\"another\"");
+            expectReport(0, " lost=2 redelivered=0 repeated=1 uncertain=0 ", sites);
+            importLines(sites.standby.uri(), twin, anonymous);
+            expectReport(4, " lost=0 redelivered=0 repeated=2 uncertain=1 ", sites);
+        }
+    }
+
+    @Test
+    void shouldFindArrivalsInALargeTransaction() {
+        try (TwoSites sites = new TwoSites(root, LARGE_SEGMENT)) {
+            sites.start();
+            sites.standby.stop();
+            String body = "x".repeat(TwoSites.TRANSACTION_LIMIT / 4);
+            send(sites.primary.uri(), "orders", Collections.nCopies(8, body).toArray(String[]::new));
+            sites.promote();
+            Path report = root.resolve("report");
+            expect(
+                    0,
+                    " lost=8 ",
+                    "site",
+                    "loss-report",
+                    sites.primary.data,
+                    "--new-site",
+                    sites.standby.data,
+                    "--to",
+                    report);
+
+            expect(
+                    0,
+                    "imported=8",
+                    "journal",
+                    "import",
+                    "--url",
+                    sites.standby.uri(),
+                    "--file",
+                    report.resolve("lost.jsonl"));
+
+            expect(0, "PendingCommitted", "journal", "dump", sites.standby.data);
+            expectReport(0, " lost=0 redelivered=0 repeated=8 ", sites);
+        }
+    }
+
+    /** Sends with an id of the caller's choice, as an AMQP client does. */
+    private static void sendWithId(String uri, String id, String body) {
+        importLines(uri, "\"messageId\":\"%s\",\"body\":\"%s\"".formatted(id, body));
     }
 
     @Test

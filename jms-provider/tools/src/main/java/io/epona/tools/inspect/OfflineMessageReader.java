@@ -79,9 +79,9 @@ public final class OfflineMessageReader implements Closeable {
         return message.isIntact() ? MessageExportDecoder.readHead(message.decode()) : ExportedMessage.DAMAGED;
     }
 
-    /** The body of an intact message that is in memory, and has no external body. */
-    public static ExportedMessage.Body bodyOf(StoredMessage message) {
-        return MessageExportDecoder.read(message.decode()).body();
+    /** Decodes an intact message that is in memory, and has no external body. */
+    public static ExportedMessage contentOf(StoredMessage message) {
+        return MessageExportDecoder.read(message.decode());
     }
 
     private StoredMessage find(long number, long position) throws IOException {

@@ -182,6 +182,10 @@ public final class LossReport {
             notes.add("the old site has dropped records after the mark, so sentAndConsumed is too low, and " + LOST
                     + " may have messages that a schedule or an XA branch in doubt also sends at the new site");
         }
+        if (lost.similarCount() > 0) {
+            notes.add("the new site has got messages that equal some in " + UNCERTAIN
+                    + ", and may be others; import those unless you have already");
+        }
         if (changes.hasHandovers()) {
             notes.add("shards have handed over messages after the mark: their source lists them in " + REDELIVERED
                     + " if it still has them, and their target in " + UNCERTAIN);

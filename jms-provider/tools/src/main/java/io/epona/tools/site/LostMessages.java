@@ -41,6 +41,7 @@ final class LostMessages {
     private final RedeliveryList redeliveries;
     private final Map<String, Long> counts = new HashMap<>();
     private long damagedCount;
+    private long similarCount;
 
     /**
      * A message in those of its queues that share a file.
@@ -71,7 +72,9 @@ final class LostMessages {
         this.redeliveries = redeliveries;
         this.output = output;
         this.nowMs = nowMs;
-        arrived = new ArrivedMessages(oldAtMark.state().destinations().queueMemory());
+        arrived = new ArrivedMessages(
+                oldAtMark.state().destinations().queueMemory(),
+                producer -> producer != 0 && atEnd.state().duplicateDetector().lastSequence(producer) != 0);
     }
 
     /** Called before {@link #write}, if the new site's journal is available. */
@@ -157,8 +160,12 @@ final class LostMessages {
         long number = part.number();
         ChangesAfterMark changes = oldAtMark.changes();
         // An arrival does not tell which part was imported.
-        if (part.isWhole() && arrived.hasArrived(entry) || changes.wasScheduled(number)) {
+        ArrivedMessages.Match match = part.isWhole() ? arrived.claim(entry) : ArrivedMessages.Match.NONE;
+        if (match == ArrivedMessages.Match.ARRIVED || changes.wasScheduled(number)) {
             return LossReport.REPEATED;
+        } else if (match == ArrivedMessages.Match.SIMILAR) {
+            similarCount++;
+            return LossReport.UNCERTAIN;
         } else if (changes.wasSent(number)) {
             return changes.branches().senderOf(number).map(branches::sends).orElse(LossReport.LOST);
         }
@@ -230,6 +237,10 @@ final class LostMessages {
                 .filter(file -> file.startsWith(BranchFiles.PREFIX))
                 .mapToLong(this::count)
                 .sum();
+    }
+
+    long similarCount() {
+        return similarCount;
     }
 
     long damagedCount() {
