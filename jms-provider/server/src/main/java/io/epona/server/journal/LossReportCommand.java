@@ -13,7 +13,9 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -62,6 +64,13 @@ public final class LossReportCommand implements Callable<Integer> {
                     "The new primary's data directory, or a copy. It gives the mark, dropped records, and what is imported already.")
     private Path newSite;
 
+    @Option(
+            names = "--other-shard",
+            paramLabel = "DIR[=DATA|=N]",
+            description =
+                    "Another shard of the old site, with its --new-site or --mark, to follow moved messages. Repeat it for each.")
+    private List<String> otherShards = new ArrayList<>();
+
     @Mixin
     private LoggingOptions logging;
 
@@ -72,15 +81,18 @@ public final class LossReportCommand implements Callable<Integer> {
         }
         Path oldJournal = options.path();
         Path newJournal = newSite == null ? null : JournalDirectoryParameter.journalOf(newSite);
+        List<LossReport.Journals> others = new ArrayList<>();
+        for (String each : otherShards) {
+            others.add(parseShard(each));
+        }
         if (target != null) {
             NewDirectoryCheck.rejectMisread(target);
         }
         try (LossReportFiles files = new LossReportFiles(target);
                 PrintWriter out = StandardStreams.of(spec).bufferedOut()) {
             LossReport.Summary summary = LossReport.write(
-                    oldJournal,
-                    newJournal,
-                    mark == null ? 0 : mark,
+                    new LossReport.Journals(oldJournal, newJournal, mark == null ? 0 : mark),
+                    others,
                     files,
                     InstantSource.system().millis());
             files.finish();
@@ -90,5 +102,20 @@ public final class LossReportCommand implements Callable<Integer> {
             summary.inexact().forEach(note -> spec.commandLine().getErr().println("inexact: " + note));
             return summary.inexact().isEmpty() ? CliExitCode.OK : CliExitCode.INCOMPLETE;
         }
+    }
+
+    private LossReport.Journals parseShard(String value) throws CommandFailedException, IOException {
+        List<String> parts = List.of(value.split("=", 2));
+        if (parts.contains("")) {
+            throw new ParameterException(
+                    spec.commandLine(), "--other-shard must be DIR, DIR=DATA or DIR=N: value=" + value);
+        }
+        Path oldJournal = JournalDirectoryParameter.journalOf(Path.of(parts.get(0)));
+        if (parts.size() == 1) {
+            return new LossReport.Journals(oldJournal, null, 0);
+        }
+        return parts.get(1).matches("\\d{1,18}")
+                ? new LossReport.Journals(oldJournal, null, Long.parseLong(parts.get(1)))
+                : new LossReport.Journals(oldJournal, JournalDirectoryParameter.journalOf(Path.of(parts.get(1))), 0);
     }
 }

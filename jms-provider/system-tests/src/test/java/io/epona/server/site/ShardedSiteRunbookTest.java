@@ -15,6 +15,7 @@ import io.epona.server.certificate.HostCertificates;
 import io.epona.server.cli.CliRun;
 import io.epona.server.http.HttpBrokerFixture;
 import io.epona.testing.ManualBlock;
+import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
 import jakarta.jms.TextMessage;
 import jakarta.jms.XAJMSContext;
@@ -148,6 +149,7 @@ class ShardedSiteRunbookTest {
         nodes.get("east1").close();
         List<String> lost = commit(factory, "lost");
         assertOutcome(0, "", run("ops", "epona shards move queue://# --to 1"));
+        List<String> consumedIds = consumeKept(factory);
         await(
                 nodes.get("west0")::status,
                 status -> status.lag().bytes() > 0 && status.shard().stored().equals(status.mark()));
@@ -160,37 +162,55 @@ class ShardedSiteRunbookTest {
                 run -> run.toString().contains("missing=[1]"));
         assertOutcome(0, "role=primary", run("ops", promote));
         assertOrders(factory, kept);
-        importLostMessages();
+        importLostMessages(consumedIds);
         assertOrders(factory, Stream.concat(kept.stream(), lost.stream()).toList());
     }
 
-    /** Shard 0 has handed over both kept and lost messages. As in the manual, its redeliveries tell them apart. */
-    private void importLostMessages() throws Exception {
+    /** Shard 0 has handed over both kept and lost messages. */
+    private void importLostMessages(List<String> consumedIds) throws Exception {
+        List<String> redelivered = new ArrayList<>();
         for (int shard = 0; shard < 2; shard++) {
-            assertOutcome(4, "handed over", reportLoss("west", "east", shard));
+            Path report = directory.resolve("loss" + shard);
+            assertOutcome(4, "--other-shard: shards=[" + (1 - shard) + "]", reportLoss("west", "east", shard));
+            assertOutcome(
+                    0, " uncertain=0 ", reportLoss("west", "east", shard, otherShard(1 - shard), "--to=" + report));
+            Files.readAllLines(report.resolve("redelivered.jsonl"))
+                    .forEach(line -> redelivered.add(line.replaceFirst(".*\"messageId\":\"([^\"]+)\".*", "$1")));
         }
-        List<String> uncertain = new ArrayList<>(Files.readAllLines(directory.resolve("loss1/uncertain.jsonl")));
-        for (String redelivery : Files.readAllLines(directory.resolve("loss0/redelivered.jsonl"))) {
-            String id = redelivery.replaceFirst(".*(\"messageId\":\"[^\"]+\").*", "$1");
-            assertTrue(uncertain.removeIf(line -> line.contains(id)), redelivery);
-        }
-        Files.write(directory.resolve("loss1/uncertain.jsonl"), uncertain);
-        for (String file : List.of("loss0/lost", "loss1/uncertain", "loss1/lost", "loss1/lost")) {
+        assertEquals(consumedIds, redelivered.stream().sorted().toList());
+        assertOutcome(1, "given twice", reportLoss("west", "east", 0, otherShard(0)));
+        for (String file : List.of("loss0/lost", "loss1/lost", "loss1/lost")) {
             assertOutcome(
                     0, "", run("app", "epona journal import --once --file " + directory.resolve(file + ".jsonl")));
         }
+        assertOutcome(0, " lost=0 ", reportLoss("west", "east", 1, otherShard(0)));
     }
 
-    private CliRun reportLoss(String oldSite, String newSite, int shard) {
-        return CliRun.run(
-                "",
+    private String otherShard(int shard) {
+        return "--other-shard=" + nodes.get("west" + shard).data + "=" + nodes.get("east" + shard).data;
+    }
+
+    private CliRun reportLoss(String oldSite, String newSite, int shard, String... options) {
+        Stream<String> command = Stream.of(
                 "site",
                 "loss-report",
                 nodes.get(oldSite + shard).data.toString(),
-                "--new-site",
-                nodes.get(newSite + shard).data.toString(),
-                "--to",
-                directory.resolve("loss" + shard).toString());
+                "--new-site=" + nodes.get(newSite + shard).data);
+        return CliRun.run("", Stream.concat(command, Stream.of(options)).toArray(String[]::new));
+    }
+
+    /** Consumes half of the kept messages, and returns their ids. */
+    private static List<String> consumeKept(EponaConnectionFactory factory) throws Exception {
+        List<String> ids = new ArrayList<>();
+        try (JMSContext context = factory.createContext(JMSContext.SESSION_TRANSACTED)) {
+            JMSConsumer consumer = context.createConsumer(
+                    context.createQueue("orders"), "JMSXGroupID IN ('kept0', 'kept1', 'kept2', 'kept3', 'kept4')");
+            while (ids.size() < 5) {
+                ids.add(consumer.receive(90_000).getJMSMessageID());
+            }
+            context.commit();
+        }
+        return ids.stream().sorted().toList();
     }
 
     @Test
@@ -220,7 +240,8 @@ class ShardedSiteRunbookTest {
         assertFalse(promotion.toString().contains("xid="), promotion::toString);
 
         for (int shard : List.of(1, 0)) {
-            assertOutcome(0, "inBranches=1", reportLoss("east", "west", shard));
+            assertOutcome(
+                    0, "inBranches=1", reportLoss("east", "west", shard, "--to=" + directory.resolve("loss" + shard)));
             assertTrue(Files.readString(directory.resolve("loss" + shard + "/differences.jsonl"))
                     .contains("branch-1.jsonl"));
         }

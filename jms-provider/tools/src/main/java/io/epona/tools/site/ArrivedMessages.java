@@ -64,8 +64,11 @@ final class ArrivedMessages {
         increment(expected, hash(key(lost), lost));
     }
 
-    /** @param markPosition 0 if the mark is dropped; compaction's copies then stand in for the sends that are dropped with it */
-    void search(SiteLog newSite, long markPosition) throws IOException {
+    /**
+     * @param markPosition 0 if the mark is dropped; compaction's copies then stand in for the sends that are dropped with it
+     * @param isOtherShard whether equal messages may be those of another shard's report
+     */
+    void search(SiteLog newSite, long markPosition, boolean isOtherShard) throws IOException {
         Map<Route, Long> shifts = findLargeCommits(newSite, markPosition);
         // Compaction repeats a message under its number.
         PagedMessageIndex seen = new PagedMessageIndex(memory);
@@ -76,12 +79,12 @@ final class ArrivedMessages {
             if (record.transaction() != 0) {
                 Long shift = shifts.get(new Route(record.transaction(), record.destination()));
                 if (shift != null) {
-                    note(newSite.queue(record.destination()), shift + record.number(), seen);
+                    note(newSite.queue(record.destination()), shift + record.number(), seen, isOtherShard);
                 }
             } else if (view.position() > markPosition && (record.isAdded() || markPosition == 0)) {
                 do {
                     if (record.targets().count() > 0) {
-                        note(newSite.queue(record.targets().queue(0)), record.number(), seen);
+                        note(newSite.queue(record.targets().queue(0)), record.number(), seen, isOtherShard);
                     }
                 } while (record.next());
             }
@@ -104,7 +107,7 @@ final class ArrivedMessages {
         return shifts;
     }
 
-    private void note(Optional<DestinationUri> queue, long number, PagedMessageIndex seen) {
+    private void note(Optional<DestinationUri> queue, long number, PagedMessageIndex seen, boolean isOtherShard) {
         ExportedMessage head = OfflineMessageReader.headOf(record.stored());
         if (head.isDamaged()) {
             return;
@@ -115,7 +118,10 @@ final class ArrivedMessages {
             hash = hash(key, OfflineMessageReader.contentOf(record.stored()));
         }
         if (count(expected, hash) > 0 && seen.put(number, UNIT, 0, 0)) {
-            increment(isIdentified(head.headers()) ? arrivals : similar, hash);
+            boolean isSame = isOtherShard
+                    ? queue.isPresent() && head.headers().messageId() != null
+                    : isIdentified(head.headers());
+            increment(isSame ? arrivals : similar, hash);
         }
     }
 

@@ -37,7 +37,8 @@ final class ChangesAfterMark {
     private final Map<Integer, PagedMessageIndex> inferred = new HashMap<>();
     private final Map<Integer, PagedMessageIndex> inserted = new HashMap<>();
     private final LongArrayList groupInserted = new LongArrayList();
-    private final PagedMessageIndex handedOver;
+    private final HandoversAfterMark handovers;
+    private final Map<Integer, PagedMessageIndex> sentAndHandedOver = new HashMap<>();
     private final PagedMessageIndex scheduled;
     private final Set<Long> schedules = new HashSet<>();
     private final Set<Integer> historyReaders = new TreeSet<>();
@@ -50,7 +51,8 @@ final class ChangesAfterMark {
     private long groupLast;
     private boolean isGroupScheduled;
     private long consumedCount;
-    private boolean hasHandovers;
+    private int groupQueue;
+    private boolean isGroupHandover;
 
     /**
      * @param knownInDoubt branches that were prepared at the mark, according to the other site
@@ -60,7 +62,7 @@ final class ChangesAfterMark {
         this.atMark = atMark;
         infers = !atMark.isComplete();
         memory = atMark.state().destinations().queueMemory();
-        handedOver = new PagedMessageIndex(memory);
+        handovers = new HandoversAfterMark(atMark.state());
         scheduled = new PagedMessageIndex(memory);
         branches = new BranchesAfterMark(atMark, knownInDoubt);
         atEnd.schedules().all().forEach(schedule -> schedules.add(schedule.number()));
@@ -73,7 +75,7 @@ final class ChangesAfterMark {
         int offset = view.offset();
         switch (view.type()) {
             case MessagesRemovedDecoder.TEMPLATE_ID ->
-                onRemoved(new MessagesRemovedDecoder().wrapAndApplyHeader(buffer, offset, header));
+                onRemoved(new MessagesRemovedDecoder().wrapAndApplyHeader(buffer, offset, header), view.position());
             case PendingCommittedDecoder.TEMPLATE_ID ->
                 onSent(new PendingCommittedDecoder()
                         .wrapAndApplyHeader(buffer, offset, header)
@@ -90,8 +92,16 @@ final class ChangesAfterMark {
                 branches.onPrepared(new BranchPreparedDecoder().wrapAndApplyHeader(buffer, offset, header));
             case BranchCompletedDecoder.TEMPLATE_ID ->
                 branches.onCompleted(new BranchCompletedDecoder().wrapAndApplyHeader(buffer, offset, header));
-            case HandoverTakenDecoder.TEMPLATE_ID -> hasHandovers = true;
-            case HandoverReceivedDecoder.TEMPLATE_ID -> onHandoverReceived(view.position());
+            case HandoverTakenDecoder.TEMPLATE_ID -> {
+                isGroupHandover = true;
+                handovers.onTaken(new HandoverTakenDecoder().wrapAndApplyHeader(buffer, offset, header));
+            }
+            case HandoverReceivedDecoder.TEMPLATE_ID ->
+                handovers.onReceived(
+                        new HandoverReceivedDecoder().wrapAndApplyHeader(buffer, offset, header),
+                        groupQueue,
+                        groupInserted.isEmpty() ? 0 : groupInserted.getLong(0),
+                        groupInserted.size());
             default -> onMessages(view);
         }
         if (view.endsGroup()) {
@@ -100,7 +110,13 @@ final class ChangesAfterMark {
     }
 
     private void onMessages(JournalRecordView view) {
-        if (!message.wrap(view) || message.isSpilled() || message.transaction() != 0) {
+        if (!message.wrap(view) || message.transaction() != 0) {
+            return;
+        } else if (message.isSpilled()) {
+            // A non-persistent message has an index in its batch too.
+            if (message.isRelocated()) {
+                groupInserted.addLong(message.number());
+            }
             return;
         }
         onProducer(message.producerId());
@@ -120,14 +136,10 @@ final class ChangesAfterMark {
 
     /** A handover, a seek and a catch-up write copies in a group with their progress. Each copy of compaction is a group of its own. */
     private void onInserted(long position) {
+        groupQueue = message.targets().queue(0);
         groupInserted.addLong(message.number());
-        inserted.computeIfAbsent(message.targets().queue(0), key -> new PagedMessageIndex(memory))
+        inserted.computeIfAbsent(groupQueue, key -> new PagedMessageIndex(memory))
                 .put(message.number(), position, 0, 0);
-    }
-
-    private void onHandoverReceived(long position) {
-        hasHandovers |= !groupInserted.isEmpty();
-        groupInserted.forEachOrderedLong(number -> handedOver.put(number, position, 0, 0));
     }
 
     private boolean wasInserted(int queue, long number) {
@@ -147,11 +159,20 @@ final class ChangesAfterMark {
         }
     }
 
-    private void onRemoved(MessagesRemovedDecoder effect) {
+    private void onRemoved(MessagesRemovedDecoder effect, long position) {
+        if (isGroupHandover) {
+            handovers.onRemoved();
+        }
         for (MessagesRemovedDecoder.NumbersDecoder removed : effect.numbers()) {
-            // The commit of a large transaction removes its own messages from the subscriptions that do not select
-            // them.
-            consumedCount += wasSent(removed.number()) && removed.number() < groupFirst ? 1 : 0;
+            if (isGroupHandover && wasSent(removed.number())) {
+                sentAndHandedOver
+                        .computeIfAbsent((int) effect.queue(), key -> new PagedMessageIndex(memory))
+                        .put(removed.number(), position, 0, 0);
+            } else {
+                // The commit of a large transaction removes its own messages from the subscriptions
+                // that do not select them.
+                consumedCount += wasSent(removed.number()) && removed.number() < groupFirst ? 1 : 0;
+            }
         }
     }
 
@@ -171,6 +192,7 @@ final class ChangesAfterMark {
         branches.onGroupEnded(groupFirst == NONE ? 0 : groupFirst);
         groupFirst = NONE;
         isGroupScheduled = false;
+        isGroupHandover = false;
         groupInserted.clear();
     }
 
@@ -185,7 +207,7 @@ final class ChangesAfterMark {
     }
 
     boolean wasHandedOver(long number) {
-        return handedOver.position(number) != PagedMessageIndex.NOWHERE;
+        return handovers.storedWith(number).isPresent();
     }
 
     /** Whether a schedule that existed at the mark has sent the message. */
@@ -203,8 +225,13 @@ final class ChangesAfterMark {
         return historyReaders;
     }
 
-    boolean hasHandovers() {
-        return hasHandovers;
+    /** By queue, the messages that were sent after the mark, and removed by a handover. {@link #consumedCount} excludes them. */
+    Map<Integer, PagedMessageIndex> sentAndHandedOver() {
+        return sentAndHandedOver;
+    }
+
+    HandoversAfterMark handovers() {
+        return handovers;
     }
 
     BranchesAfterMark branches() {

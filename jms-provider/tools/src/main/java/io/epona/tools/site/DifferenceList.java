@@ -68,6 +68,15 @@ final class DifferenceList {
                                 files.get(branch.xid())));
             }
         }
+        for (Map.Entry<BranchXid, List<String>> each : files.entrySet()) {
+            // It has committed on another shard, which has handed over its sends.
+            if (!branches.inDoubt().contains(each.getKey()) && atEnd.branches().find(each.getKey()) == null) {
+                write(
+                        "branch",
+                        new Branch(
+                                each.getKey().toString(), PREPARED, label(BranchOutcome.COMMITTED), each.getValue()));
+            }
+        }
         Set<BranchXid> listed = new HashSet<>(branches.inDoubt());
         promoted.state().branches().outcomes().recorded().forEach(each -> listed.add(each.xid()));
         for (XaOutcomeTable.XaOutcomeEntry entry : atEnd.branches().outcomes().recorded()) {

@@ -12,12 +12,12 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.stream.Stream;
+import org.agrona.CloseHelper;
 
 /**
  * Compares the last state of a former primary with its state at the mark of a forced promotion, by queue and message number. The broker's recovery
- * builds both, so it does not matter which operation has added or removed a message. All that is kept for each message is paged.
+ * builds both, so it does not matter which operation has added or removed a message. All that is kept for each message is paged, except for XA locks and handovers.
  */
 public final class LossReport {
     /** A list of the messages that the new site delivers again. */
@@ -34,10 +34,10 @@ public final class LossReport {
     private final JournalExportSource atEnd;
     private final StateAtMark oldAtMark;
 
-    /** The state with which the new primary started, from the log that has most of it. */
     private final StateAtMark promoted;
 
     private final BranchFiles branches;
+    private final MovedMessages moved;
     private final LostMessages lost;
     private final RedeliveryList redeliveries;
     private final DifferenceList differences;
@@ -71,69 +71,59 @@ public final class LossReport {
             List<String> inexact)
             implements Row {}
 
-    private LossReport(SiteLog oldSite, JournalExportSource atEnd, List<StateAtMark> logs, Output output, long nowMs) {
-        this.oldSite = oldSite;
-        this.atEnd = atEnd;
-        oldAtMark = logs.get(0);
-        promoted = logs.stream()
-                .filter(StateAtMark::isComplete)
-                .findFirst()
-                .or(() -> logs.stream().filter(StateAtMark::hasMark).findFirst())
-                .orElse(oldAtMark);
-        branches = new BranchFiles(atEnd, oldAtMark.changes().branches().inDoubt());
-        redeliveries = new RedeliveryList(promoted, branches, this::nameOf, output);
-        lost = new LostMessages(oldSite, atEnd, promoted, oldAtMark, branches, redeliveries, output, nowMs);
+    /**
+     * The journals of one broker or shard.
+     *
+     * @param newSite null if it is not available
+     * @param mark its sequence, or 0 if a journal has recorded it
+     */
+    public record Journals(Path oldSite, Path newSite, long mark) {}
+
+    private LossReport(ComparedSites own, List<ComparedSites> others, Output output, long nowMs) throws IOException {
+        oldSite = own.oldSite();
+        atEnd = own.atEnd();
+        oldAtMark = own.oldAtMark();
+        promoted = own.promoted();
+        branches = own.branches();
+        moved = new MovedMessages(own, others);
+        redeliveries = new RedeliveryList(promoted, branches, moved, this::nameOf, output);
+        lost = new LostMessages(own, moved, redeliveries, output, nowMs);
         differences = new DifferenceList(promoted, atEnd.state(), output);
     }
 
     /**
      * Reads the journals without changing or locking them. Blocks.
      *
-     * @param newJournal that of the promoted site, or null
-     * @param sequence that of the mark, or 0 if a journal has recorded it
+     * @param otherShards only to follow the messages that were handed over
      */
-    public static Summary write(Path oldJournal, Path newJournal, long sequence, Output output, long nowMs)
+    public static Summary write(Journals journals, List<Journals> otherShards, Output output, long nowMs)
             throws IOException, JournalOpenException {
-        try (SiteLog oldSite = new SiteLog(oldJournal);
-                SiteLog newSite = newJournal == null ? null : new SiteLog(newJournal);
-                JournalExportSource atEnd = new JournalExportSource();
-                StateAtMark oldAtMark = new StateAtMark(oldSite);
-                StateAtMark newAtMark = newSite == null ? null : new StateAtMark(newSite)) {
-            oldSite.survey();
-            if (newSite != null) {
-                newSite.survey();
-                if (newSite.isDamaged()) {
-                    throw newSite.failure("the new site's journal is damaged, see epona journal verify", "");
-                }
+        List<ComparedSites> shards = new ArrayList<>();
+        try {
+            for (Journals each :
+                    Stream.concat(Stream.of(journals), otherShards.stream()).toList()) {
+                ComparedSites shard = new ComparedSites();
+                shards.add(shard);
+                shard.read(each, nowMs);
             }
-            MarkId mark = PromotionMark.find(oldSite, newSite, sequence);
-            oldSite.read(atEnd::onRecord);
-            if (atEnd.unknownCount() > 0) {
-                throw oldSite.failure(
-                        "journal was written by a newer version", " unknownRecords=" + atEnd.unknownCount());
-            }
-            atEnd.finish(nowMs);
-            if (newSite == null) {
-                oldAtMark.read(mark, Set.of(), atEnd.state());
-                return new LossReport(oldSite, atEnd, List.of(oldAtMark), output, nowMs).write(mark, false);
-            }
-            newAtMark.read(mark, Set.of(), atEnd.state());
-            oldAtMark.read(mark, newAtMark.changes().branches().inDoubt(), atEnd.state());
-            LossReport report = new LossReport(oldSite, atEnd, List.of(oldAtMark, newAtMark), output, nowMs);
-            report.lost.findArrived(newSite, newAtMark.markPosition());
-            return report.write(mark, !newAtMark.hasMark());
+            LossReport report = new LossReport(shards.get(0), shards.subList(1, shards.size()), output, nowMs);
+            report.lost.findArrived(shards);
+            return report.write(shards.get(0).mark(), shards.stream().anyMatch(ComparedSites::mayMissArrivals));
+        } finally {
+            CloseHelper.closeAll(shards);
         }
     }
 
     private Summary write(MarkId mark, boolean mayMissArrivals) throws IOException {
         ChangesAfterMark changes = oldAtMark.changes();
         lost.write();
-        redeliveries.write(atEnd.queuesByNumber());
+        redeliveries.write();
         differences.writeBranches(changes.branches(), branches.files());
         differences.writeDefinitions();
         for (int subscription : changes.historyReaders()) {
             differences.write("seek", nameOf(subscription));
         }
+        long sentAndConsumed = changes.consumedCount() + moved.countSentAndConsumed();
         List<String> inexact = findInexact(changes);
         if (mayMissArrivals) {
             inexact.add(
@@ -149,7 +139,7 @@ public final class LossReport {
                 lost.count(REPEATED),
                 lost.count(UNCERTAIN),
                 lost.countInBranches() + redeliveries.countInBranches(),
-                changes.consumedCount(),
+                sentAndConsumed,
                 differences.count(),
                 inexact);
     }
@@ -186,9 +176,14 @@ public final class LossReport {
             notes.add("the new site has got messages that equal some in " + UNCERTAIN
                     + ", and may be others; import those unless you have already");
         }
-        if (changes.hasHandovers()) {
-            notes.add("shards have handed over messages after the mark: their source lists them in " + REDELIVERED
-                    + " if it still has them, and their target in " + UNCERTAIN);
+        if (!moved.untraced().isEmpty()) {
+            notes.add("messages were handed over after the mark, so their source may list them in " + REDELIVERED
+                    + ", and their target has them in " + UNCERTAIN
+                    + "; give complete journals with --other-shard: shards=" + moved.untraced());
+        }
+        if (changes.handovers().hasSchedules()) {
+            notes.add("a schedule was handed over after the mark, so its target's " + LOST
+                    + " may have messages that it also sends at the new site");
         }
         return notes;
     }

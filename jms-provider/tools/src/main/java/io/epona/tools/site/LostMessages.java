@@ -32,7 +32,8 @@ final class LostMessages {
     private final SiteLog oldSite;
     private final JournalExportSource atEnd;
     private final StateAtMark promoted;
-    private final StateAtMark oldAtMark;
+    private final ComparedSites own;
+    private final MovedMessages moved;
     private final LossReport.Output output;
     private final long nowMs;
     private final ArrivedMessages arrived;
@@ -56,35 +57,36 @@ final class LostMessages {
     }
 
     LostMessages(
-            SiteLog oldSite,
-            JournalExportSource atEnd,
-            StateAtMark promoted,
-            StateAtMark oldAtMark,
-            BranchFiles branches,
-            RedeliveryList redeliveries,
-            LossReport.Output output,
-            long nowMs) {
-        this.oldSite = oldSite;
-        this.atEnd = atEnd;
-        this.promoted = promoted;
-        this.oldAtMark = oldAtMark;
-        this.branches = branches;
+            ComparedSites own, MovedMessages moved, RedeliveryList redeliveries, LossReport.Output output, long nowMs) {
+        this.own = own;
+        this.moved = moved;
+        oldSite = own.oldSite();
+        atEnd = own.atEnd();
+        promoted = own.promoted();
+        branches = own.branches();
         this.redeliveries = redeliveries;
         this.output = output;
         this.nowMs = nowMs;
         arrived = new ArrivedMessages(
-                oldAtMark.state().destinations().queueMemory(),
+                own.oldAtMark().state().destinations().queueMemory(),
                 producer -> producer != 0 && atEnd.state().duplicateDetector().lastSequence(producer) != 0);
     }
 
-    /** Called before {@link #write}, if the new site's journal is available. */
-    void findArrived(SiteLog newSite, long markPosition) throws IOException {
+    /** Called before {@link #write}. An import is routed by the new site's shard map, so a message may have arrived on any shard. */
+    void findArrived(List<ComparedSites> shards) throws IOException {
+        List<ComparedSites> available =
+                shards.stream().filter(ComparedSites::hasNewSite).toList();
+        if (available.isEmpty()) {
+            return;
+        }
         forEach((part, entry) -> {
             if (!entry.isDamaged()) {
                 arrived.expect(entry);
             }
         });
-        arrived.search(newSite, markPosition);
+        for (ComparedSites shard : available) {
+            shard.searchNewSite(arrived, shard != own);
+        }
     }
 
     void write() throws IOException {
@@ -103,7 +105,14 @@ final class LostMessages {
             damagedCount++;
             return;
         }
-        String file = fileOf(part, entry);
+        // A handed-over message is in one queue.
+        MovedMessages.Location origin =
+                moved.origin(part.queues().iterator().next().number(), part.number());
+        if (origin.isPromoted()) {
+            listInput(part, entry);
+            return;
+        }
+        String file = fileOf(part, origin, entry);
         if (part.consumer().isPresent() && file.equals(LossReport.LOST)) {
             file = branches.lostInput(part.consumer().get());
         } else {
@@ -127,7 +136,7 @@ final class LostMessages {
         try (OfflineMessageReader reader = oldSite.newReader(atEnd.bodies())) {
             while (messages.next()) {
                 messages.omitQueues(queue -> promoted.hasMark() && promoted.contains(queue.number(), messages.number())
-                        || branches.isConsumed(queue.number(), messages.number()));
+                        || !moved.isQueuedHere(queue.number(), messages.number()));
                 messages.queues()
                         .filter(queue -> atEnd.state().destinations().queueByNumber(queue.number()) == queue)
                         .forEach(queue -> queues.add(QueueReference.of(queue)));
@@ -156,9 +165,9 @@ final class LostMessages {
                 .toList();
     }
 
-    private String fileOf(Part part, ExportedMessage entry) {
-        long number = part.number();
-        ChangesAfterMark changes = oldAtMark.changes();
+    private String fileOf(Part part, MovedMessages.Location origin, ExportedMessage entry) {
+        long number = origin.number();
+        ChangesAfterMark changes = origin.shard().changes();
         // An arrival does not tell which part was imported.
         ArrivedMessages.Match match = part.isWhole() ? arrived.claim(entry) : ArrivedMessages.Match.NONE;
         if (match == ArrivedMessages.Match.ARRIVED || changes.wasScheduled(number)) {
@@ -169,7 +178,7 @@ final class LostMessages {
         } else if (changes.wasSent(number)) {
             return changes.branches().senderOf(number).map(branches::sends).orElse(LossReport.LOST);
         }
-        boolean isSendDropped = !oldAtMark.hasMark()
+        boolean isSendDropped = !origin.shard().oldAtMark().hasMark()
                 && promoted.hasMark()
                 && !changes.wasHandedOver(number)
                 && number > promoted.state().numbers().last();

@@ -2,7 +2,6 @@ package io.epona.tools.site;
 
 import static io.epona.protocol.row.Column.Omit.IF_NULL;
 
-import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.transaction.large.LargeTransaction;
 import io.epona.broker.transaction.large.LargeTransactionIterator;
 import io.epona.protocol.BranchXid;
@@ -12,7 +11,6 @@ import io.epona.protocol.row.Row;
 import io.epona.tools.inspect.ExportedMessage;
 import io.epona.tools.transfer.QueueReference;
 import java.io.IOException;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntFunction;
 
@@ -21,6 +19,7 @@ final class RedeliveryList {
     private final StateAtMark promoted;
     private final LossReport.Output output;
     private final BranchFiles branches;
+    private final MovedMessages moved;
     private final IntFunction<QueueReference.Columns> names;
     private long count;
     private long countInBranches;
@@ -36,17 +35,19 @@ final class RedeliveryList {
     RedeliveryList(
             StateAtMark promoted,
             BranchFiles branches,
+            MovedMessages moved,
             IntFunction<QueueReference.Columns> names,
             LossReport.Output output) {
         this.promoted = promoted;
         this.branches = branches;
+        this.moved = moved;
         this.names = names;
         this.output = output;
     }
 
-    void write(Map<Integer, MessageQueue> atEnd) throws IOException {
+    void write() throws IOException {
         for (int queue : promoted.queueNumbers().distinct().sorted().toList()) {
-            write(queue, atEnd.get(queue));
+            write(queue);
         }
     }
 
@@ -57,15 +58,12 @@ final class RedeliveryList {
                 .toList());
     }
 
-    private void write(int queue, MessageQueue atEnd) throws IOException {
+    private void write(int queue) throws IOException {
         LargeTransactionIterator entries = merge(queue);
         while (entries.next()) {
             long number = entries.chunk().number(entries.index());
             Optional<BranchXid> consumer = branches.consumerOf(queue, number);
-            if (!entries.chunk().isGone(entries.index())
-                    && (consumer.isPresent()
-                            || branches.isConsumed(queue, number)
-                            || !StateAtMark.holds(atEnd, number))) {
+            if (!entries.chunk().isGone(entries.index()) && (consumer.isPresent() || moved.isConsumed(queue, number))) {
                 writeLine(
                         consumer,
                         queue,

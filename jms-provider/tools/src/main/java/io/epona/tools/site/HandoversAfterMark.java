@@ -1,0 +1,140 @@
+package io.epona.tools.site;
+
+import io.epona.broker.effects.HandoverReceivedDecoder;
+import io.epona.broker.effects.HandoverTakenDecoder;
+import io.epona.broker.message.queue.QueueMemory;
+import io.epona.broker.recovery.BrokerState;
+import io.epona.broker.storage.handover.IncomingHandover;
+import io.epona.broker.storage.handover.OutgoingHandover;
+import io.epona.protocol.shard.BatchFragment;
+import io.epona.protocol.wire.BatchOutcome;
+import io.epona.protocol.wire.HandoverScope;
+import io.epona.tools.inspect.PagedMessageIndex;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** The batches that one shard has taken for others, and stored from them, since the mark. A taken message needs 8 bytes of heap. Not thread-safe. */
+final class HandoversAfterMark {
+    private final BrokerState atMark;
+    private final QueueMemory memory;
+    private final Map<Long, Taken> takenByNumber = new HashMap<>();
+    private final List<Taken> takenInOrder = new ArrayList<>();
+
+    /** By queue. A message's position is 8 times the count of {@link #takenInOrder} up to its last batch. */
+    private final Map<Integer, PagedMessageIndex> lastTaken = new HashMap<>();
+
+    private final Set<BatchId> seen = new HashSet<>();
+    private final Map<BatchId, Stored> storedById = new HashMap<>();
+    private final TreeMap<Long, Stored> storedByFirst = new TreeMap<>();
+    private final Set<Long> removedBatches = new HashSet<>();
+    private boolean hasSchedules;
+
+    record BatchId(int source, long mapVersion, long number) {}
+
+    /** @param numbers those of its messages, in the batch's order */
+    record Taken(long number, long mapVersion, int target, int queue, long[] numbers, boolean isOpenAtMark) {
+        int indexOf(long message) {
+            int index = 0;
+            while (numbers[index] != message) {
+                index++;
+            }
+            return index;
+        }
+    }
+
+    /** The target numbers the messages consecutively. */
+    record Stored(BatchId id, int queue, long first, int count) {}
+
+    HandoversAfterMark(BrokerState atMark) {
+        this.atMark = atMark;
+        memory = atMark.destinations().queueMemory();
+        add(atMark.shards().outgoing().open(), true);
+    }
+
+    void onTaken(HandoverTakenDecoder effect) {
+        OutgoingHandover decoded = new OutgoingHandover();
+        decoded.restore(effect, 0);
+        add(decoded.open(), false);
+    }
+
+    private void add(OutgoingHandover.Batch batch, boolean isOpenAtMark) {
+        if (batch != null && batch.scope() == HandoverScope.SCHEDULES) {
+            hasSchedules = true;
+        } else if (batch != null && !takenByNumber.containsKey(batch.number())) {
+            long[] numbers = batch.messages().stream()
+                    .mapToLong(OutgoingHandover.TakenMessage::number)
+                    .toArray();
+            Taken taken = new Taken(
+                    batch.number(), batch.mapVersion(), batch.target(), batch.destination(), numbers, isOpenAtMark);
+            takenByNumber.put(batch.number(), taken);
+            takenInOrder.add(taken);
+            for (long number : numbers) {
+                lastTaken
+                        .computeIfAbsent(taken.queue(), key -> new PagedMessageIndex(memory))
+                        .put(number, (long) Long.BYTES * takenInOrder.size(), 0, 0);
+            }
+        }
+    }
+
+    /** Called when the messages of the last batch are removed, because the target has confirmed it. */
+    void onRemoved() {
+        if (!takenInOrder.isEmpty()) {
+            removedBatches.add(takenInOrder.get(takenInOrder.size() - 1).number());
+        }
+    }
+
+    boolean isRemoved(Taken batch) {
+        return removedBatches.contains(batch.number());
+    }
+
+    /** The record has the last batch of every source, so the messages of its group belong to the one that is new. */
+    void onReceived(HandoverReceivedDecoder effect, int queue, long first, int count) {
+        for (HandoverReceivedDecoder.SourcesDecoder source : effect.sources()) {
+            BatchId id = new BatchId(source.shard(), source.mapVersion(), source.batch());
+            if (source.stored() != 0 && seen.add(id) && count > 0 && !wasStoredAtMark(id)) {
+                Stored stored = new Stored(id, queue, first, count);
+                storedById.put(id, stored);
+                storedByFirst.put(first, stored);
+            }
+        }
+    }
+
+    /** Known only for the last batch of each source. */
+    boolean wasStoredAtMark(BatchId id) {
+        IncomingHandover incoming = atMark.shards().incoming();
+        return incoming.outcomeOf(new BatchFragment(id.number(), id.mapVersion(), id.source(), 0, 0, 0, 0, new byte[0]))
+                == BatchOutcome.STORED;
+    }
+
+    Optional<Taken> taken(BatchId id) {
+        return Optional.ofNullable(takenByNumber.get(id.number()));
+    }
+
+    /** The last batch with a message. The target has refused any earlier ones. */
+    Optional<Taken> takenWith(int queue, long number) {
+        return Optional.ofNullable(lastTaken.get(queue))
+                .map(index -> index.position(number))
+                .filter(position -> position != PagedMessageIndex.NOWHERE)
+                .map(position -> takenInOrder.get((int) (position / Long.BYTES) - 1));
+    }
+
+    Optional<Stored> stored(BatchId id) {
+        return Optional.ofNullable(storedById.get(id));
+    }
+
+    Optional<Stored> storedWith(long number) {
+        return Optional.ofNullable(storedByFirst.floorEntry(number))
+                .map(Map.Entry::getValue)
+                .filter(stored -> number < stored.first() + stored.count());
+    }
+
+    boolean hasSchedules() {
+        return hasSchedules;
+    }
+}
