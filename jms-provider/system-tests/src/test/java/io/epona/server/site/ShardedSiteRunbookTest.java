@@ -123,7 +123,8 @@ class ShardedSiteRunbookTest {
                 HttpBrokerFixture.PASSWORD);
 
         assertOutcome(0, "", run("ops", commands.get(0)));
-        assertOutcome(0, "", run("ops", "epona shards move queue://# --to 0,1"));
+        assertOutcome(0, "", run("ops", "epona shards move queue://load.# --to 0,1"));
+        assertOutcome(0, "", run("ops", "epona shards move queue://part1 --to 1"));
         await(
                 () -> run("monitor", commands.get(1)),
                 run -> run.exitCode() == 0 && run.toString().contains("shard=1"));
@@ -144,11 +145,20 @@ class ShardedSiteRunbookTest {
     private void promoteAfterOneStandbyHasMissedACommit(EponaConnectionFactory factory, String promote)
             throws Exception {
         List<String> kept = commit(factory, "kept");
-        awaitCut(factory, "east");
-        assertOutcome(1, "while the primary responds", run("ops", promote));
-        nodes.get("east1").close();
+        BranchXid xid = BranchXid.parse("1:01:01");
+        try (XAJMSContext first = sendInBranch(xid, 0)) {
+            first.getXAResource().prepare(xid);
+        }
+        try (XAJMSContext second = sendInBranch(xid, 1)) {
+            // An open branch writes no record, so the first wait may end with a cut that began before it.
+            awaitCut(factory, "east");
+            awaitCut(factory, "east");
+            assertOutcome(1, "while the primary responds", run("ops", promote));
+            nodes.get("east1").close();
+            second.getXAResource().prepare(xid);
+        }
         List<String> lost = commit(factory, "lost");
-        assertOutcome(0, "", run("ops", "epona shards move queue://# --to 1"));
+        assertOutcome(0, "", run("ops", "epona shards move queue://load.# --to 1"));
         List<String> consumedIds = consumeKept(factory);
         await(
                 nodes.get("west0")::status,
@@ -160,42 +170,44 @@ class ShardedSiteRunbookTest {
         await(
                 () -> run("ops", "epona site promote --force --site east0:7666"),
                 run -> run.toString().contains("missing=[1]"));
-        assertOutcome(0, "role=primary", run("ops", promote));
+        CliRun promotion = run("ops", promote);
+        assertOutcome(0, "role=primary", promotion);
+        assertFalse(promotion.toString().contains("xid="), promotion::toString);
         assertOrders(factory, kept);
         importLostMessages(consumedIds);
         assertOrders(factory, Stream.concat(kept.stream(), lost.stream()).toList());
     }
 
-    /** Shard 0 has handed over both kept and lost messages. */
+    /** Shard 0 has handed over both kept and lost messages. Each shard has a send of the branch that the promotion has rolled back. */
     private void importLostMessages(List<String> consumedIds) throws Exception {
         List<String> redelivered = new ArrayList<>();
         for (int shard = 0; shard < 2; shard++) {
             Path report = directory.resolve("loss" + shard);
-            assertOutcome(4, "--other-shard: shards=[" + (1 - shard) + "]", reportLoss("west", "east", shard));
-            assertOutcome(
-                    0, " uncertain=0 ", reportLoss("west", "east", shard, otherShard(1 - shard), "--to=" + report));
+            assertOutcome(4, "--other-shard: shards=[" + (1 - shard) + "]", reportLoss(shard));
+            assertOutcome(0, " uncertain=0 inBranches=1 ", reportLoss(shard, otherShard(1 - shard), "--to=" + report));
+            assertTrue(Files.readString(report.resolve("differences.jsonl")).contains("branch-1.jsonl"));
             Files.readAllLines(report.resolve("redelivered.jsonl"))
                     .forEach(line -> redelivered.add(line.replaceFirst(".*\"messageId\":\"([^\"]+)\".*", "$1")));
         }
         assertEquals(consumedIds, redelivered.stream().sorted().toList());
-        assertOutcome(1, "given twice", reportLoss("west", "east", 0, otherShard(0)));
+        assertOutcome(1, "given twice", reportLoss(0, otherShard(0)));
         for (String file : List.of("loss0/lost", "loss1/lost", "loss1/lost")) {
             assertOutcome(
                     0, "", run("app", "epona journal import --once --file " + directory.resolve(file + ".jsonl")));
         }
-        assertOutcome(0, " lost=0 ", reportLoss("west", "east", 1, otherShard(0)));
+        assertOutcome(0, " lost=0 ", reportLoss(1, otherShard(0)));
     }
 
     private String otherShard(int shard) {
         return "--other-shard=" + nodes.get("west" + shard).data + "=" + nodes.get("east" + shard).data;
     }
 
-    private CliRun reportLoss(String oldSite, String newSite, int shard, String... options) {
+    private CliRun reportLoss(int shard, String... options) {
         Stream<String> command = Stream.of(
                 "site",
                 "loss-report",
-                nodes.get(oldSite + shard).data.toString(),
-                "--new-site=" + nodes.get(newSite + shard).data);
+                nodes.get("west" + shard).data.toString(),
+                "--new-site=" + nodes.get("east" + shard).data);
         return CliRun.run("", Stream.concat(command, Stream.of(options)).toArray(String[]::new));
     }
 
@@ -204,7 +216,8 @@ class ShardedSiteRunbookTest {
         List<String> ids = new ArrayList<>();
         try (JMSContext context = factory.createContext(JMSContext.SESSION_TRANSACTED)) {
             JMSConsumer consumer = context.createConsumer(
-                    context.createQueue("orders"), "JMSXGroupID IN ('kept0', 'kept1', 'kept2', 'kept3', 'kept4')");
+                    context.createQueue("load.backlog"),
+                    "JMSXGroupID IN ('kept0', 'kept1', 'kept2', 'kept3', 'kept4')");
             while (ids.size() < 5) {
                 ids.add(consumer.receive(90_000).getJMSMessageID());
             }
@@ -213,44 +226,10 @@ class ShardedSiteRunbookTest {
         return ids.stream().sorted().toList();
     }
 
-    @Test
-    void shouldReportAllSendsOfABranchThatThePromotionRollsBack() throws Exception {
-        assertOutcome(0, "", run("ops", "epona shards add epona://east1:7667,west1:7667"));
-        assertOutcome(0, "", run("ops", "epona shards move queue://ticks --to 0,1"));
-        assertOutcome(0, "", run("ops", "epona shards move queue://part1 --to 1"));
-        EponaConnectionFactory factory =
-                new EponaConnectionFactory(localize("epona://east0:7667"), "app", HttpBrokerFixture.PASSWORD);
-        BranchXid xid = BranchXid.parse("1:01:01");
-        try (XAJMSContext first = sendInBranch(xid, 0)) {
-            first.getXAResource().prepare(xid);
-        }
-        try (XAJMSContext second = sendInBranch(xid, 1)) {
-            // An open branch writes no record, so the first wait may end with a cut that began before it.
-            awaitCut(factory, "west");
-            awaitCut(factory, "west");
-            nodes.get("west1").close();
-            second.getXAResource().prepare(xid);
-        }
-        nodes.get("east0").close();
-        nodes.get("east1").close();
-        nodes.get("west1").startWithSupervisor();
-        CliRun promotion = await(
-                () -> run("ops", "epona site promote --force --site west0:7666 --site west1:7666"),
-                run -> run.exitCode() == 0);
-        assertFalse(promotion.toString().contains("xid="), promotion::toString);
-
-        for (int shard : List.of(1, 0)) {
-            assertOutcome(
-                    0, "inBranches=1", reportLoss("east", "west", shard, "--to=" + directory.resolve("loss" + shard)));
-            assertTrue(Files.readString(directory.resolve("loss" + shard + "/differences.jsonl"))
-                    .contains("branch-1.jsonl"));
-        }
-    }
-
     /** The connection does not route, so the test decides when each shard prepares. */
     private XAJMSContext sendInBranch(BranchXid xid, int shard) throws XAException {
         XAJMSContext context = new EponaXAConnectionFactory(
-                        localize("epona://east" + shard + ":7667") + "&shardRouting=0")
+                        localize("epona://west" + shard + ":7667") + "&shardRouting=0")
                 .createXAContext("app", HttpBrokerFixture.PASSWORD);
         context.getXAResource().start(xid, XAResource.TMNOFLAGS);
         context.createProducer().send(context.createQueue("part" + shard), "");
@@ -262,7 +241,7 @@ class ShardedSiteRunbookTest {
         try (JMSContext context = factory.createContext()) {
             List<String> found = new ArrayList<>();
             Enumeration<?> messages =
-                    context.createBrowser(context.createQueue("orders")).getEnumeration();
+                    context.createBrowser(context.createQueue("load.backlog")).getEnumeration();
             while (messages.hasMoreElements()) {
                 found.add(((TextMessage) messages.nextElement()).getText());
             }
@@ -278,7 +257,7 @@ class ShardedSiteRunbookTest {
                 ConfiguredSite node = nodes.get(standby + shard);
                 await(
                         () -> {
-                            context.createProducer().send(context.createQueue("ticks"), "");
+                            context.createProducer().send(context.createQueue("load.ticks"), "");
                             return node.status();
                         },
                         status -> status.markTimeMs() > nowMs);
@@ -293,7 +272,7 @@ class ShardedSiteRunbookTest {
         try (JMSContext context = factory.createContext(JMSContext.SESSION_TRANSACTED)) {
             texts.forEach(text -> context.createProducer()
                     .setProperty("JMSXGroupID", text)
-                    .send(context.createQueue("orders"), text));
+                    .send(context.createQueue("load.backlog"), text));
             context.commit();
         }
         return texts;
