@@ -148,7 +148,7 @@ class LossReportRandomTest {
             workload.run(50);
             workload.prepare();
             if (dropped != Dropped.NOTHING) {
-                ballast(sites, true);
+                addBallast(sites, dropped == Dropped.BEFORE_MARK ? 8 : 3);
             }
             workload.sendLarge();
             workload.prepare();
@@ -160,7 +160,7 @@ class LossReportRandomTest {
             workload.run(30);
             if (dropped != Dropped.NOTHING) {
                 workload.commitLarge();
-                ballast(sites, false);
+                TwoSites.expect(0, "", "messages", "purge", "queue://ballast", "--url", sites.primary.uri());
                 TwoSites.await(
                         () -> {
                             sites.churn(5, 30_000);
@@ -175,23 +175,22 @@ class LossReportRandomTest {
         sites.primary.stop();
     }
 
-    /** Live messages keep compaction from running, until they are purged. */
-    private static void ballast(TwoSites sites, boolean isAdded) {
-        if (isAdded) {
-            for (int i = 0; i < 3; i++) {
-                assertEquals(
-                        0,
-                        CliRun.run(
-                                        ("x".repeat(30_000) + "\n").repeat(30),
-                                        "send",
-                                        "queue://ballast",
-                                        "--url",
-                                        sites.primary.uri())
-                                .exitCode());
-                sites.awaitShipped();
-            }
-        } else {
-            TwoSites.expect(0, "", "messages", "purge", "queue://ballast", "--url", sites.primary.uri());
+    /**
+     * Live messages keep compaction from running, until they are purged. While the standby pins the log, the part before its mark must then exceed
+     * twice the workload's queued and retained messages.
+     */
+    private static void addBallast(TwoSites sites, int megabytes) {
+        for (int i = 0; i < megabytes; i++) {
+            assertEquals(
+                    0,
+                    CliRun.run(
+                                    ("x".repeat(30_000) + "\n").repeat(30),
+                                    "send",
+                                    "queue://ballast",
+                                    "--url",
+                                    sites.primary.uri())
+                            .exitCode());
+            sites.awaitShipped();
         }
     }
 
