@@ -61,7 +61,7 @@ class LossReportTest {
 
             expect(
                     0,
-                    " lost=2 redelivered=0 repeated=0 uncertain=0 inBranches=4 ",
+                    " repeated=0 uncertain=0 inBranches=4 ",
                     "site",
                     "loss-report",
                     sites.primary.data,
@@ -71,6 +71,7 @@ class LossReportTest {
                     root.resolve("report"));
 
             assertEquals(List.of("lost"), reported("lost", "queue://orders", "body"));
+            assertEquals(List.of(), reported("redelivered", "queue://orders", "messageId"));
             assertEquals(List.of("output"), reported("branch-1", "queue://paid", "body"));
             assertEquals(List.of("input"), reported("branch-1-input", "queue://orders", "body"));
             assertEquals(List.of("ID:shipped"), reported("branch-1-redelivered", "queue://orders", "messageId"));
