@@ -27,7 +27,6 @@ import io.epona.broker.storage.effect.PendingCorruptionReports;
 import io.epona.broker.storage.memory.InMemoryMessageStore;
 import io.epona.broker.storage.memory.JournalReferenceCounts;
 import io.epona.broker.storage.producer.DuplicateSendDetector;
-import io.epona.broker.storage.site.SiteRole;
 import io.epona.broker.storage.site.SiteState;
 import io.epona.broker.storage.site.SiteStore;
 import io.epona.broker.transaction.large.LargeTransactionStore;
@@ -123,10 +122,7 @@ public record BrokerState(
     public void open(Journal journal) {
         effects.open(journal);
         history.open(journal);
-        // A restored copy has marks without a role, and its log may be that of a seeded site.
-        if (site.role() != SiteRole.NONE || site.lastMark().sequence() > 0) {
-            history.segments().setDroppedElsewhere(history.gaps().lastDroppedByLeaders());
-        }
+        history.segments().setDroppedElsewhere(history.gaps().lastDroppedByLeaders());
         bodies.open(journal);
         retainAll(journal);
     }

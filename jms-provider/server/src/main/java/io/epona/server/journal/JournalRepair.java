@@ -182,6 +182,7 @@ final class JournalRepair implements AutoCloseable {
                 return copy;
             });
             groups.site().warning().ifPresent(err::println);
+            copy.noteDrops(groups.site());
             if (isDamaged()) {
                 copy.noteLoss(groups.site());
             }

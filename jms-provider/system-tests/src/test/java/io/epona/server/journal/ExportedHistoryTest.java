@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Retained history survives an export and import, also where only the configuration retains it. */
+/** Retained history survives a repair, and an export and import, also where only the configuration retains it. */
 class ExportedHistoryTest {
     private static final int SEGMENT_LENGTH = 64 * 1024;
     private static final int COUNT = 20;
@@ -148,10 +148,8 @@ class ExportedHistoryTest {
         }
     }
 
-    @Test
-    void shouldReplayArchivedMessagesAfterAnImport() throws Exception {
-        Path source = directory.resolve("source");
-        Path target = directory.resolve("target");
+    /** Returns the retained bodies, of which all but the last have left the dropped first segment. */
+    private static List<String> archive(Path source) throws Exception {
         List<String> bodies =
                 IntStream.range(0, COUNT).mapToObj(i -> "entry " + i).toList();
         try (EponaBroker broker = start(source);
@@ -164,6 +162,34 @@ class ExportedHistoryTest {
             }
             sendAndConsume(context, "audit", bodies.get(COUNT - 1));
         }
+        return bodies;
+    }
+
+    @Test
+    void shouldKeepTheHistoryAndItsGapThroughRepairs() throws Exception {
+        Path data = directory.resolve("source");
+        archive(data);
+
+        for (int i = 0; i < 2; i++) {
+            Path copy = directory.resolve("copy" + i);
+            assertEquals(0, CliRun.exitCodeOf("journal", "repair", data.toString(), "--to", copy.toString()));
+            data = copy;
+        }
+
+        try (EponaBroker broker = start(data);
+                EponaAdmin admin = EponaAdmin.connect(broker.uri())) {
+            assertEquals(COUNT, admin.replay(Replay.ofQueue("audit", Instant.EPOCH), count -> {}));
+            JMSException e = assertThrows(
+                    JMSException.class, () -> admin.replay(Replay.ofQueue("busy", Instant.EPOCH), count -> {}));
+            assertTrue(e.getMessage().contains("before the retained history"), e.getMessage());
+        }
+    }
+
+    @Test
+    void shouldReplayArchivedMessagesAfterAnImport() throws Exception {
+        Path source = directory.resolve("source");
+        Path target = directory.resolve("target");
+        List<String> bodies = archive(source);
 
         CliRun export = CliRun.run("", "journal", "export", source.toString());
         CliRun imported = CliRun.run(String.join("\n", export.out()), "journal", "import", target.toString(), "--json");

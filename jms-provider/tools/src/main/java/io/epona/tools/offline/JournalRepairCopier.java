@@ -1,10 +1,13 @@
 package io.epona.tools.offline;
 
 import io.epona.broker.effects.MessageHeaderDecoder;
+import io.epona.broker.effects.NumbersGivenDecoder;
 import io.epona.broker.effects.SubscriptionCreatedDecoder;
+import io.epona.broker.storage.archive.HistoryGaps;
 import io.epona.broker.storage.effect.DestinationOrigin;
 import io.epona.broker.storage.effect.ExpectedJournalStart;
 import io.epona.broker.storage.effect.JournalEffectWriter;
+import io.epona.broker.storage.site.SiteRole;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalConfig;
 import io.epona.journal.JournalDamagedRange;
@@ -42,6 +45,10 @@ public final class JournalRepairCopier implements JournalVisitor, AutoCloseable 
     private volatile long timestampMs;
     private boolean isInGroup;
     private long recordCount;
+    private long lastGivenNumber;
+
+    /** An upper bound of the message numbers that compaction has dropped from the original. */
+    private long lastDroppedNumber;
 
     /**
      * Creates the new journal.
@@ -116,6 +123,14 @@ public final class JournalRepairCopier implements JournalVisitor, AutoCloseable 
         recordCount++;
     }
 
+    /** Keeps the copy, which starts at position 0, from passing for a complete history. A site's log records its drops itself. Call after the last record. */
+    public void noteDrops(SiteRecords site) {
+        if (lastDroppedNumber > 0 && site.state().role() == SiteRole.NONE && !site.isRoleUnknown()) {
+            effects.producerAdvanced(HistoryGaps.DROPS_PRODUCER, lastDroppedNumber);
+            recordCount++;
+        }
+    }
+
     /** Keeps the copy of a site's journal from passing for the original. Call after the last record, if any are lost. */
     public void noteLoss(SiteRecords site) {
         long before = writer.journal().appendPosition();
@@ -135,6 +150,7 @@ public final class JournalRepairCopier implements JournalVisitor, AutoCloseable 
 
     @Override
     public void onRecord(JournalRecordView view) {
+        trackDrops(view);
         // The copy has other positions, and starts at 0.
         if (view.type() == ExpectedJournalStart.TYPE
                 || view.type() == SubscriptionCreatedDecoder.TEMPLATE_ID && isLeftOut(view)) {
@@ -154,6 +170,16 @@ public final class JournalRepairCopier implements JournalVisitor, AutoCloseable 
             sync();
         }
         onPosition.accept(view.position());
+    }
+
+    private void trackDrops(JournalRecordView view) {
+        if (view.type() == NumbersGivenDecoder.TEMPLATE_ID) {
+            lastGivenNumber = new NumbersGivenDecoder()
+                    .wrapAndApplyHeader(view.buffer(), view.offset(), new MessageHeaderDecoder())
+                    .lastMessage();
+        } else if (view.type() == ExpectedJournalStart.TYPE) {
+            lastDroppedNumber = lastGivenNumber;
+        }
     }
 
     private boolean isLeftOut(JournalRecordView view) {

@@ -19,7 +19,7 @@ public final class HistoryGaps {
     private static final long PRODUCER_RANGE = 1L << 56;
     private static final long FIRST_PRODUCER = Long.MIN_VALUE + PRODUCER_RANGE;
 
-    /** Its sequence is the highest message number whose original record a cluster's leader has dropped. */
+    /** Its sequence is the highest message number whose original record a cluster's leader, a site or the source of a repair has dropped. */
     public static final long DROPS_PRODUCER = FIRST_PRODUCER + 2 * PRODUCER_RANGE;
 
     private static final long FNV_OFFSET = 0xcbf29ce484222325L;
