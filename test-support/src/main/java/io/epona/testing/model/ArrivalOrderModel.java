@@ -82,15 +82,26 @@ final class ArrivalOrderModel {
                 .collect(Collectors.toCollection(ArrayDeque::new));
         Deque<Long> orders =
                 all.stream().map(copy -> copy.order).sorted().collect(Collectors.toCollection(ArrayDeque::new));
+        List<ModelMessageArrival> unseenSends = new ArrayList<>();
         for (ModelMessageCopy copy : sent) {
             while (!unplaced.isEmpty() && ranks.get(unplaced.peek()) < ranks.get(copy)) {
-                unplaced.remove().order = orders.remove();
+                place(unplaced.remove(), orders.remove(), unseenSends);
             }
             copy.order = orders.remove();
+            if (ranks.get(copy) == UNSEEN) {
+                unseenSends.add(copy.arrival);
+            } else {
+                unseenSends.clear();
+            }
         }
-        unplaced.forEach(copy -> copy.order = orders.remove());
+        unplaced.forEach(copy -> place(copy, orders.remove(), unseenSends));
         all.forEach(copy -> copy.arrival.order = copy.order);
         added.forEach(copy -> copy.arrival.isOrderUnknown |= ranks.get(copy) == UNSEEN);
+    }
+
+    private static void place(ModelMessageCopy added, long order, List<ModelMessageArrival> unseenSends) {
+        added.order = order;
+        added.arrival.unseenSends = List.copyOf(unseenSends);
     }
 
     /** Each copy's rank in the broker's order of arrival. They are the newest of those that look like them. */

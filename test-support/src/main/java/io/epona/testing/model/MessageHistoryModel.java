@@ -28,7 +28,8 @@ public final class MessageHistoryModel {
 
     /** Whether the order of all arrivals since a time is known. */
     public boolean isOrderKnown(ModelDestinationName modelDestinationName, long fromMs) {
-        return since(modelDestinationName, fromMs).stream().noneMatch(arrival -> arrival.isOrderUnknown);
+        return since(modelDestinationName, fromMs).stream()
+                .noneMatch(arrival -> arrival.isOrderUnknown || !arrival.unseenSends.isEmpty());
     }
 
     /** Whether the broker must still have the log since a time, so that it has no gap to report. */

@@ -95,7 +95,7 @@ final class ModelDispatchRules {
                 && isSamePriority(first, second)
                 && !topology.unordered.contains(first);
         boolean isAwaited = first.source.released.contains(first) && first.sharesGroupWith(second);
-        boolean isOrderUnknown = first.arrival.isOrderUnknown
+        boolean isOrderUnknown = (first.arrival.isOrderUnknown || second.arrival.unseenSends.contains(first.arrival))
                 && first.enteredStep == second.enteredStep
                 && isSamePriority(first, second);
         return !isOrderUnknown

@@ -1,6 +1,7 @@
 package io.epona.testing.model;
 
 import io.epona.testing.driver.ModelMessage;
+import java.util.List;
 
 /** The entry of a message into a queue or topic. All its copies in subscriptions refer to it, and so does history. */
 final class ModelMessageArrival {
@@ -23,6 +24,9 @@ final class ModelMessageArrival {
     boolean isCancelled;
     /** The broker added it together with others, and a browser could not see their order: it had left, or was delayed. */
     boolean isOrderUnknown;
+
+    /** The sends that the model puts before it, and that a browser could not see. The broker may have added it between them. */
+    List<ModelMessageArrival> unseenSends = List.of();
 
     ModelMessageArrival(ModelMessage message, String cause, boolean isReplayed, long dueMs) {
         this.message = message;

@@ -31,6 +31,12 @@ class CoreSimulationStandbyTest {
         check.run(Seeds.fixed(685_848_011_911L));
     }
 
+    /** A limit dead-letters a message between two delayed sends that a route copies to the same queue. */
+    @Test
+    void shouldAcceptADeadLetterBetweenDelayedSends() {
+        check.run(Seeds.fixed(25_230_461_593L));
+    }
+
     @TestFactory
     Stream<DynamicTest> shouldDoWhatTheModelPredictsAtWhicheverSiteServes() {
         return SeedTests.withCoverage(
