@@ -88,7 +88,8 @@
         <!-- C2 would take half the CPU time of these short runs. Long runs enable it. -->
         <epona.test.jit>-XX:TieredStopAtLevel=1</epona.test.jit>
         <epona.test.gc />
-        <epona.test.jvm>-ea -Xmx512m ${epona.test.jit} ${epona.test.gc} -XX:ReservedCodeCacheSize=240m -Djava.io.tmpdir=&quot;${project.build.directory}&quot; -Djunit.jupiter.execution.timeout.default=${epona.test.timeout} -Depona.test.forkTimeout=${epona.test.forkTimeout}</epona.test.jvm>
+        <epona.test.heap>512m</epona.test.heap>
+        <epona.test.jvm>-ea -Xmx${epona.test.heap} ${epona.test.jit} ${epona.test.gc} -XX:ReservedCodeCacheSize=240m -Djava.io.tmpdir=&quot;${project.build.directory}&quot; -Djunit.jupiter.execution.timeout.default=${epona.test.timeout} -Depona.test.forkTimeout=${epona.test.forkTimeout}</epona.test.jvm>
 
         <!-- The corrections in consensus/ override internals of this version: see docs/internals/consensus.md. -->
         <aeron.version>1.51.0</aeron.version>
