@@ -106,7 +106,7 @@ final class ImportProgress implements AutoCloseable {
                                 + queue));
         if (found.isUnfinishedOffline()) {
             throw new JMSException(
-                    "an import of this file into the directory was interrupted; stop the broker, and give the directory in place of --url: progress="
+                    "an import of this file into a directory was interrupted, so stop its broker first, and give the directory in place of --url: progress="
                             + queue);
         } else if (found.line() < cursor.line()) {
             throw new JMSException("the broker has lost a part of this import, as in a forced promotion: confirmedLine="

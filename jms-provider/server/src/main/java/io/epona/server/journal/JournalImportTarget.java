@@ -42,6 +42,7 @@ final class JournalImportTarget implements MessageImportTarget {
     private ImportedMessage publication;
     private long publicationLine;
     private long repeatedCount;
+    private long misplacedCount;
 
     private JournalImportTarget(OfflineMessageImporter importer, String fileDigest) {
         cursors = fileDigest == null ? null : importer.cursorStore(fileDigest);
@@ -134,6 +135,8 @@ final class JournalImportTarget implements MessageImportTarget {
             repeatedCount++;
         } else if (!importer.add(message, () -> record(new ImportCursor(line, true)))) {
             skippedCount++;
+        } else if (cursors != null && importer.isOnOtherShards(message.destination())) {
+            misplacedCount++;
         }
     }
 
@@ -172,6 +175,11 @@ final class JournalImportTarget implements MessageImportTarget {
         if (repeatedCount > 0) {
             warnings.add("messages were skipped, because they are imported already: count=" + repeatedCount
                     + " progress=" + cursors.queue());
+        }
+        if (misplacedCount > 0) {
+            warnings.add(
+                    "this shard has no slots of some messages' destinations, so only clients that route receive them, and not in order with those of other shards: count="
+                            + misplacedCount);
         }
         if (importer.renumberedCount() > 0) {
             warnings.add("messages got a new arrival time, because they follow newer ones or had no valid time: count="

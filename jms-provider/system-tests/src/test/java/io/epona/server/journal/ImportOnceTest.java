@@ -129,7 +129,7 @@ class ImportOnceTest {
         assertEquals(1, admin.topic("news").messages());
     }
 
-    /** The progress queue is on shard 1 in one case, so this directory has no slot of it. */
+    /** The directory is that of shard 0, which need not have the slots of the progress queue. */
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
     void shouldImportOnceIntoTheDirectoryOfAShard(int progressShard) throws Exception {
@@ -141,10 +141,13 @@ class ImportOnceTest {
                 .start()) {
             admin.shards().add(other.uri(), MoveOptions.DEFAULT);
             admin.shards().move("queue://epona.import.#", List.of(progressShard), false, MoveOptions.DEFAULT);
+            admin.shards().move("queue://elsewhere", List.of(1), false, MoveOptions.DEFAULT);
             assertRun(0, "imported=2", importInto(broker.uri(), online, "--once"));
             stop();
 
-            assertRun(1, "has begun online", importOffline(online, "--once"));
+            assertRun(
+                    0, "has no slots", importOffline(export(1, i -> message("queue://elsewhere", null, "")), "--once"));
+            assertRun(1, "was imported online", importOffline(online, "--once"));
             assertRun(0, "imported=3 leftOut=0", importOffline(offline, "--once"));
             assertRun(0, "imported=0 leftOut=3", importOffline(offline, "--once"));
             start();

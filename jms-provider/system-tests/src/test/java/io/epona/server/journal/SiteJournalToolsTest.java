@@ -198,6 +198,7 @@ class SiteJournalToolsTest {
         expect(1, "ends before the mark", "site", "loss-report", old, "--mark", mark + 1_000_000);
         expect(1, "former primary's directory", "site", "loss-report", sites.standby.data, "--mark", mark);
         expect(1, "not the site that was promoted", "site", "loss-report", old, "--new-site", old);
+        expect(1, "swap the two", "site", "loss-report", sites.standby.data, "--new-site", old);
         expect(1, "overwrites nothing", "site", "loss-report", old, "--mark", mark, "--to", root.resolve("loss"));
 
         sites.primary.start();

@@ -185,7 +185,9 @@ class ShardedSiteRunbookTest {
             Path report = directory.resolve("loss" + shard);
             assertOutcome(4, "--other-shard: shards=[" + (1 - shard) + "]", reportLoss(shard));
             assertOutcome(0, " uncertain=0 inBranches=1 ", reportLoss(shard, otherShard(1 - shard), "--to=" + report));
-            assertTrue(Files.readString(report.resolve("differences.jsonl")).contains("branch-1.jsonl"));
+            String differences = Files.readString(report.resolve("differences.jsonl"));
+            assertTrue(differences.contains("branch-1.jsonl"), differences);
+            assertTrue(differences.contains("{\"record\":\"move\",\"destinations\":\"queue://"), differences);
             Files.readAllLines(report.resolve("redelivered.jsonl"))
                     .forEach(line -> redelivered.add(line.replaceFirst(".*\"messageId\":\"([^\"]+)\".*", "$1")));
         }

@@ -62,7 +62,8 @@ public final class ImportCursorStore {
         if (destinations.shards().map() != null
                 && cursor.filter(ImportCursor::isOffline).isEmpty()) {
             throw new InvalidImportException(
-                    "an import of this file has begun online or on another shard; repeat it there: progress=" + uri);
+                    "this file was imported online or into another shard; if that is incomplete, repeat it there: progress="
+                            + uri);
         }
         if (queue.messageCount() == 0 && ids.idCount(queue.number()) == 0) {
             return ImportCursor.START;

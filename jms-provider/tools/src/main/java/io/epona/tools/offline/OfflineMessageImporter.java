@@ -1,5 +1,6 @@
 package io.epona.tools.offline;
 
+import io.epona.broker.destination.policy.ShardMembership;
 import io.epona.broker.message.MessageNumbers;
 import io.epona.broker.message.queue.QueueEntryDeadlines;
 import io.epona.broker.recovery.BrokerRecovery;
@@ -25,11 +26,13 @@ import io.epona.journal.JournalSegment;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.message.EncodedMessage;
+import io.epona.protocol.shard.ShardSets;
 import io.epona.shaded.org.agrona.collections.IntArrayList;
 import io.epona.shaded.org.agrona.collections.IntHashSet;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 import io.epona.tools.inspect.OfflineBrokerState;
 import io.epona.tools.transfer.DefinitionsPlan;
+import io.epona.tools.transfer.DestinationUri;
 import io.epona.tools.transfer.ExportedBrokerState;
 import io.epona.tools.transfer.ImportedMessage;
 import io.epona.tools.transfer.InvalidImportException;
@@ -170,6 +173,14 @@ public final class OfflineMessageImporter implements AutoCloseable {
     /** The progress of a file in this journal. */
     public ImportCursorStore cursorStore(String fileDigest) {
         return new ImportCursorStore(state, writer.journal(), fileDigest);
+    }
+
+    /** Whether this is a shard that has no slots of a destination. */
+    public boolean isOnOtherShards(DestinationUri destination) {
+        ShardMembership membership = state.shards();
+        return membership.map() != null
+                && !ShardSets.contains(
+                        membership.map().shardsOf(destination.name(), destination.isQueue()), membership.shard());
     }
 
     /** Whether the import makes this journal the shard that was exported. */

@@ -9,6 +9,8 @@ import io.epona.broker.transaction.xa.XaOutcomeTable;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.row.Column;
 import io.epona.protocol.row.Row;
+import io.epona.protocol.shard.ShardMap;
+import io.epona.protocol.shard.ShardSets;
 import io.epona.tools.transfer.BrokerDefinitions;
 import io.epona.tools.transfer.ExportedBrokerState;
 import java.io.IOException;
@@ -39,6 +41,8 @@ final class DifferenceList {
             String atMark,
             String atEnd,
             @Column(omit = IF_NULL) List<String> files) implements Row {}
+
+    private record Move(String destinations, List<Integer> atMark, List<Integer> atEnd) implements Row {}
 
     private record Change(Object atMark, Object atEnd) implements Row {}
 
@@ -102,6 +106,25 @@ final class DifferenceList {
                 if (!Objects.equals(before.get(name), after.get(name))) {
                     write(kind, new Change(before.getOrDefault(name, absent), after.getOrDefault(name, "none")));
                 }
+            }
+        }
+    }
+
+    /** The promotion has undone these moves between shards. */
+    void writeMoves() throws IOException {
+        ShardMap before = promoted.state().shards().map();
+        ShardMap after = atEnd.shards().map();
+        if (before == null || after == null) {
+            return;
+        }
+        Set<String> patterns = new TreeSet<>();
+        before.rules().forEach(rule -> patterns.add(rule.destinations()));
+        after.rules().forEach(rule -> patterns.add(rule.destinations()));
+        for (String pattern : patterns) {
+            int from = before.ruleOf(pattern).finalShards();
+            int to = after.ruleOf(pattern).finalShards();
+            if (from != to) {
+                write("move", new Move(pattern, ShardSets.list(from), ShardSets.list(to)));
             }
         }
     }

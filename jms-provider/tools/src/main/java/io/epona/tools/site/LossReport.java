@@ -120,6 +120,7 @@ public final class LossReport {
         redeliveries.write();
         differences.writeBranches(changes.branches(), branches.files());
         differences.writeDefinitions();
+        differences.writeMoves();
         for (int subscription : changes.historyReaders()) {
             differences.write("seek", nameOf(subscription));
         }

@@ -21,7 +21,7 @@ final class PromotionMark {
         SiteState state = oldSite.state();
         if (state.role() != SiteRole.PRIMARY && state.role() != SiteRole.FENCED) {
             throw oldSite.failure(
-                    "this is not the journal of a former primary; after a reseed, that is in the subdirectory reseeded",
+                    "this is not the journal of a former primary; after a reseed, that is in the subdirectory reseeded/TIME",
                     " role=" + state.role().label());
         } else if (state.role() == SiteRole.FENCED
                 && !state.epoch().supersedes(oldSite.servedEpoch())
@@ -35,6 +35,11 @@ final class PromotionMark {
                         || newSite.state().siteId() == state.siteId()
                         || newSite.state().role() == SiteRole.SEEDING)) {
             throw newSite.failure("this is not the site that was promoted in place of the other", "");
+        } else if (newSite != null
+                && state.role() == SiteRole.PRIMARY
+                && newSite.state().role() == SiteRole.PRIMARY
+                && state.epoch().supersedes(newSite.state().epoch())) {
+            throw oldSite.failure("this is the new primary; swap the two directories", "");
         }
         // A copy from before the promotion does not know the mark: the standby may have got further.
         boolean knowsMark = newSite != null && newSite.state().epoch().supersedes(oldSite.servedEpoch());
@@ -65,7 +70,7 @@ final class PromotionMark {
     private static MarkId given(SiteLog oldSite, long sequence) throws IOException {
         if (sequence == 0) {
             throw oldSite.failure(
-                    "this site has not met the new primary; give --mark with the forcedMark of epona site status there",
+                    "this site has not met the new primary; give --mark with the forcedMark of epona site status there, or DIR=N for --other-shard",
                     "");
         } else if (sequence <= oldSite.state().epoch().forced().mark().sequence()) {
             throw oldSite.failure(
