@@ -42,6 +42,9 @@ final class BrokerSimulation implements FaultDriver {
     /** Size of the records of the largest fan-out. */
     private static final int SUBSCRIPTIONS_LENGTH = 5_000 * 128;
 
+    /** Size of the redelivery marks that a forced promotion adds to those subscriptions. */
+    private static final int REDELIVERY_MARKS_LENGTH = 5_000 * 48;
+
     private static final long HOLDER_CHECK_MS = 20;
     private static final int ADMIN = ModelSessionId.CLIENTS;
     private static final int IDS_PER_CLIENT = 10;
@@ -437,12 +440,13 @@ final class BrokerSimulation implements FaultDriver {
 
     private void checkLogLength(long retainedLength) {
         Journal journal = broker.journal();
-        long bound = 2
-                        * (journal.liveLength()
-                                + retainedLength
-                                + (setup.has(ModelTestFeature.FAN_OUT) ? SUBSCRIPTIONS_LENGTH : 0))
-                + (long) SPARE_SEGMENTS * journal.segmentLength()
-                + (setup.has(ModelTestFeature.MAXIMUM_BODIES) ? Protocol.maxFrameLength(setup.messageLimit()) : 0);
+        int fanOutLength = SUBSCRIPTIONS_LENGTH + (standby.isPresent() ? REDELIVERY_MARKS_LENGTH : 0);
+        long bound =
+                2 * (journal.liveLength() + retainedLength + (setup.has(ModelTestFeature.FAN_OUT) ? fanOutLength : 0))
+                        + (long) SPARE_SEGMENTS * journal.segmentLength()
+                        + (setup.has(ModelTestFeature.MAXIMUM_BODIES)
+                                ? Protocol.maxFrameLength(setup.messageLimit())
+                                : 0);
         ModelViolation.unless(
                 journal.logLength() <= bound,
                 "log does not shrink",
