@@ -169,7 +169,7 @@ public final class ReplayRequestHandler {
         MessageHistoryReader.requireComplete(state.history(), source(parameters), after);
         MessageHistoryReader history = open(parameters, selector, after);
         DuplicateSendDetector producers = state.duplicateDetector();
-        long replay = state.numbers().take();
+        long replay = state.numbers().takeAndMark();
         cursors.put(replay, new ReplayCursor(parameters.source(), parameters.selector(), history));
         long last = parameters.toMs() == 0 ? replay : ages.lastNumberBefore(parameters.toMs());
         note(replay, after);

@@ -238,6 +238,7 @@ final class EffectApplier implements EffectHandler {
 
     @Override
     public void onScheduleCreated(ScheduleCreatedDecoder effect, long position) {
+        numbers.resumeAfter(effect.schedule());
         schedules.restore(effect, position);
     }
 

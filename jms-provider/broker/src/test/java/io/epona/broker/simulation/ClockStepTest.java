@@ -8,6 +8,7 @@ import io.epona.testing.driver.ModelConsumerSpec;
 import io.epona.testing.driver.ModelDestinationName;
 import io.epona.testing.driver.ModelMessage;
 import io.epona.testing.driver.ModelMessageProperties;
+import io.epona.testing.driver.ModelScheduleSpec;
 import io.epona.testing.driver.ModelSelector;
 import io.epona.testing.driver.ModelSessionId;
 import io.epona.testing.driver.ObservedDelivery;
@@ -99,6 +100,33 @@ class ClockStepTest {
         assertEquals(List.of("later"), ready(ORDERS));
         pass(30);
         assertEquals(List.of(), ready(ORDERS));
+    }
+
+    @Test
+    void shouldNotGiveTheNumberOfAScheduleToAnotherAfterARestart() {
+        correctClock(true);
+        for (String name : List.of("first", "second")) {
+            assertTrue(admin.createSchedule(new ModelScheduleSpec(
+                            name, ORDERS, ModelMessageProperties.NONE, new SeededTestMessageBody(1, 0)))
+                    .isAccepted());
+            simulation.restart(RestartKind.KILL, Set.of());
+        }
+
+        assertTrue(admin.deleteSchedule("second").isAccepted());
+
+        assertTrue(admin.deleteSchedule("first").isAccepted());
+    }
+
+    @Test
+    void shouldNotReuseTheNumberOfAReplayAfterARestart() {
+        admin.create(AGAIN);
+        correctClock(true);
+        assertTrue(admin.replay(AGAIN, ORDERS, ModelSelector.ALL, 0, 0).isAccepted());
+        long replay = simulation.broker.core().numbers().last();
+
+        simulation.restart(RestartKind.KILL, Set.of());
+
+        assertTrue(simulation.broker.core().numbers().last() >= replay);
     }
 
     @Test

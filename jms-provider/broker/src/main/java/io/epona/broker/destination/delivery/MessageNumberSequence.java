@@ -60,6 +60,13 @@ public final class MessageNumberSequence {
         return ++last;
     }
 
+    /** Takes a number that recovery cannot find in the records that use it, and journals it. Call it outside any record group. */
+    public long takeAndMark() {
+        long number = take();
+        writeMark();
+        return number;
+    }
+
     public void resumeAfter(long number) {
         lastCoarse = Math.max(lastCoarse(), MessageNumbers.isFine(number) ? 0 : number);
         last = Math.max(last, number);
@@ -108,11 +115,14 @@ public final class MessageNumberSequence {
 
     /** Journals the last number, at most once a second, if messages in memory have taken it further. */
     public void mark() {
+        if (MessageNumbers.timeUs(lastUnjournaled) - MessageNumbers.timeUs(lastMarked) >= MARK_INTERVAL_US) {
+            writeMark();
+        }
+    }
+
+    private void writeMark() {
         // In earlier versions, this effect means that segments were dropped.
-        if (isJournalDurable
-                && MessageNumbers.timeUs(lastUnjournaled) - MessageNumbers.timeUs(lastMarked) >= MARK_INTERVAL_US
-                && !effects.isGroupOpen()
-                && effects.versions().allows(EffectType.SEGMENTS_DROPPED)) {
+        if (isJournalDurable && !effects.isGroupOpen() && effects.versions().allows(EffectType.SEGMENTS_DROPPED)) {
             lastMarked = last;
             effects.require(Durability.OS).run(() -> effects.numbersGiven(last, 0));
         }
