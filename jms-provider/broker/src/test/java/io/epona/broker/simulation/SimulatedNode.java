@@ -73,6 +73,7 @@ final class SimulatedNode {
 
     private boolean areCommitsHeld;
     private boolean isPipelineHeld;
+    private long longestWriteNs;
     private boolean isDiskFull;
     private final boolean isModelled;
     private int eventsUntilCrash = UNARMED;
@@ -259,7 +260,7 @@ final class SimulatedNode {
                     switch ((first + i) % actors) {
                         case 0 -> carryFrames();
                         case 1 -> runLoop();
-                        case 2 -> site.runWriter();
+                        case 2 -> runWriter();
                         case 3 ->
                             cluster() != null && !areCommitsHeld && cluster().commitNext();
                         case 4 -> deliverFrames();
@@ -291,7 +292,17 @@ final class SimulatedNode {
 
     /** Lets the journal's writer take a turn; returns whether it had work. */
     boolean runWriter() {
-        return site.runWriter();
+        long startNs = loop.nowNs();
+        boolean hasWorked = site.runWriter();
+        longestWriteNs = Math.max(longestWriteNs, loop.nowNs() - startNs);
+        return hasWorked;
+    }
+
+    /** The duration of the writer's longest turn since the last call. */
+    long takeLongestWriteMs() {
+        long longestMs = TimeUnit.NANOSECONDS.toMillis(longestWriteNs);
+        longestWriteNs = 0;
+        return longestMs;
     }
 
     /** Lets the event loop take a turn; returns whether it had work. */

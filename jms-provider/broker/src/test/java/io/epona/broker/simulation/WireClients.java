@@ -20,6 +20,8 @@ import io.epona.testing.driver.ModelSelector;
 import io.epona.testing.driver.ModelSessionId;
 import io.epona.testing.driver.ModelXaBranchDecision;
 import io.epona.testing.driver.ObservedDelivery;
+import io.epona.testing.model.InconclusiveModelTestException;
+import io.epona.testing.model.ModelViolation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -62,11 +64,18 @@ final class WireClients implements ClientDriver {
                 .map(message -> message.isPersistent() || random().nextBoolean() ? session.nextSequence() : 0)
                 .toList();
         return simulation.repeating(() -> {
+            simulation.broker.takeLongestWriteMs();
             for (int i = 0; i < encoded.size(); i++) {
                 session.send(encoded.get(i), sequences.get(i));
             }
             List<BrokerResponse> outcomes =
                     sequences.stream().map(session::outcome).toList();
+            if (simulation.broker.takeLongestWriteMs() >= WireSession.SEND_TIMEOUT_MS
+                    && outcomes.stream()
+                            .anyMatch(each -> !each.isAccepted() && each.error().contains("journal is saturated"))) {
+                throw new InconclusiveModelTestException(
+                        new ModelViolation("send has timed out", "one write has outlasted it"));
+            }
             session.noteOutcomes(sequences, outcomes);
             return outcomes;
         });

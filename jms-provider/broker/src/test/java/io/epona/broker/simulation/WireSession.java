@@ -42,7 +42,7 @@ import java.util.TreeSet;
 /** A session on the wire: its sequences, credit, and open transaction or branch, which it sends again when it is resumed. */
 final class WireSession {
     /** Loop time for which the broker may block a send. */
-    private static final int SEND_TIMEOUT_MS = 300;
+    static final int SEND_TIMEOUT_MS = 300;
 
     static final int FORMAT_ID = 7;
     static final String QUALIFIER = "model";
