@@ -5,7 +5,7 @@ public final class Protocol {
     /** The bytes {@code EPNA} at the start of the first frame's body. */
     public static final int MAGIC = 0x414E5045;
     /** The highest protocol version that this build speaks. */
-    public static final int VERSION = 27;
+    public static final int VERSION = 28;
 
     /** The lowest one: that of the first release. */
     public static final int MIN_VERSION = 7;
