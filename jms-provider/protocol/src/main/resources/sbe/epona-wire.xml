@@ -85,6 +85,16 @@
             <validValue name="RESUME">3</validValue>
             <validValue name="REPLAY">4</validValue>
         </enum>
+        <enum name="Demand" encodingType="uint8">
+            <!-- The client has handled a Recall, and says nothing about its application -->
+            <validValue name="NONE">0</validValue>
+            <!-- The application has found the prefetch buffer empty, but may have other work -->
+            <validValue name="EMPTY">1</validValue>
+            <!-- It has nothing else to do -->
+            <validValue name="WAITING">2</validValue>
+            <!-- It waits only for the response to the Look that follows -->
+            <validValue name="POLLING">3</validValue>
+        </enum>
         <enum name="BranchEnd" encodingType="uint8">
             <validValue name="SUCCESS">1</validValue>
             <validValue name="SUSPEND">2</validValue>
@@ -281,6 +291,10 @@
         <field name="from" id="13" type="int64" sinceVersion="11" />
         <!-- 1: no broker has confirmed the consumer yet, so it is new for a quota even if it is resumed -->
         <field name="unconfirmed" id="14" type="uint8" sinceVersion="25" />
+        <!-- 1: the client answers Recall -->
+        <field name="recallable" id="15" type="uint8" sinceVersion="28" />
+        <!-- A broker may have executed a rollback of the held deliveries up to this id already -->
+        <field name="settledTo" id="16" type="int64" sinceVersion="28" />
         <group name="held" id="7" dimensionType="groupSizeEncoding">
             <field name="deliveryId" id="1" type="int64" />
             <field name="messageNumber" id="2" type="int64" />
@@ -378,7 +392,7 @@
     <sbe:message name="Recover" id="27">
         <field name="request" id="1" type="uint32" />
         <field name="session" id="2" type="uint32" />
-        <!-- 1: a shard has caused the rollback, which therefore is no failed delivery -->
+        <!-- 1: backpressure or an outage has caused the rollback, which therefore is no failed delivery -->
         <field name="uncounted" id="4" type="uint8" sinceVersion="25" />
         <group name="delivered" id="3" dimensionType="groupSizeEncoding">
             <field name="consumer" id="1" type="uint32" />
@@ -411,6 +425,8 @@
         <field name="deadLetter" id="2" type="uint8" />
         <!-- 1: the consumer has ended without saying which of them its application has received -->
         <field name="lost" id="4" type="uint8" />
+        <!-- 1: the client has released them, and does not say whether its application has received them -->
+        <field name="released" id="5" type="uint8" sinceVersion="28" />
         <group name="ranges" id="3" dimensionType="groupSizeEncoding">
             <field name="from" id="1" type="int64" />
             <field name="to" id="2" type="int64" />
@@ -431,6 +447,21 @@
     <sbe:message name="SuspendConsumer" id="261" sinceVersion="25">
         <field name="consumer" id="1" type="uint32" />
         <field name="firstUnreceivedId" id="2" type="int64" />
+        <field name="nextDeliveryId" id="3" type="int64" />
+        <!-- 1: the response to a Recall, after which the consumer keeps an exclusive queue and its groups -->
+        <field name="recalled" id="4" type="uint8" sinceVersion="28" />
+    </sbe:message>
+
+    <!-- Asks for all prefetched deliveries if one up to this id is among them. With 0, it asks for the next demand instead -->
+    <sbe:message name="Recall" id="265" sinceVersion="28">
+        <field name="consumer" id="1" type="uint32" />
+        <field name="deliveryId" id="2" type="int64" />
+    </sbe:message>
+
+    <sbe:message name="ReportDemand" id="266" sinceVersion="28">
+        <field name="consumer" id="1" type="uint32" />
+        <field name="demand" id="2" type="Demand" />
+        <!-- The report is out of date if the broker has made this delivery -->
         <field name="nextDeliveryId" id="3" type="int64" />
     </sbe:message>
 

@@ -5,10 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.EponaBroker;
+import io.epona.jms.admin.EponaAdmin;
 import io.epona.testing.Extended;
+import io.epona.testing.production.Login;
 import jakarta.jms.InvalidClientIDRuntimeException;
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
@@ -18,6 +21,7 @@ import jakarta.jms.Queue;
 import jakarta.jms.TemporaryQueue;
 import jakarta.jms.Topic;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.Enumeration;
 import java.util.Random;
@@ -102,6 +106,24 @@ class QpidJmsTest {
                 }
             }
         }
+    }
+
+    @Test
+    @Extended
+    void shouldDelayAMessageAtWhichAListenerKeepsThrowing() throws Exception {
+        epona.createProducer().send(queue, "poison");
+        try (JMSContext amqp = amqp();
+                EponaAdmin admin = EponaAdmin.connect(broker.uri(), Login.OPERATOR.user(), Login.PASSWORD)) {
+            amqp.createConsumer(queue).setMessageListener(message -> {
+                throw new IllegalStateException("listener fails");
+            });
+            assertTimeoutPreemptively(Duration.ofMillis(WAIT_MS), () -> {
+                while (admin.queue(queue.getQueueName()).delayed() == 0) {
+                    Thread.yield();
+                }
+            });
+        }
+        assertEquals("poison", epona.createConsumer(queue).receiveBody(String.class, WAIT_MS));
     }
 
     @Test

@@ -16,6 +16,7 @@ import io.epona.protocol.wire.CompleteBranchEncoder;
 import io.epona.protocol.wire.ConsumerCreditEncoder;
 import io.epona.protocol.wire.CreateTemporaryEncoder;
 import io.epona.protocol.wire.DeleteTemporaryEncoder;
+import io.epona.protocol.wire.Demand;
 import io.epona.protocol.wire.DestinationKind;
 import io.epona.protocol.wire.EndBranchEncoder;
 import io.epona.protocol.wire.ExpiredEncoder;
@@ -29,6 +30,7 @@ import io.epona.protocol.wire.OpenConsumerEncoder;
 import io.epona.protocol.wire.OpenSessionEncoder;
 import io.epona.protocol.wire.RecoverEncoder;
 import io.epona.protocol.wire.ReleaseEncoder;
+import io.epona.protocol.wire.ReportDemandEncoder;
 import io.epona.protocol.wire.ResumeCompleteEncoder;
 import io.epona.protocol.wire.SendEncoder;
 import io.epona.protocol.wire.StartBranchEncoder;
@@ -218,6 +220,8 @@ final class FuzzFrames {
                 .consumer(consumer())
                 .destinationKind(kind)
                 .nextDeliveryId(values.near(isResumed ? lastDelivery + 1 : 1))
+                .recallable((short) values.random().nextInt(2))
+                .settledTo(values.near(lastDelivery))
                 .heldMore(values.oneIn(20) ? values.number(3) : 0);
         frame.flags()
                 .clear()
@@ -294,16 +298,25 @@ final class FuzzFrames {
                 .wrapAndApplyHeader(buffer, 0, header)
                 .consumer(consumer())
                 .deadLetter((short) values.near(values.random().nextInt(2)))
+                .released((short) values.random().nextInt(2))
                 .lost((short) values.near(values.random().nextInt(2)));
         frame.rangesCount(1).next().from(values.number(5)).to(values.near(lastDelivery));
         return end(frame.encodedLength());
     }
 
     private byte[] ackTimeout() {
-        if (values.oneIn(2)) {
+        if (values.oneIn(3)) {
+            return end(new ReportDemandEncoder()
+                    .wrapAndApplyHeader(buffer, 0, header)
+                    .consumer(consumer())
+                    .demand(Demand.values()[values.random().nextInt(Demand.values().length)])
+                    .nextDeliveryId(values.near(lastDelivery + 1))
+                    .encodedLength());
+        } else if (values.oneIn(2)) {
             return end(new SuspendConsumerEncoder()
                     .wrapAndApplyHeader(buffer, 0, header)
                     .consumer(consumer())
+                    .recalled((short) values.random().nextInt(2))
                     .firstUnreceivedId(values.near(lastDelivery))
                     .nextDeliveryId(values.near(lastDelivery))
                     .encodedLength());

@@ -184,6 +184,8 @@ public final class WireClient implements AutoCloseable {
                 .consumer(consumer)
                 .destinationKind(source.kind())
                 .nextDeliveryId(nextDeliveryId)
+                .recallable((short) 0)
+                .settledTo(0)
                 .heldMore(heldMore)
                 .unconfirmed((short) (nextDeliveryId > 1 ? 0 : 1))
                 .priority(0)

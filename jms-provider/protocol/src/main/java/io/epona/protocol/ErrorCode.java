@@ -132,6 +132,11 @@ public enum ErrorCode {
         return number;
     }
 
+    /** Whether it says that the broker has no room for a request at present, and not that the request is wrong. */
+    public boolean isBackpressure() {
+        return this == SEND_TIMED_OUT || this == RESOURCES_EXHAUSTED || this == QUOTA_EXCEEDED;
+    }
+
     /** The form that users see: {@code EPONA-1001}. */
     public String label() {
         return "EPONA-" + number;

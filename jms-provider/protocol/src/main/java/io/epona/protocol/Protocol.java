@@ -111,6 +111,9 @@ public final class Protocol {
     /** The first version with {@code ChangeMembers}. */
     public static final int CHANGE_MEMBERS_VERSION = 27;
 
+    /** The first version with {@code Recall} and {@code ReportDemand}. */
+    public static final int PREFETCH_RECALL_VERSION = 28;
+
     /** The maximum number of connections that share a socket. */
     public static final int MAX_LINKS = 1_000;
     /** Length of the length field in front of each frame. */

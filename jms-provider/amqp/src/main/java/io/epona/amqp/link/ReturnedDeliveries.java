@@ -57,7 +57,8 @@ final class ReturnedDeliveries {
     }
 
     private void settle(Returned delivery) {
-        link.source().settle(delivery.deliveryId(), delivery.settlement());
+        boolean isReleased = delivery.settlement() == Settlement.RELEASE;
+        link.source().settle(delivery.deliveryId(), isReleased ? Settlement.CLIENT_RELEASE : delivery.settlement());
     }
 
     private void clear() {

@@ -1,13 +1,14 @@
 package io.epona.broker.session;
 
 import io.epona.broker.destination.delivery.DeliveryScheduler;
-import io.epona.broker.destination.delivery.RedeliveryHandler.RequeueReason;
+import io.epona.broker.destination.delivery.RedeliveryCause;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueName;
 import io.epona.broker.runtime.ProtocolViolationException;
 import io.epona.broker.transaction.DeliveryIdRange;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.wire.Demand;
 import java.util.List;
 
 /**
@@ -27,8 +28,9 @@ public final class AckTimeoutHandler {
         this.responses = responses;
     }
 
-    /** Stops delivery to a stalled consumer until its next grant of credit, and requeues what was on its way. */
-    public void suspend(BrokerConnection connection, int number, long firstUnreceivedId, long nextDeliveryId) {
+    /** Stops delivery to a stalled or recalled consumer until its next grant of credit, and requeues what was on its way. */
+    public void suspend(
+            BrokerConnection connection, int number, long firstUnreceivedId, long nextDeliveryId, boolean isRecalled) {
         if (nextDeliveryId > ConsumerRequestHandler.MAX_DELIVERY_ID) {
             throw new ProtocolViolationException(
                     ErrorCode.PROTOCOL_VIOLATION,
@@ -36,8 +38,19 @@ public final class AckTimeoutHandler {
         }
         BrokerConsumer consumer = connection.consumers().find(number);
         if (consumer != null && !consumer.isClosed()) {
-            consumer.queueConsumer().suspend(nextDeliveryId);
+            if (isRecalled) {
+                consumer.queueConsumer().onRecalled(nextDeliveryId);
+            } else {
+                consumer.queueConsumer().suspend(nextDeliveryId);
+            }
             consumer.requeueUndelivered(firstUnreceivedId, Long.MAX_VALUE);
+        }
+    }
+
+    public void onDemand(BrokerConnection connection, int number, Demand demand, long nextDeliveryId) {
+        BrokerConsumer consumer = connection.consumers().find(number);
+        if (consumer != null && !consumer.isClosed()) {
+            deliveries.onDemand(consumer.queueConsumer(), demand, nextDeliveryId);
         }
     }
 
@@ -46,7 +59,7 @@ public final class AckTimeoutHandler {
         BrokerConsumer consumer = connection.consumers().find(number);
         if (consumer != null) {
             long before = consumer.unacknowledgedCount();
-            ranges.forEach(range -> consumer.fail(range.from(), range.to(), RequeueReason.DELIVERED));
+            ranges.forEach(range -> consumer.fail(range.from(), range.to(), RedeliveryCause.FAILED));
             int count = (int) (before - consumer.unacknowledgedCount());
             if (count > 0) {
                 record(consumer, count, "messages are requeued");
@@ -64,7 +77,7 @@ public final class AckTimeoutHandler {
         BrokerConsumer consumer = connection.consumers().find(number);
         if (consumer != null) {
             long before = consumer.unacknowledgedCount();
-            ranges.forEach(range -> consumer.fail(range.from(), range.to(), RequeueReason.PREFETCHED));
+            ranges.forEach(range -> consumer.fail(range.from(), range.to(), RedeliveryCause.INTERRUPTED));
             if (consumer.unacknowledgedCount() < before) {
                 deliveries.withholdLeavingKeys(consumer.queue());
                 LOGGER.warn(
@@ -84,11 +97,12 @@ public final class AckTimeoutHandler {
      *
      * @param ofOldest how that consumer's oldest delivery is requeued. No other can count as failed
      */
-    void closeConnection(BrokerConnection connection, BrokerConsumer overdue, long timeoutMs, RequeueReason ofOldest) {
+    void closeConnection(
+            BrokerConnection connection, BrokerConsumer overdue, long timeoutMs, RedeliveryCause ofOldest) {
         record(overdue, 1, "connection is closed");
         long oldest = overdue.queueConsumer().firstInFlight(Long.MIN_VALUE);
         overdue.requeue(oldest, oldest, ofOldest);
-        connection.consumers().all().forEach(consumer -> consumer.requeueAll(RequeueReason.PREFETCHED));
+        connection.consumers().all().forEach(consumer -> consumer.requeueAll(RedeliveryCause.INTERRUPTED));
         String reason = describe(overdue.queue(), timeoutMs);
         if (connection.isGateway()) {
             connections.close(connection, ErrorCode.CONSUMER_TIMED_OUT, reason);

@@ -1,6 +1,6 @@
 package io.epona.broker.session;
 
-import io.epona.broker.destination.delivery.RedeliveryHandler.RequeueReason;
+import io.epona.broker.destination.delivery.RedeliveryCause;
 import io.epona.broker.message.queue.MessageQueue;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -12,7 +12,7 @@ import java.util.Map;
  * Event loop only.
  *
  * <p>A session works in the order of delivery, so only its oldest unsettled delivery can be the cause. But a client library may reconnect
- * while its application still hangs, and prefetch one message after the other. So each client that has an id keeps its <em>suspect</em>,
+ * while its application still hangs, and prefetch one message after the other. So each client keeps its <em>suspect</em>,
  * and no other message counts until that client settles messages again.
  */
 final class AckTimeoutSuspects {
@@ -45,15 +45,13 @@ final class AckTimeoutSuspects {
      *
      * @param first see {@link #firstOf}
      */
-    RequeueReason onTimeout(BrokerConnection connection, BrokerConsumer first) {
+    RedeliveryCause onTimeout(BrokerConnection connection, BrokerConsumer first) {
         if (!connection.isGateway()) {
             // An older JMS client sorts its prefetch buffer by priority.
-            return first.mayOldestBeOvertaken() ? RequeueReason.PREFETCHED : RequeueReason.SUSPECTED;
+            return first.mayOldestBeOvertaken() ? RedeliveryCause.INTERRUPTED : RedeliveryCause.SUSPECTED;
         }
         Client client = clientOf(connection);
-        if (client == null) {
-            return RequeueReason.SUSPECTED;
-        }
+
         Suspect oldest =
                 new Suspect(first.queue().number(), first.queueConsumer().oldestMessageNumber());
         Suspect former = byClient.remove(client);
@@ -62,8 +60,8 @@ final class AckTimeoutSuspects {
             byClient.remove(byClient.keySet().iterator().next());
         }
         byClient.put(client, suspect);
-        // The redelivery delay lets a restarted worker with the same id get past a second poison message.
-        return suspect.equals(oldest) ? RequeueReason.SUSPECTED : RequeueReason.UNCOUNTED;
+        // The delay of a stranded message lets a restarted worker get past a second poison message.
+        return suspect.equals(oldest) ? RedeliveryCause.SUSPECTED : RedeliveryCause.STRANDED;
     }
 
     /** Drops a client's suspect once all its consumers of that queue have settled a message. The hung one may be any of them. */
@@ -80,9 +78,10 @@ final class AckTimeoutSuspects {
         }
     }
 
-    /** Returns null if the client has no id. */
+    /** A client without an id is recognized by its host. */
     private static Client clientOf(BrokerConnection connection) {
         String id = connection.protocol().equals(AMQP) ? connection.displayName() : connection.clientId();
-        return id.isEmpty() ? null : new Client(connection.userName(), id.hashCode());
+        String host = connection.address().substring(0, connection.address().lastIndexOf(':') + 1);
+        return new Client(connection.userName(), (id.isEmpty() ? host : id).hashCode());
     }
 }

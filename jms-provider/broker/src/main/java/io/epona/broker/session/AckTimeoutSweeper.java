@@ -3,7 +3,7 @@ package io.epona.broker.session;
 import io.epona.broker.destination.DestinationListener;
 import io.epona.broker.destination.TemporaryDestinations;
 import io.epona.broker.destination.delivery.DeliveryStatistics;
-import io.epona.broker.destination.delivery.RedeliveryHandler.RequeueReason;
+import io.epona.broker.destination.delivery.RedeliveryCause;
 import io.epona.broker.destination.policy.DestinationPolicyResolver;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueName;
@@ -198,9 +198,9 @@ public final class AckTimeoutSweeper implements DestinationListener {
             connection.awaitResume();
         } else {
             BrokerConsumer first = AckTimeoutSuspects.firstOf(consumer.session());
-            RequeueReason ofFirst = suspects.onTimeout(connection, first);
+            RedeliveryCause ofFirst = suspects.onTimeout(connection, first);
             handler.closeConnection(
-                    connection, consumer, timeoutMs, first == consumer ? ofFirst : RequeueReason.PREFETCHED);
+                    connection, consumer, timeoutMs, first == consumer ? ofFirst : RedeliveryCause.INTERRUPTED);
         }
     }
 

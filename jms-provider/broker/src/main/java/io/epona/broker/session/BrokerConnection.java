@@ -3,7 +3,6 @@ package io.epona.broker.session;
 import io.epona.broker.destination.OwnedTemporaryDestination;
 import io.epona.broker.destination.SendingConnectionIdentity;
 import io.epona.broker.destination.SubscriptionKey;
-import io.epona.broker.destination.delivery.RedeliveryHandler.RequeueReason;
 import io.epona.broker.destination.policy.DestinationNameValidator;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.runtime.CoreSettings;
@@ -245,7 +244,7 @@ public final class BrokerConnection implements SendingClient {
      */
     boolean revokeConsumers(Predicate<MessageQueue> matches) {
         boolean hasAny = consumers.all().stream().anyMatch(consumer -> matches.test(consumer.queue()));
-        consumers.dropAll(matches, isGateway() ? RequeueReason.LOST : RequeueReason.UNSEEN);
+        consumers.dropAll(matches, isGateway());
         return hasAny;
     }
 
@@ -390,14 +389,14 @@ public final class BrokerConnection implements SendingClient {
 
     public void closeSession(long request, int number) {
         BrokerSession session = session(number);
-        releaseSession(session, RequeueReason.UNSEEN);
+        releaseSession(session, false);
         session.forgetProducer();
         session.confirmClose(request);
     }
 
-    private void releaseSession(BrokerSession session, RequeueReason reason) {
+    private void releaseSession(BrokerSession session, boolean isLost) {
         for (BrokerConsumer consumer : session.consumers().values().toArray(new BrokerConsumer[0])) {
-            consumers.closeAndRequeue(consumer, reason);
+            consumers.closeAndRequeue(consumer, isLost);
         }
         session.release();
         if (sessions.remove(session.number()) != null) {
@@ -415,7 +414,7 @@ public final class BrokerConnection implements SendingClient {
         consumers.finishResume();
         for (BrokerSession session : sessions.values().toArray(new BrokerSession[0])) {
             if (session.generation() != generation()) {
-                releaseSession(session, RequeueReason.UNSEEN);
+                releaseSession(session, false);
             }
         }
         consumedQueues.releaseReservations();
@@ -431,8 +430,9 @@ public final class BrokerConnection implements SendingClient {
         socket.detach();
         promotions.onClosed(id(), isOrderly);
         consumedQueues.onConnectionClosing(isOrderly);
+        consumers.onEnding();
         for (BrokerSession session : sessions.values().toArray(new BrokerSession[0])) {
-            releaseSession(session, isOrderly && !isGateway() ? RequeueReason.UNSEEN : RequeueReason.LOST);
+            releaseSession(session, !isOrderly || isGateway());
             if (isOrderly || isGateway()) {
                 session.forgetProducer();
             }

@@ -6,16 +6,16 @@ import io.epona.broker.destination.delivery.ConsumerProgress;
 import io.epona.broker.destination.delivery.DeliveryScheduler;
 import io.epona.broker.destination.delivery.DeliveryTrace;
 import io.epona.broker.destination.delivery.QueuedMessageReader;
-import io.epona.broker.destination.delivery.RedeliveryHandler.RequeueReason;
+import io.epona.broker.destination.delivery.RedeliveryCause;
+import io.epona.broker.destination.delivery.RedeliveryHandler;
 import io.epona.broker.destination.flow.ConsumerBackpressure;
 import io.epona.broker.message.queue.ConsumerDeliverySender;
+import io.epona.broker.message.queue.IsolatedDelivery;
 import io.epona.broker.message.queue.MessageQueue;
-import io.epona.broker.message.queue.MessageReclaimResult;
 import io.epona.broker.message.queue.QueueConsumer;
 import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.message.queue.QueueEntryFilter;
 import io.epona.broker.message.queue.QueueEntryVisitor;
-import io.epona.broker.message.queue.ReclaimedMessageLocks;
 import io.epona.broker.message.selector.MessageSelector;
 import io.epona.broker.runtime.MessageStageLatencies;
 import io.epona.broker.session.outbound.BrokerFrameEncoder;
@@ -290,10 +290,11 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
      * Called whenever the consumer is opened on a socket. See {@link QueueConsumer#setPriority} and
      * {@link QueueConsumer#configureGroups}.
      */
-    void configure(int priority, boolean loads, boolean reportsStarvation, boolean acceptsBatches) {
-        consumer.setPriority(priority);
-        consumer.configureGroups(loads, reportsStarvation);
-        batchKey = acceptsBatches ? new Object() : null;
+    void configure(ConsumerRequestHandler.DispatchOptions options) {
+        consumer.setPriority(options.priority());
+        consumer.configureGroups(options.loads(), options.reportsStarvation());
+        consumer.onOpened(options.isRecallable());
+        batchKey = options.acceptsBatches() ? new Object() : null;
     }
 
     /** Notes that the application waits for more messages before it settles those that it has. */
@@ -309,40 +310,17 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
         return !isOwn;
     }
 
-    /**
-     * Keeps or re-locks a message that a resuming client claims, ordered after the deliveries that stay in flight.
-     *
-     * <p>While the reservation lasts, a message that no longer exists must have been acknowledged by this client, since
-     * no other could receive it. Once the reservation has ended, another client may have acknowledged it.
-     *
-     * @param hasReservationEnded whether the messages were requeued after the client received them
-     * @return false if the client must discard the message
-     */
-    boolean claim(long deliveryId, long messageNumber, boolean hasReservationEnded) {
-        if (subscription != null && subscription.isEnded() || consumer.hasInFlight(deliveryId, messageNumber)) {
-            return true;
-        } else if (hasReservationEnded && !consumer.queue().awaitedHolders().isEmpty()) {
-            // One of the connections awaited after a restart may have received the message meanwhile.
-            return false;
-        } else if (hasReservationEnded
-                && (consumer.isStandby() || ReclaimedMessageLocks.isGroupElsewhere(queue(), messageNumber, consumer))) {
-            // Another consumer has taken over the exclusive queue or the message's group.
-            return false;
-        }
-        MessageReclaimResult state = ReclaimedMessageLocks.lockHeld(consumer.queue(), messageNumber, (chunk, index) -> {
-            requeueUndelivered(deliveryId, Long.MAX_VALUE);
-            consumer.hold(deliveryId, chunk, index);
-            if (hasReservationEnded && chunk.deliveryCount(index) == 0) {
-                // Count the earlier delivery to this client, so that a redelivery is marked as one.
-                chunk.countDelivery(index);
-            }
-        });
-        return state == MessageReclaimResult.LOCKED || state == MessageReclaimResult.GONE && !hasReservationEnded;
+    boolean hasSubscriptionEnded() {
+        return subscription != null && subscription.isEnded();
     }
 
     /** Delivers the messages available now, then runs the task. */
     void poll(Runnable onDone) {
-        deliveries.afterTurn(consumer, onDone);
+        deliveries.poll(consumer, onDone);
+    }
+
+    void recallPrefetched(long deliveryId) {
+        consumer.prefetched().recall(deliveryId, deliveries.nowMs());
     }
 
     void revokeCredit() {
@@ -357,14 +335,14 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
     /** Requeues any in-flight deliveries in the inclusive range, as not yet delivered to the application. */
     public void requeueUndelivered(long from, long to) {
         if (consumer.hasAnyInFlight(from, to)) {
-            requeue(from, to, RequeueReason.UNSEEN);
+            requeue(from, to, RedeliveryCause.UNSEEN);
         }
     }
 
     /** Requeues or dead-letters any in-flight deliveries in the inclusive range, which the application failed to process. */
-    public void fail(long from, long to, RequeueReason reason) {
+    public void fail(long from, long to, RedeliveryCause cause) {
         if (consumer.hasAnyInFlight(from, to)) {
-            requeue(from, to, reason);
+            requeue(from, to, cause);
         }
     }
 
@@ -379,7 +357,11 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
      * @param overdraft see {@link QueueConsumer#allowOverdraft}
      */
     public void addCredit(long messages, long bytes, boolean hasWaited, int overdraft) {
-        backpressure.onConsumerCredit(queue(), messages, bytes, hasWaited && !isRateLimited());
+        backpressure.onConsumerCredit(
+                queue(),
+                messages,
+                bytes,
+                hasWaited && !isRateLimited() && !consumer.demand().isRationed());
         if (isRateLimited() && messages > 0 && connection.acceptsPrefetchLimit()) {
             consumer.shrinkWindow(prefetchLimit);
         }
@@ -403,14 +385,36 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
         progress.onSettled(before, consumer.inFlightCount(), to);
     }
 
-    void requeue(long from, long to, RequeueReason reason) {
-        if (reason == RequeueReason.LOST) {
-            deliveries.redelivery().requeueLost(consumer, from, to, progress);
-            return;
-        }
+    /** See {@link RedeliveryHandler#requeueLost}. */
+    public void requeueLost(long from, long to) {
+        deliveries
+                .redelivery()
+                .requeueLost(
+                        consumer, from, to, progress, !connection.consumers().hadSeveralWithSuspects());
+    }
+
+    /** Requeues what a gateway's client has released. Qpid JMS releases all that it has prefetched after each rollback. */
+    public void release(long from, long to) {
+        fail(
+                from,
+                to,
+                connection.consumers().hasJustRolledBack(deliveries.nowMs())
+                        ? RedeliveryCause.UNSEEN
+                        : RedeliveryCause.RELEASED);
+    }
+
+    void requeue(long from, long to, RedeliveryCause cause) {
         int before = consumer.inFlightCount();
-        deliveries.redelivery().requeue(consumer, from, to, reason);
-        if (reason != RequeueReason.UNSEEN) {
+        if (cause == RedeliveryCause.FAILED && claims.countedTo() > 0) {
+            deliveries
+                    .redelivery()
+                    .requeue(consumer, from, Math.min(to, claims.countedTo()), RedeliveryCause.INTERRUPTED);
+        }
+        deliveries.redelivery().requeue(consumer, from, to, cause);
+        if (cause.isMarked()) {
+            if (isLoaded) {
+                connection.consumers().onRolledBack(deliveries.nowMs());
+            }
             progress.onSettled(before, consumer.inFlightCount(), to);
         } else if (!connection.isGateway()) {
             // A gateway's client may release what its application has worked on, and must not loop above the rate.
@@ -418,8 +422,8 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
         }
     }
 
-    void requeueAll(RequeueReason reason) {
-        requeue(Long.MIN_VALUE, Long.MAX_VALUE, reason);
+    void requeueAll(RedeliveryCause cause) {
+        requeue(Long.MIN_VALUE, Long.MAX_VALUE, cause);
     }
 
     /** Handles the client's report that a message expired before it reached the application. */
@@ -462,7 +466,7 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
         isClosed = true;
         consumer.queue().detach(consumer);
         if (deliveredTo != Long.MAX_VALUE) {
-            requeue(deliveredTo + 1, Long.MAX_VALUE, RequeueReason.UNSEEN);
+            requeue(deliveredTo + 1, Long.MAX_VALUE, RedeliveryCause.UNSEEN);
         }
         if (subscription != null) {
             subscription.onClosed();
@@ -491,6 +495,18 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
                 && generation == connection.generation()
                 && generation != refusedGeneration
                 && socket.isWritable(session.number());
+    }
+
+    @Override
+    public void recall(long deliveryId) {
+        if (connection.clientSocket() != null && generation == connection.generation()) {
+            frames.recall(connection.clientSocket(), number, deliveryId);
+        }
+    }
+
+    @Override
+    public IsolatedDelivery isolatedDelivery() {
+        return connection.consumers().isolatedDelivery();
     }
 
     @Override

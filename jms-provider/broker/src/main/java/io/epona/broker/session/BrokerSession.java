@@ -189,7 +189,7 @@ public final class BrokerSession implements XaParticipantSession {
      * Discards the transaction and requeues all unacknowledged deliveries, for a rollback or a recover.
      *
      * @param delivered for each consumer, the last delivery that reached the application
-     * @param isUncounted whether a shard has caused the rollback
+     * @param isUncounted whether backpressure or an outage has caused the rollback
      */
     public void recover(Iterable<DeliveryIdRange> delivered, boolean isUncounted) {
         transaction.clear();

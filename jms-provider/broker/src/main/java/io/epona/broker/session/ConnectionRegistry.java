@@ -2,7 +2,6 @@ package io.epona.broker.session;
 
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.SendingConnectionIdentity;
-import io.epona.broker.destination.delivery.RedeliveryHandler.RequeueReason;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.CoreSettings;
@@ -444,7 +443,7 @@ public final class ConnectionRegistry implements JournaledState {
      */
     public void dropConsumers(MessageQueue queue) {
         for (BrokerConnection connection : List.copyOf(byId.values())) {
-            if (connection.consumers().dropAll(each -> each == queue, RequeueReason.UNSEEN)) {
+            if (connection.consumers().dropAll(each -> each == queue, false)) {
                 interrupt(connection, ErrorCode.DESTINATION_DELETED, "deleted: name=" + queue.name());
             }
         }

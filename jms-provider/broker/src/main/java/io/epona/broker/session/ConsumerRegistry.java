@@ -1,6 +1,7 @@
 package io.epona.broker.session;
 
-import io.epona.broker.destination.delivery.RedeliveryHandler.RequeueReason;
+import io.epona.broker.destination.delivery.RedeliveryCause;
+import io.epona.broker.message.queue.IsolatedDelivery;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.runtime.CoreSettings;
 import io.epona.broker.runtime.ProtocolViolationException;
@@ -14,6 +15,9 @@ import java.util.function.Predicate;
 /** The consumers of one connection, by number. A closed consumer stays until its deliveries are settled. Event loop only. */
 public final class ConsumerRegistry {
 
+    /** A release that follows a rollback within this time belongs to it. */
+    private static final long ROLLBACK_MS = 1_000;
+
     private final BrokerConnection connection;
     private final AllConnectionsTotals totals;
     private final ConsumedQueueRecorder consumedQueues;
@@ -21,6 +25,10 @@ public final class ConsumerRegistry {
 
     /** The number of open consumers of each durable queue. */
     private final Int2IntCounterMap consumersByQueue = new Int2IntCounterMap(0);
+
+    private final IsolatedDelivery isolatedDelivery = new IsolatedDelivery();
+    private long rolledBackMs;
+    private boolean hadSeveralWithSuspects;
 
     ConsumerRegistry(BrokerConnection connection, AllConnectionsTotals totals, ConsumedQueueRecorder consumedQueues) {
         this.connection = connection;
@@ -30,6 +38,33 @@ public final class ConsumerRegistry {
 
     int count() {
         return consumers.size();
+    }
+
+    IsolatedDelivery isolatedDelivery() {
+        return isolatedDelivery;
+    }
+
+    /** Called when the connection ends, before its consumers are closed one by one. */
+    void onEnding() {
+        hadSeveralWithSuspects = consumers.values().stream()
+                        .map(BrokerConsumer::queueConsumer)
+                        .filter(each -> each.hasAnyInFlight(0, each.lastSingleId()))
+                        .count()
+                > 1;
+    }
+
+    /** Whether a crash of the client cannot be put down to one consumer. */
+    boolean hadSeveralWithSuspects() {
+        return hadSeveralWithSuspects;
+    }
+
+    /** Notes the rollback of a gateway's transaction. */
+    void onRolledBack(long nowMs) {
+        rolledBackMs = nowMs;
+    }
+
+    boolean hasJustRolledBack(long nowMs) {
+        return Math.abs(nowMs - rolledBackMs) < ROLLBACK_MS;
     }
 
     /** Returns the consumers in no particular order. */
@@ -110,18 +145,25 @@ public final class ConsumerRegistry {
     /**
      * Closes a consumer and requeues its unacknowledged messages, because the client is gone or has not reopened it.
      *
-     * @param reason why the messages are requeued. A client that closes gracefully has already reported which of them
-     *     reached the application
+     * @param isLost false if the client has already reported which of them reached the application
      */
-    void closeAndRequeue(BrokerConsumer consumer, RequeueReason reason) {
+    void closeAndRequeue(BrokerConsumer consumer, boolean isLost) {
         // A closed consumer holds only messages that reached the application, unless they were loaded: 1. The client
         // requests a load. 2. Its socket is lost before the response arrives. 3. The client does not know that the
         // loaded consumer exists, so it does not reopen it, and has delivered none of its messages.
-        boolean isSeen = consumer.isClosed() && !consumer.isLoaded() && reason == RequeueReason.UNSEEN;
+        boolean isSeen = consumer.isClosed() && !consumer.isLoaded();
         close(consumer, Long.MAX_VALUE);
-        consumer.requeueAll(isSeen ? RequeueReason.DELIVERED : reason);
+        requeueAll(consumer, isLost, isSeen ? RedeliveryCause.FAILED : RedeliveryCause.UNSEEN);
         removeIfSettled(consumer);
         consumedQueues.recordDetachments();
+    }
+
+    private static void requeueAll(BrokerConsumer consumer, boolean isLost, RedeliveryCause otherwise) {
+        if (isLost) {
+            consumer.requeueLost(Long.MIN_VALUE, Long.MAX_VALUE);
+        } else {
+            consumer.requeueAll(otherwise);
+        }
     }
 
     /**
@@ -130,13 +172,13 @@ public final class ConsumerRegistry {
      *
      * @return whether the client believes any of these consumers to be open
      */
-    boolean dropAll(Predicate<MessageQueue> matches, RequeueReason reason) {
+    boolean dropAll(Predicate<MessageQueue> matches, boolean isLost) {
         boolean wasOpen = false;
         for (BrokerConsumer consumer : consumers.values().toArray(new BrokerConsumer[0])) {
             if (matches.test(consumer.queue())) {
                 wasOpen |= !consumer.isClosed();
                 close(consumer, Long.MAX_VALUE);
-                consumer.requeueAll(reason);
+                requeueAll(consumer, isLost, RedeliveryCause.UNSEEN);
                 removeIfSettled(consumer);
             }
         }
@@ -165,7 +207,7 @@ public final class ConsumerRegistry {
     void requeueAllOf(MessageQueue queue) {
         for (BrokerConsumer consumer : consumers.values()) {
             if (consumer.queue() == queue) {
-                consumer.requeueAll(RequeueReason.UNSEEN);
+                consumer.requeueAll(RedeliveryCause.UNSEEN);
             }
         }
     }
@@ -181,7 +223,7 @@ public final class ConsumerRegistry {
     void finishResume() {
         for (BrokerConsumer consumer : consumers.values().toArray(new BrokerConsumer[0])) {
             if (consumer.generation() != connection.generation()) {
-                closeAndRequeue(consumer, RequeueReason.UNSEEN);
+                closeAndRequeue(consumer, false);
             } else {
                 consumer.claims().onResumeComplete();
                 consumedQueues.attachAfterResume(consumer.queue());

@@ -87,13 +87,15 @@ public final class ConsumerRequestHandler {
      * @param loads whether its deliveries are loaded into several sessions
      * @param reportsStarvation whether the client reports when its application waits for more messages before settling
      */
-    public record DispatchOptions(int priority, boolean loads, boolean reportsStarvation, boolean acceptsBatches) {}
+    public record DispatchOptions(
+            int priority, boolean loads, boolean reportsStarvation, boolean acceptsBatches, boolean isRecallable) {}
 
     /**
      * A request to open a consumer.
      *
      * @param isInUse whether it is resumed, and the application had it before the reconnect
      * @param heldMore how many more unacknowledged deliveries the client lists in subsequent frames
+     * @param settledTo the highest of them for which it may have requested a rollback; negative if it does not say
      */
     public record OpenRequest(
             long request,
@@ -105,6 +107,7 @@ public final class ConsumerRequestHandler {
             boolean isInUse,
             long nextDeliveryId,
             long heldMore,
+            long settledTo,
             String destination,
             String subscription,
             String selector) {}
@@ -134,14 +137,16 @@ public final class ConsumerRequestHandler {
                             + nextDeliveryId);
         }
         consumer.reopen(nextDeliveryId);
-        DispatchOptions options = request.options();
-        consumer.configure(options.priority(), options.loads(), options.reportsStarvation(), options.acceptsBatches());
+        consumer.configure(request.options());
         // The reservation has ended if the broker abandoned the connection, or if it resumed too late after a restart.
         boolean hasReservationEnded = known == null
                 && request.isResumed()
                 && consumer.isSharing()
                 && !consumer.queue().awaitedHolders().contains(connection.id());
-        consumer.claims().begin(request.request(), nextDeliveryId, countHeld(request, held), hasReservationEnded);
+        // Only a rollback takes from a known consumer what its client still claims.
+        long settledTo = request.settledTo() < 0 && known != null ? nextDeliveryId : request.settledTo();
+        consumer.claims()
+                .begin(request.request(), nextDeliveryId, countHeld(request, held), hasReservationEnded, settledTo);
         claim(connection, consumer, held);
     }
 

@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Ends the deadlock of a move that waits for a message in flight, whose consumer waits for one that the move holds. Only the client knows
- * whether its application waits or works, so it is asked, and decides. Event loop only.
+ * Recalls a message in flight that a move waits for. A prefetched one is returned at once. If the application has received it, it may in
+ * turn wait for one that the move holds. Only the client knows whether its application waits or works, so it decides. Event loop only.
  */
 public final class DeliveryRecall {
     /** Longer than the usual timeout after which an application settles an incomplete batch. */
@@ -54,17 +54,15 @@ public final class DeliveryRecall {
             }
             for (BrokerConsumer consumer : connection.consumers().all()) {
                 if (consumer.queue() == queue && consumer.unacknowledgedCount() > 0 && consumer.isWritable()) {
-                    long starvedMs = holds(consumer, messageNumber) ? STARVED_MS : Long.MAX_VALUE;
-                    frames.recall(connection.clientSocket(), consumer.number(), starvedMs);
+                    long deliveryId = consumer.queueConsumer().deliveryIdOf(messageNumber);
+                    consumer.recallPrefetched(deliveryId);
+                    frames.recallBatch(
+                            connection.clientSocket(),
+                            consumer.number(),
+                            deliveryId == 0 ? Long.MAX_VALUE : STARVED_MS);
                 }
             }
         }
-    }
-
-    private static boolean holds(BrokerConsumer consumer, long messageNumber) {
-        boolean[] isFound = {false};
-        consumer.queueConsumer().forEachInFlight((chunk, index) -> isFound[0] |= chunk.number(index) == messageNumber);
-        return isFound[0];
     }
 
     /** Called when a handover's search begins or ends. */

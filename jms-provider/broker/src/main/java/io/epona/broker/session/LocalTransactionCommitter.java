@@ -32,8 +32,8 @@ public final class LocalTransactionCommitter {
          */
         boolean removeInTransaction(DeliveryIdRange range);
 
-        /** Notes whether a commit has failed because of a held key, so that its rollback is no failed delivery. */
-        void setCommitHeld(boolean isHeld);
+        /** Notes whether a commit has failed under backpressure, so that its rollback is no failed delivery. */
+        void setCommitBlocked(boolean isBlocked);
     }
 
     private final SendingConnectionIdentity sender;
@@ -94,6 +94,7 @@ public final class LocalTransactionCommitter {
                 }
                 apply(sequence, ranges);
             } catch (RequestRejectedException e) {
+                deliveries.setCommitBlocked(e.code().isBackpressure());
                 confirmer.reject(sequence, e.code(), e.getMessage());
             }
         }
@@ -124,7 +125,7 @@ public final class LocalTransactionCommitter {
      * repeats sends that nobody has received.
      */
     private void apply(long sequence, Collection<DeliveryIdRange> ranges) {
-        deliveries.setCommitHeld(false);
+        deliveries.setCommitBlocked(false);
         confirmer.recordDeferredRejections();
         long before = effects.lastPosition();
         // An empty commit may stand for a message, or follow work whose durability the client waits for.
@@ -155,7 +156,7 @@ public final class LocalTransactionCommitter {
     /** Rolls back a transaction whose commit has waited too long for a full or paused destination. */
     void onTimeout(long sequence, DestinationSendGate destinationSendGate, long waitedMs) {
         transaction.clear();
-        deliveries.setCommitHeld(holds.isHold(destinationSendGate));
+        deliveries.setCommitBlocked(true);
         confirmer.rejectTimedOut(sequence, 0, destinationSendGate, waitedMs);
     }
 }

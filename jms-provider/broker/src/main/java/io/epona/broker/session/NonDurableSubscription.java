@@ -2,7 +2,7 @@ package io.epona.broker.session;
 
 import io.epona.broker.destination.SubscriptionDefinition;
 import io.epona.broker.destination.delivery.DeliveryScheduler;
-import io.epona.broker.destination.delivery.RedeliveryHandler.RequeueReason;
+import io.epona.broker.destination.delivery.RedeliveryCause;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueConsumer;
 import java.util.LinkedHashSet;
@@ -73,7 +73,7 @@ final class NonDurableSubscription {
         if (queue.consumerCount() == 0) {
             definition.topic().remove(queue);
             for (QueueConsumer member : members) {
-                deliveries.redelivery().requeue(member, Long.MIN_VALUE, Long.MAX_VALUE, RequeueReason.UNSEEN);
+                deliveries.redelivery().requeue(member, Long.MIN_VALUE, Long.MAX_VALUE, RedeliveryCause.UNSEEN);
             }
             members.clear();
             isEnded = true;

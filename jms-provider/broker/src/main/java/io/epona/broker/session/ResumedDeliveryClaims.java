@@ -1,6 +1,9 @@
 package io.epona.broker.session;
 
-import io.epona.broker.destination.delivery.RedeliveryHandler.RequeueReason;
+import io.epona.broker.destination.delivery.RedeliveryCause;
+import io.epona.broker.message.queue.MessageReclaimResult;
+import io.epona.broker.message.queue.QueueConsumer;
+import io.epona.broker.message.queue.ReclaimedMessageLocks;
 import io.epona.broker.runtime.ProtocolViolationException;
 import io.epona.protocol.ErrorCode;
 
@@ -17,6 +20,8 @@ final class ResumedDeliveryClaims {
     private long remaining;
     private long lastClaimedId;
     private long nextId;
+    private long settledTo;
+    private long countedTo;
 
     ResumedDeliveryClaims(BrokerConsumer consumer) {
         this.consumer = consumer;
@@ -30,8 +35,10 @@ final class ResumedDeliveryClaims {
      * @param count the number of deliveries that the client will claim
      * @param isOver whether the messages were requeued after the client received them, so that others may have them.
      *     This persists if the connection is lost again before the client has been notified
+     * @param newSettledTo the highest id for which the client may have requested a rollback
      */
-    void begin(long newRequest, long nextDeliveryId, long count, boolean isOver) {
+    void begin(long newRequest, long nextDeliveryId, long count, boolean isOver, long newSettledTo) {
+        settledTo = newSettledTo;
         request = newRequest;
         nextId = nextDeliveryId;
         hasReservationEnded |= isOver;
@@ -94,7 +101,50 @@ final class ResumedDeliveryClaims {
         requeueUnclaimed(deliveryId - 1);
         lastClaimedId = deliveryId;
         remaining--;
-        return consumer.claim(deliveryId, messageNumber, hasReservationEnded);
+        return lock(deliveryId, messageNumber);
+    }
+
+    /**
+     * Keeps or re-locks a message that a resuming client claims, ordered after the deliveries that stay in flight.
+     *
+     * <p>While the reservation lasts, a message that no longer exists must have been acknowledged by this client, since
+     * no other could receive it. Once the reservation has ended, another client may have acknowledged it.
+     *
+     * @return false if the client must discard the message
+     */
+    private boolean lock(long deliveryId, long messageNumber) {
+        QueueConsumer holder = consumer.queueConsumer();
+        if (consumer.hasSubscriptionEnded() || holder.hasInFlight(deliveryId, messageNumber)) {
+            return true;
+        } else if (hasReservationEnded && !holder.queue().awaitedHolders().isEmpty()) {
+            // One of the connections awaited after a restart may have received the message meanwhile.
+            return false;
+        } else if (hasReservationEnded
+                && (holder.isStandby()
+                        || ReclaimedMessageLocks.isGroupElsewhere(holder.queue(), messageNumber, holder))) {
+            // Another consumer has taken over the exclusive queue or the message's group.
+            return false;
+        }
+        MessageReclaimResult state = ReclaimedMessageLocks.lockHeld(holder.queue(), messageNumber, (chunk, index) -> {
+            consumer.requeueUndelivered(deliveryId, Long.MAX_VALUE);
+            holder.hold(deliveryId, chunk, index);
+            if (deliveryId <= settledTo && chunk.deliveryCount(index) > 0) {
+                countedTo = deliveryId;
+            }
+            if (hasReservationEnded && chunk.deliveryCount(index) == 0) {
+                // Count the earlier delivery to this client, so that a redelivery is marked as one.
+                chunk.countDelivery(index);
+            }
+        });
+        return state == MessageReclaimResult.LOCKED || state == MessageReclaimResult.GONE && !hasReservationEnded;
+    }
+
+    /**
+     * The deliveries up to this id may have been counted for the rollback that their client is about to repeat: 1. The broker requeues
+     * them. 2. Its response is lost. 3. The client resumes, claims them, and rolls back again.
+     */
+    long countedTo() {
+        return countedTo;
     }
 
     /** Requeues the deliveries after the last claim. */
@@ -106,7 +156,8 @@ final class ResumedDeliveryClaims {
 
     private void requeueUnclaimed(long to) {
         if (lastClaimedId < to && consumer.queueConsumer().hasAnyInFlight(lastClaimedId + 1, to)) {
-            consumer.requeue(lastClaimedId + 1, to, mayOmitConsumed ? RequeueReason.PREFETCHED : RequeueReason.UNSEEN);
+            consumer.requeue(
+                    lastClaimedId + 1, to, mayOmitConsumed ? RedeliveryCause.INTERRUPTED : RedeliveryCause.UNSEEN);
         }
     }
 }

@@ -1,6 +1,6 @@
 package io.epona.broker.session;
 
-import io.epona.broker.destination.delivery.RedeliveryHandler.RequeueReason;
+import io.epona.broker.destination.delivery.RedeliveryCause;
 import io.epona.protocol.ErrorCode;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 
@@ -33,7 +33,7 @@ public final class ServerSessionTransferHandler {
         }
         // A client that missed the response resends the request, and already knows that it lost the deliveries moved
         // the first time.
-        loaded.requeueAll(RequeueReason.UNSEEN);
+        loaded.requeueAll(RedeliveryCause.UNSEEN);
         loaded.reopen(1);
         for (int i = 0; i < deliveryIds.size(); i++) {
             loaded.load(source, deliveryIds.getLong(i), i + 1L);

@@ -1,7 +1,7 @@
 package io.epona.broker.session;
 
 import io.epona.broker.destination.delivery.MessageRemover;
-import io.epona.broker.destination.delivery.RedeliveryHandler.RequeueReason;
+import io.epona.broker.destination.delivery.RedeliveryCause;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.RecordGroup;
@@ -23,8 +23,8 @@ public final class SessionAcknowledger implements LocalTransactionCommitter.Unac
     /** Counts for the range that a transaction is removing. */
     private long nonPersistentCount;
 
-    /** Whether the last commit has timed out at a held key, and its rollback is still to come. */
-    private boolean isCommitHeld;
+    /** Whether the last commit has failed under backpressure, and its rollback is still to come. */
+    private boolean isCommitBlocked;
 
     SessionAcknowledger(
             ConsumerRegistry connectionConsumers,
@@ -71,8 +71,8 @@ public final class SessionAcknowledger implements LocalTransactionCommitter.Unac
     }
 
     @Override
-    public void setCommitHeld(boolean isHeld) {
-        isCommitHeld = isHeld;
+    public void setCommitBlocked(boolean isBlocked) {
+        isCommitBlocked = isBlocked;
     }
 
     @Override
@@ -90,6 +90,7 @@ public final class SessionAcknowledger implements LocalTransactionCommitter.Unac
         }
         MessageQueue queue = consumer.queue();
         removed.clear();
+        long before = consumer.unacknowledgedCount();
         try (RecordGroup group = effects.openGroup()) {
             consumer.takeInFlight(range.from(), range.to(), (chunk, index) -> {
                 nonPersistentCount += !isAlone && removal.isNonPersistent(chunk, index) ? 1 : 0;
@@ -98,7 +99,7 @@ public final class SessionAcknowledger implements LocalTransactionCommitter.Unac
             effects.messagesRemoved(queue.number(), removed);
             group.end();
         }
-        consumer.onAcknowledged(range, isAlone ? range.to() - range.from() + 1 : 0);
+        consumer.onAcknowledged(range, isAlone ? before - consumer.unacknowledgedCount() : 0);
         connectionConsumers.removeIfSettled(consumer);
     }
 
@@ -107,6 +108,9 @@ public final class SessionAcknowledger implements LocalTransactionCommitter.Unac
         BrokerConsumer consumer = consumers.get(range.consumer());
         if (consumer != null) {
             MessageQueue queue = consumer.queue();
+            if (range.to() <= consumer.claims().countedTo()) {
+                work.markUncounted();
+            }
             consumer.takeInFlight(range.from(), range.to(), (chunk, index) -> work.addConsumed(queue, chunk, index));
             connectionConsumers.removeIfSettled(consumer);
         }
@@ -116,7 +120,7 @@ public final class SessionAcknowledger implements LocalTransactionCommitter.Unac
     void requeue(DeliveryIdRange range, boolean isUncounted) {
         BrokerConsumer consumer = consumers.get(range.consumer());
         if (consumer != null) {
-            consumer.requeue(range.from(), range.to(), RequeueReason.ofRollback(isUncounted));
+            consumer.requeue(range.from(), range.to(), RedeliveryCause.ofRollback(isUncounted));
             connectionConsumers.removeIfSettled(consumer);
         }
     }
@@ -125,21 +129,21 @@ public final class SessionAcknowledger implements LocalTransactionCommitter.Unac
      * Requeues all unacknowledged deliveries.
      *
      * @param delivered for each consumer, the last delivery that reached the application
-     * @param isUncounted see {@link RequeueReason#UNCOUNTED}
+     * @param isUncounted see {@link RedeliveryCause#BLOCKED}
      */
     void recover(Iterable<DeliveryIdRange> delivered, boolean isUncounted) {
-        RequeueReason reason = RequeueReason.ofRollback(isUncounted || isCommitHeld);
-        isCommitHeld = false;
+        RedeliveryCause cause = RedeliveryCause.ofRollback(isUncounted || isCommitBlocked);
+        isCommitBlocked = false;
         for (DeliveryIdRange range : delivered) {
             BrokerConsumer consumer = consumers.get(range.consumer());
             if (consumer != null) {
-                consumer.requeue(Long.MIN_VALUE, range.to(), reason);
+                consumer.requeue(Long.MIN_VALUE, range.to(), cause);
             }
         }
         for (BrokerConsumer consumer : consumers.values().toArray(new BrokerConsumer[0])) {
             // Whatever a closed consumer still has in flight has reached the application, unless it was loaded.
             boolean isSeen = consumer.isClosed() && !consumer.isLoaded();
-            consumer.requeueAll(isSeen ? reason : RequeueReason.UNSEEN);
+            consumer.requeueAll(isSeen ? cause : RedeliveryCause.UNSEEN);
             consumer.clearCredit();
             connectionConsumers.removeIfSettled(consumer);
         }

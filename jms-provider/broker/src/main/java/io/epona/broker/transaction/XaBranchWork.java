@@ -3,8 +3,8 @@ package io.epona.broker.transaction;
 import io.epona.broker.destination.DestinationSendGate;
 import io.epona.broker.destination.SendDestination;
 import io.epona.broker.destination.SendingConnectionIdentity;
+import io.epona.broker.destination.delivery.RedeliveryCause;
 import io.epona.broker.destination.delivery.RedeliveryHandler;
-import io.epona.broker.destination.delivery.RedeliveryHandler.RequeueReason;
 import io.epona.broker.destination.delivery.SentMessageRouter;
 import io.epona.broker.destination.delivery.XaLockedMessages;
 import io.epona.broker.message.queue.MessageGroupKey;
@@ -246,15 +246,15 @@ public final class XaBranchWork {
         sendingAfter = Long.MAX_VALUE;
     }
 
-    /** Notes that a shard keeps the branch from committing, so that a rollback is no failed delivery. */
+    /** Notes that backpressure or an outage keeps the branch from committing, so that a rollback is no failed delivery. */
     public void markUncounted() {
         isUncounted = true;
     }
 
     /** Requeues the consumed messages and discards the sends. */
     public void undo(RedeliveryHandler redelivery) {
-        RequeueReason reason = RequeueReason.ofRollback(isUncounted);
-        consumed().forEach((queue, messages) -> redelivery.requeue(queue, messages, reason));
+        RedeliveryCause cause = RedeliveryCause.ofRollback(isUncounted);
+        consumed().forEach((queue, messages) -> redelivery.requeue(queue, messages, cause));
         clear();
     }
 

@@ -63,6 +63,8 @@ class CoreSimulationTest {
             "HeldRefused",
             "CheckAckTimeout",
             "SuspendConsumer",
+            "Recall",
+            "ReportDemand",
             "TimeOutDeliveries",
             "BranchPreparing",
             "SendRateLimit",

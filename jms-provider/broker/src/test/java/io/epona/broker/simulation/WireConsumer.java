@@ -83,6 +83,8 @@ final class WireConsumer {
                 .consumer(id)
                 .destinationKind(WireMessages.kind(spec.destination()))
                 .nextDeliveryId(nextDeliveryId)
+                .recallable((short) 0)
+                .settledTo(0)
                 .heldMore(moreCount)
                 .priority(spec.priority())
                 .from(isResumed ? ModelConsumerSpec.NOW : position(spec.fromMs()));

@@ -31,6 +31,7 @@ final class WireGateways implements GatewayDriver {
                 .wrapAndApplyHeader(client.wire.buffer(), 0, WireConnection.HEADER)
                 .consumer(first.consumer())
                 .deadLetter(WireConnection.flag(failure == DeliveryFailure.REJECTED))
+                .released((short) 0)
                 .lost(WireConnection.flag(failure == DeliveryFailure.LOST));
         if (failure == DeliveryFailure.LOST || simulation.broker.random().nextBoolean()) {
             // The range may include ids that were settled earlier.

@@ -28,8 +28,9 @@ import jakarta.jms.TransactionRolledBackRuntimeException;
 public final class JmsExceptionFactory {
     private JmsExceptionFactory() {}
 
-    /** The checked exception for this code; its text starts with the code's label. */
+    /** The checked exception for this code; its text starts with the code's label. The thread's {@link Backpressure} notes it. */
     public static JMSException of(ErrorCode code, String text) {
+        Backpressure.onError(code);
         String reason = code.label() + " " + text;
         String label = code.label();
         return switch (code) {

@@ -251,6 +251,7 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ConsumerWit
                     return next;
                 } else if (remainingNs > 0) {
                     receiver = Thread.currentThread();
+                    consumer.onWaiting();
                     remainingNs = lock.awaitArrival(remainingNs);
                 } else if (hasPolled) {
                     session.starvation().onNoMessage();
@@ -367,6 +368,11 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ConsumerWit
     }
 
     @Override
+    public void onSessionIdle() {
+        consumer.onWaiting();
+    }
+
+    @Override
     public long listenerCalls() {
         return session.dispatcher().invocationCount();
     }
@@ -399,6 +405,9 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ConsumerWit
         }
         try {
             InboundDelivery first = takeUnexpired(true);
+            if (first == null && consumer.isAskedForDemand()) {
+                session.dispatcher().notifyWhenIdle(this);
+            }
             return first == null ? null : MessageListenerInvocation.begin(session, this, consumer, listener, first);
         } catch (JMSException e) {
             LOG.warn("message could not be delivered to a listener: destination={}", destination, e);

@@ -37,6 +37,7 @@ import io.epona.protocol.wire.MessageHeaderDecoder;
 import io.epona.protocol.wire.MessagesHandledDecoder;
 import io.epona.protocol.wire.PrefetchLimitDecoder;
 import io.epona.protocol.wire.ProducerCreditDecoder;
+import io.epona.protocol.wire.RecallDecoder;
 import io.epona.protocol.wire.ResolveBranchDecoder;
 import io.epona.protocol.wire.ResponseDecoder;
 import io.epona.protocol.wire.SendConfirmedDecoder;
@@ -110,6 +111,7 @@ final class InboundFrameRouter {
                 onHeldRefused(new HeldRefusedDecoder().wrapAndApplyHeader(buffer, offset, header));
             case PrefetchLimitDecoder.TEMPLATE_ID ->
                 onPrefetchLimit(new PrefetchLimitDecoder().wrapAndApplyHeader(buffer, offset, header));
+            case RecallDecoder.TEMPLATE_ID -> onRecall(new RecallDecoder().wrapAndApplyHeader(buffer, offset, header));
             case CheckAckTimeoutDecoder.TEMPLATE_ID ->
                 onCheckAckTimeout(new CheckAckTimeoutDecoder().wrapAndApplyHeader(buffer, offset, header));
             case BrowsedDecoder.TEMPLATE_ID ->
@@ -294,10 +296,17 @@ final class InboundFrameRouter {
         }
     }
 
+    private void onRecall(RecallDecoder frame) {
+        ClientConsumer consumer = routingTable.consumer(frame.consumer());
+        if (consumer != null) {
+            consumer.handler().onRecall(consumer, frame.deliveryId());
+        }
+    }
+
     private void onCheckAckTimeout(CheckAckTimeoutDecoder frame) {
         ClientConsumer consumer = routingTable.consumer(frame.consumer());
         if (consumer != null && frame.recall() == 1) {
-            consumer.handler().onRecall(consumer, frame.timeoutMs());
+            consumer.handler().onRecallBatch(consumer, frame.timeoutMs());
         } else if (consumer != null) {
             consumer.handler().onCheckAckTimeout(consumer, frame.timeoutMs(), frame.branchTimedOut() == 1);
         }

@@ -1,7 +1,9 @@
 package io.epona.jms.link;
 
+import io.epona.jms.errors.Backpressure;
 import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.receive.ClientConsumer;
+import io.epona.jms.session.BrokerWaits;
 import io.epona.jms.session.CloseDeadline;
 import io.epona.jms.session.ErrorCodeAndText;
 import io.epona.jms.session.FrameWriter;
@@ -139,13 +141,18 @@ public final class ResumableConnection implements XaSessionTransport {
     private void await(Consumer<CompletableFuture<Void>> action, String what) throws JMSException {
         CompletableFuture<Void> outcome = resources.platform().newFuture();
         execute(() -> action.accept(outcome));
+        BrokerWaits.setWaiting(true, loop);
         try {
             outcome.get();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw JmsExceptionFactory.of(ErrorCode.INTERRUPTED, "interrupted: " + what, e);
         } catch (ExecutionException e) {
-            throw (JMSException) e.getCause();
+            JMSException failure = (JMSException) e.getCause();
+            Backpressure.onError(failure.getErrorCode());
+            throw failure;
+        } finally {
+            BrokerWaits.setWaiting(false, loop);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.epona.jms.link;
 
+import io.epona.jms.errors.Backpressure;
 import io.epona.jms.receive.ClientConsumer;
 import io.epona.jms.receive.ConsumerRollbackHandler;
 import io.epona.jms.receive.InboundDelivery;
@@ -94,6 +95,7 @@ public final class TransactionParticipant {
 
     /** The exception for a commit or acknowledgement that has had no effect. */
     public JMSException rejected(ErrorCodeAndText reason) {
+        Backpressure.onError(reason.code());
         if (isTransacted) {
             return LocalTransactionState.rolledBack(reason);
         }
@@ -205,7 +207,7 @@ public final class TransactionParticipant {
         request.throwIfRejected();
     }
 
-    /** Notes that a shard has caused the rollback that follows, which therefore is no failed delivery. Lock held. */
+    /** Notes that backpressure or an outage has caused the rollback that follows, which therefore is no failed delivery. Lock held. */
     public void markUncounted() {
         isNextRecoveryUncounted = true;
     }
@@ -214,8 +216,9 @@ public final class TransactionParticipant {
     public RequestsAwaitingResponse.Request beginRecovery() {
         boolean releasesAll = isTransacted || transaction.hasRejectedCommit();
         rollbackHandler.beginRecovery();
+        boolean isUncounted =
+                isNextRecoveryUncounted || Backpressure.hasFailedWork() || transaction.hasFailedInOutage();
         transaction.reset();
-        boolean isUncounted = isNextRecoveryUncounted;
         isNextRecoveryUncounted = false;
         return requests.begin(
                 request -> rollbackHandler.recoverFrame(request, isUncounted),

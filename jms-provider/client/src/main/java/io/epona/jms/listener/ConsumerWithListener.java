@@ -9,6 +9,9 @@ public interface ConsumerWithListener {
     /** The next messages for the listener; null if there are none. The caller must run the invocation next. */
     ListenerInvocation nextForListener();
 
+    /** See {@link MessageListenerDispatcher#notifyWhenIdle}. */
+    void onSessionIdle();
+
     /** Whether its listener is to be called. */
     boolean isListening();
 

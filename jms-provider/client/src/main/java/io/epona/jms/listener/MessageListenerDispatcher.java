@@ -7,6 +7,7 @@ import io.epona.protocol.ErrorCode;
 import io.epona.protocol.transport.ChunkedQueue;
 import jakarta.jms.JMSException;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
@@ -21,6 +22,8 @@ public final class MessageListenerDispatcher {
     private final Set<ConsumerWithListener> listening = new HashSet<>();
     /** The consumers that may have a message, in turn order; usually few even among thousands. */
     private final ChunkedQueue<ConsumerWithListener> ready = new ChunkedQueue<>();
+
+    private final Set<ConsumerWithListener> awaitingIdle = new LinkedHashSet<>();
 
     /** The application server's thread that is running the session's listener; usually null. */
     private Thread serverThread;
@@ -61,6 +64,7 @@ public final class MessageListenerDispatcher {
     public void remove(ConsumerWithListener consumer) {
         assert lock.isHeld();
         listening.remove(consumer);
+        awaitingIdle.remove(consumer);
         consumer.setListening(false);
         if (consumer.isQueued()) {
             consumer.setQueued(false);
@@ -92,7 +96,16 @@ public final class MessageListenerDispatcher {
                 return work;
             }
         }
+        if (!awaitingIdle.isEmpty() && mayCall()) {
+            awaitingIdle.forEach(ConsumerWithListener::onSessionIdle);
+            awaitingIdle.clear();
+        }
         return null;
+    }
+
+    /** Notifies a consumer once, when no listener of the session has a message. Lock held. */
+    public void notifyWhenIdle(ConsumerWithListener consumer) {
+        awaitingIdle.add(consumer);
     }
 
     /** How many invocations of listeners have begun. Lock held. */
@@ -223,6 +236,7 @@ public final class MessageListenerDispatcher {
             isEnding = true;
             listening.forEach(consumer -> consumer.setListening(false));
             listening.clear();
+            awaitingIdle.clear();
             ready.forEach(consumer -> consumer.setQueued(false));
             ready.clear();
             lock.signalArrival();

@@ -19,8 +19,7 @@ import java.util.Map;
  * acknowledgement is either in time or fails, and the broker never has to reject one. Guarded by the session lock.
  *
  * <p>A consumer whose application has kept a message for too long loses all its deliveries. One whose application has stopped
- * receiving only returns those that it has prefetched. Either is then <em>suspended</em>: it has no credit until the application asks for a
- * message again.
+ * receiving only returns those that it has prefetched. Either is then {@linkplain PrefetchReturner suspended}.
  */
 final class AckTimeoutEnforcer {
     private static final AsyncLogger LOG = AsyncLogger.of(AckTimeoutEnforcer.class);
@@ -32,6 +31,7 @@ final class AckTimeoutEnforcer {
     private final SessionConsumerSet consumers;
     private final ConsumerFlowControl flow;
     private final RequestsAwaitingResponse requests;
+    private final PrefetchReturner returner;
 
     /** The requests that report timed-out deliveries and await a response, by number. */
     private final Map<Integer, OutgoingFrame> unconfirmed = new LinkedHashMap<>();
@@ -42,7 +42,8 @@ final class AckTimeoutEnforcer {
             SessionTransport transport,
             SessionConsumerSet consumers,
             ConsumerFlowControl flow,
-            RequestsAwaitingResponse requests) {
+            RequestsAwaitingResponse requests,
+            PrefetchReturner returner) {
         this.writer = writer;
         this.link = link;
         this.lock = link.lock();
@@ -50,6 +51,7 @@ final class AckTimeoutEnforcer {
         this.consumers = consumers;
         this.flow = flow;
         this.requests = requests;
+        this.returner = returner;
     }
 
     /** Whether deliveries may be taken back now. A rollback or a close that is under way returns them all anyway. */
@@ -59,16 +61,15 @@ final class AckTimeoutEnforcer {
 
     /** @param hasBranchTimedOut whether the application has already exceeded the timeout, with messages of an ended XA branch */
     void check(ClientConsumer consumer, long timeoutMs, boolean hasBranchTimedOut) {
-        boolean isOverdue = consumer.stallTimer()
-                        .sample(consumer.deliveries(), consumer.listenerCalls(), lock.isSendWaiting(), lock.nowNs())
-                >= timeoutMs;
+        boolean isOverdue =
+                consumer.stallTimer().sample(consumer.deliveries(), consumer.listenerCalls(), lock) >= timeoutMs;
         if (consumer.hasUnacknowledged() ? isOverdue : isOverdue || hasBranchTimedOut) {
             giveUp(consumer, "ackTimeoutMs=" + timeoutMs, false);
         }
     }
 
     /** Gives up the deliveries of a session that has waited so long for a message, which a move may hold until they are settled. */
-    void recall(ClientConsumer consumer, long starvedMs) {
+    void recallBatch(ClientConsumer consumer, long starvedMs) {
         if (lock.demand().starvedMs() >= starvedMs) {
             if (consumer.hasUnacknowledged()) {
                 lock.demand().onRecalled();
@@ -78,25 +79,9 @@ final class AckTimeoutEnforcer {
     }
 
     private void giveUp(ClientConsumer consumer, String reason, boolean isRecalled) {
-        // Otherwise the broker would deliver the returned messages to this consumer again.
-        suspend(consumer);
-        consumers.returnPrefetched(consumer);
+        returner.returnAll(consumer, ClientConsumer.Suspension.TIMED_OUT);
         if (consumer.hasUnacknowledged()) {
             timeOut(consumer, reason, isRecalled);
-        }
-        // An application that is waiting for a message ends the suspension at once.
-        consumer.arrived();
-        lock.signalArrival();
-    }
-
-    private void suspend(ClientConsumer consumer) {
-        if (!consumer.isClosing()) {
-            consumer.setSuspension(ClientConsumer.Suspension.SUSPENDED);
-            consumer.prefetch().revoke();
-            long firstUnreceivedId = consumer.deliveries().nextId();
-            consumer.deliveries().voidInTransit();
-            writer.write(SessionRequestEncoder.suspendConsumer(
-                    consumer.number(), firstUnreceivedId, consumer.deliveries().nextId()));
         }
     }
 
@@ -126,31 +111,12 @@ final class AckTimeoutEnforcer {
         unconfirmed.keySet().removeIf(request -> !requests.isPending(request));
     }
 
-    /** Ends a suspension, because the application asks for a message. */
-    void onDemand(ClientConsumer consumer) {
-        if (consumer.suspension() == ClientConsumer.Suspension.SUSPENDED) {
-            consumer.setSuspension(ClientConsumer.Suspension.REFETCHING);
-            flow.grant(consumer);
-        }
-    }
-
     /** Repeats the unconfirmed requests before a resume, which would requeue their deliveries as if no application had seen them. */
     void beforeReopen() {
-        if (isSupported()) {
+        if (transport.protocolVersion() >= Protocol.ACK_TIMEOUT_VERSION) {
             unconfirmed.values().forEach(writer::write);
         } else {
             List.copyOf(unconfirmed.keySet()).forEach(request -> requests.complete(request, null));
         }
-    }
-
-    /** A broker that has restarted does not know of the suspension, and may have given the consumer an exclusive queue. */
-    void onReopened(ClientConsumer consumer) {
-        if (consumer.suspension() == ClientConsumer.Suspension.SUSPENDED && isSupported()) {
-            suspend(consumer);
-        }
-    }
-
-    private boolean isSupported() {
-        return transport.protocolVersion() >= Protocol.ACK_TIMEOUT_VERSION;
     }
 }

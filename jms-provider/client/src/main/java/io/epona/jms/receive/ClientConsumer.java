@@ -2,6 +2,7 @@ package io.epona.jms.receive;
 
 import io.epona.jms.session.ErrorCodeAndText;
 import io.epona.jms.session.RequestsAwaitingResponse;
+import io.epona.protocol.wire.Demand;
 import java.util.List;
 
 /** The protocol state of one consumer. Guarded by the session lock. */
@@ -34,10 +35,12 @@ public final class ClientConsumer {
         FETCHING
     }
 
-    /** The state of a consumer after it has stalled; see {@code AckTimeoutEnforcer}. */
+    /** The state of a consumer after it has returned its prefetched deliveries; see {@code PrefetchReturner}. */
     enum Suspension {
         NONE,
-        SUSPENDED,
+        RECALLED,
+        /** It has also given up an exclusive queue. */
+        TIMED_OUT,
         /** It has credit again, but an empty prefetch buffer does not yet show that the broker has no messages. */
         REFETCHING
     }
@@ -53,6 +56,9 @@ public final class ClientConsumer {
     private State state = State.OPENING;
     private Surplus surplus = Surplus.NONE;
     private Suspension suspension = Suspension.NONE;
+    private Demand unreported = Demand.NONE;
+    private boolean isWorkingOnGroup;
+
     /** Null until the broker first asks for a check on the current link. */
     private ConsumerStallTimer stallTimer;
 
@@ -149,6 +155,33 @@ public final class ClientConsumer {
 
     Suspension suspension() {
         return suspension;
+    }
+
+    boolean isSuspended() {
+        return suspension == Suspension.RECALLED || suspension == Suspension.TIMED_OUT;
+    }
+
+    /** The next demand that the broker wants to hear of. */
+    Demand unreported() {
+        return unreported;
+    }
+
+    void setUnreported(Demand demand) {
+        unreported = demand;
+    }
+
+    /** Whether the broker wants to know when the application has nothing to do. */
+    public boolean isAskedForDemand() {
+        return unreported != Demand.NONE;
+    }
+
+    /** Whether the application's latest message has a group, and it has not asked for the next. */
+    boolean isWorkingOnGroup() {
+        return isWorkingOnGroup;
+    }
+
+    void setWorkingOnGroup(boolean isWorking) {
+        isWorkingOnGroup = isWorking;
     }
 
     void setSuspension(Suspension next) {

@@ -81,6 +81,16 @@ public final class ConsumerDeliveryTracker {
         return prefetched.count() > 0;
     }
 
+    boolean hasPrefetchedUpTo(long id) {
+        return firstPrefetched(isReordered() ? prefetchedCount() : 1).stream()
+                .anyMatch(delivery -> delivery.id() <= id);
+    }
+
+    /** The highest id up to which the application has ended its work, or is rolling it back. */
+    long settledTo(boolean isRecovering) {
+        return isRecovering || !hasUnacknowledged() ? deliveredTo : firstUnacknowledgedId() - 1;
+    }
+
     /** Takes the next delivery for the application; null if there is none. */
     InboundDelivery deliverNext() {
         InboundDelivery delivery = prefetched.poll();

@@ -62,9 +62,7 @@ public final class ConsumerFlowControl {
         if (!isStarted) {
             waiting.removeIf(other -> other == consumer || other.isClosing());
             waiting.add(consumer);
-        } else if (isFlowing(consumer)
-                && !orderGuard.isDraining()
-                && consumer.suspension() != ClientConsumer.Suspension.SUSPENDED) {
+        } else if (isFlowing(consumer) && !orderGuard.isDraining() && !consumer.isSuspended()) {
             consumer.prefetch().grantAll(consumer, writer);
         }
     }

@@ -122,8 +122,14 @@ public final class ConsumerOpener {
         DeliveriesReclaimedOnResume held =
                 isHolding ? consumer.deliveries().toReclaim() : DeliveriesReclaimedOnResume.NONE;
         DeliveriesReclaimedOnResume.Piece piece = held.first(PIECE_COUNT);
-        writer.write(
-                SessionRequestEncoder.openConsumer(request.number(), sessionNumber, consumer, uri, isResumed, piece));
+        writer.write(SessionRequestEncoder.openConsumer(
+                request.number(),
+                sessionNumber,
+                consumer,
+                uri,
+                isResumed,
+                piece,
+                consumer.deliveries().settledTo(flow.isRecovering())));
         while (piece.countBehind() > 0) {
             piece = piece.next(PIECE_COUNT);
             writer.write(SessionRequestEncoder.heldMore(consumer.number(), piece));

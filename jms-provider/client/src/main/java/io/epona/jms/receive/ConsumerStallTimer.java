@@ -1,5 +1,7 @@
 package io.epona.jms.receive;
 
+import io.epona.jms.session.BrokerWaits;
+import io.epona.jms.session.SessionLock;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -14,17 +16,23 @@ final class ConsumerStallTimer {
     private long listenerCalls;
     private long sinceNs;
     private long sampledNs;
+    private BrokerWaits sampledWaits;
+    private long waitedNs;
 
     /**
-     * Returns the milliseconds since the first sample that has found the consumer in its present state.
+     * Returns the milliseconds since the first sample that has found the consumer in its present state, without the time in which
+     * the application has waited for a broker.
      *
      * @param calls how often the session has called a listener so far
-     * @param isSendWaiting whether the application waits for the broker; then the time since the last sample does not count
      */
-    long sample(ConsumerDeliveryTracker deliveries, long calls, boolean isSendWaiting, long nowNs) {
-        if (isSendWaiting) {
-            sinceNs += nowNs - sampledNs;
-        }
+    long sample(ConsumerDeliveryTracker deliveries, long calls, SessionLock lock) {
+        long nowNs = lock.nowNs();
+        BrokerWaits waits = lock.receiverWaits();
+        long totalNs = waits == null ? 0 : waits.totalNs(nowNs);
+        // The receiving thread may have passed its session on to another one.
+        sinceNs += lock.isSendWaiting() ? nowNs - sampledNs : waits == sampledWaits ? totalNs - waitedNs : 0;
+        sampledWaits = waits;
+        waitedNs = totalNs;
         sampledNs = nowNs;
         if (deliveries.hasUnacknowledged()) {
             if (!isReceived || !deliveries.isUnacknowledged(deliveryId)) {

@@ -49,6 +49,7 @@ public final class ServerSessionLoader {
             return false;
         } else if (!source.deliveries().hasPrefetched()) {
             source.prefetch().requestOne(source.number(), writer);
+            receiving.onWaiting(source);
             return false;
         }
         return true;

@@ -1,5 +1,6 @@
 package io.epona.jms.receive;
 
+import io.epona.jms.errors.Backpressure;
 import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.session.CloseDeadline;
 import io.epona.jms.session.FrameWriter;
@@ -11,6 +12,7 @@ import io.epona.protocol.EponaUri;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.WaitTimeouts;
+import io.epona.protocol.wire.Demand;
 import jakarta.jms.JMSException;
 import java.util.List;
 import java.util.Set;
@@ -41,6 +43,7 @@ public final class SessionReceiver implements ConsumerFrameHandler {
     private final SurplusReturner surplus;
     private final ConsumerLifecycle lifecycle;
     private final ConsumerRollbackHandler rollbackHandler;
+    private final PrefetchReturner returner;
     private final AckTimeoutEnforcer ackTimeouts;
     private int lazyCount;
 
@@ -72,7 +75,8 @@ public final class SessionReceiver implements ConsumerFrameHandler {
                 new ConsumerLifecycle(uri, link, transport, this, consumers, opener, acknowledgements, requests);
         this.rollbackHandler =
                 new ConsumerRollbackHandler(sessionNumber, lock, consumers, flow, acknowledgements, lifecycle);
-        this.ackTimeouts = new AckTimeoutEnforcer(writer, link, transport, consumers, flow, requests);
+        this.returner = new PrefetchReturner(writer, lock, transport, consumers, flow, requests, acknowledgements);
+        this.ackTimeouts = new AckTimeoutEnforcer(writer, link, transport, consumers, flow, requests, returner);
         opener.beforeReopen(ackTimeouts::beforeReopen);
     }
 
@@ -141,6 +145,7 @@ public final class SessionReceiver implements ConsumerFrameHandler {
         refetch.beginIfFenced(consumer);
         if (flow.mayDeliver(consumer)) {
             if (consumer.deliveries().hasPrefetched()) {
+                onReceiving(consumer);
                 InboundDelivery delivery = take(consumer);
                 replenish(consumer);
                 return delivery;
@@ -151,6 +156,7 @@ public final class SessionReceiver implements ConsumerFrameHandler {
                 consumer.prefetch().requestOne(consumer.number(), writer);
             }
             consumer.prefetch().reportStarved(consumer, writer);
+            returner.report(consumer, Demand.EMPTY);
         }
         endBatch();
         return null;
@@ -158,7 +164,19 @@ public final class SessionReceiver implements ConsumerFrameHandler {
 
     /** Notes that the application is ready for a message. Lock held. */
     public void onDemand(ClientConsumer consumer) {
-        ackTimeouts.onDemand(consumer);
+        returner.onDemand(consumer);
+    }
+
+    /** Notes that the application has found no message, and has nothing else to do. Lock held. */
+    public void onWaiting(ClientConsumer consumer) {
+        returner.report(consumer, Demand.WAITING);
+    }
+
+    private void onReceiving(ClientConsumer consumer) {
+        lock.onReceiving();
+        if (!consumer.hasUnacknowledged()) {
+            Backpressure.onNewWork();
+        }
     }
 
     /**
@@ -178,6 +196,7 @@ public final class SessionReceiver implements ConsumerFrameHandler {
         InboundDelivery delivery = consumer.deliveries().deliverNext();
         consumer.prefetch().use(delivery);
         consumer.prefetch().overdraft().onTaken();
+        consumer.setWorkingOnGroup(delivery.isInGroup());
         return delivery;
     }
 
@@ -201,6 +220,7 @@ public final class SessionReceiver implements ConsumerFrameHandler {
             return;
         }
         consumer.prefetch().reportStarved(consumer, writer);
+        returner.report(consumer, Demand.POLLING);
         boolean endsCredit = consumer.prefetch().isNone();
         RequestsAwaitingResponse.Request request =
                 requests.begin(number -> SessionRequestEncoder.look(number, consumer.number(), endsCredit), () -> {
@@ -277,6 +297,7 @@ public final class SessionReceiver implements ConsumerFrameHandler {
     public InboundDelivery nextLoaded(ClientConsumer loaded) throws JMSException {
         assert lock.isHeld();
         link.checkAlive();
+        onReceiving(loaded);
         return flow.mayDeliverLoaded(loaded) ? loaded.deliveries().deliverNext() : null;
     }
 
@@ -398,7 +419,7 @@ public final class SessionReceiver implements ConsumerFrameHandler {
                 consumers.returnPrefetched(consumer);
                 opener.onHoldEnded(consumer);
             }
-            ackTimeouts.onReopened(consumer);
+            returner.onReopened(consumer);
             requests.complete(request, null);
             lifecycle.forgetSettled();
         } finally {
@@ -445,12 +466,22 @@ public final class SessionReceiver implements ConsumerFrameHandler {
     }
 
     @Override
-    public void onRecall(ClientConsumer consumer, long starvedMs) {
+    public void onRecall(ClientConsumer consumer, long deliveryId) {
+        lock.lock();
+        try {
+            returner.onRecall(consumer, deliveryId);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    @Override
+    public void onRecallBatch(ClientConsumer consumer, long starvedMs) {
         lock.lock();
         try {
             if (ackTimeouts.mayCheck(consumer)) {
                 acknowledgements.write();
-                ackTimeouts.recall(consumer, starvedMs);
+                ackTimeouts.recallBatch(consumer, starvedMs);
                 lifecycle.forgetIfSettled(consumer);
             }
         } finally {

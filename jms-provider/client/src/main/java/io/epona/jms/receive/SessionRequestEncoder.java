@@ -13,6 +13,7 @@ import io.epona.protocol.wire.CloseSessionEncoder;
 import io.epona.protocol.wire.CommitEncoder;
 import io.epona.protocol.wire.CreateTemporaryEncoder;
 import io.epona.protocol.wire.DeleteTemporaryEncoder;
+import io.epona.protocol.wire.Demand;
 import io.epona.protocol.wire.DestinationKind;
 import io.epona.protocol.wire.HeldMoreEncoder;
 import io.epona.protocol.wire.LoadEncoder;
@@ -21,6 +22,7 @@ import io.epona.protocol.wire.OpenConsumerEncoder;
 import io.epona.protocol.wire.OpenSessionEncoder;
 import io.epona.protocol.wire.RecoverEncoder;
 import io.epona.protocol.wire.ReleaseEncoder;
+import io.epona.protocol.wire.ReportDemandEncoder;
 import io.epona.protocol.wire.SuspendConsumerEncoder;
 import io.epona.protocol.wire.TimeOutDeliveriesEncoder;
 import io.epona.protocol.wire.UnsubscribeEncoder;
@@ -75,7 +77,8 @@ public final class SessionRequestEncoder {
             ClientConsumer consumer,
             EponaUri uri,
             boolean isResumed,
-            DeliveriesReclaimedOnResume.Piece held) {
+            DeliveriesReclaimedOnResume.Piece held,
+            long settledTo) {
         ConsumerDestinationSpec spec = consumer.spec();
         SubscriptionOptions options = spec.options();
         long nextDeliveryId = consumer.deliveries().nextId();
@@ -89,6 +92,8 @@ public final class SessionRequestEncoder {
                     .destinationKind(spec.kind())
                     .nextDeliveryId(nextDeliveryId)
                     .heldMore(held.countBehind())
+                    .recallable((short) 1)
+                    .settledTo(settledTo)
                     .unconfirmed((short) (consumer.state() == ClientConsumer.State.OPENING ? 1 : 0))
                     .priority(uri.option(UriOption.CONSUMER_PRIORITY))
                     .from(options.startPosition().position());
@@ -149,10 +154,22 @@ public final class SessionRequestEncoder {
         });
     }
 
-    static OutgoingFrame suspendConsumer(int consumer, long firstUnreceivedId, long nextDeliveryId) {
+    static OutgoingFrame suspendConsumer(
+            int consumer, long firstUnreceivedId, long nextDeliveryId, boolean isRecalled) {
         return new OutgoingFrame(FIXED_LENGTH, (buffer, offset, header) -> {
             SuspendConsumerEncoder frame = new SuspendConsumerEncoder().wrapAndApplyHeader(buffer, offset, header);
-            frame.consumer(consumer).firstUnreceivedId(firstUnreceivedId).nextDeliveryId(nextDeliveryId);
+            frame.consumer(consumer)
+                    .firstUnreceivedId(firstUnreceivedId)
+                    .nextDeliveryId(nextDeliveryId)
+                    .recalled((short) (isRecalled ? 1 : 0));
+            return Protocol.HEADER_LENGTH + frame.encodedLength();
+        });
+    }
+
+    static OutgoingFrame reportDemand(int consumer, Demand demand, long nextDeliveryId) {
+        return new OutgoingFrame(FIXED_LENGTH, (buffer, offset, header) -> {
+            ReportDemandEncoder frame = new ReportDemandEncoder().wrapAndApplyHeader(buffer, offset, header);
+            frame.consumer(consumer).demand(demand).nextDeliveryId(nextDeliveryId);
             return Protocol.HEADER_LENGTH + frame.encodedLength();
         });
     }

@@ -325,7 +325,9 @@ public final class SessionLink {
      */
     public boolean awaitArrival(BooleanSupplier isDone, CloseDeadline deadline, String what) {
         assert lock.isHeld();
+        lock.setWaitingForBroker(true);
         boolean isInTime = lock.awaitUninterruptibly(isDone, () -> remainingNs(deadline), lock::awaitArrival);
+        lock.setWaitingForBroker(false);
         if (!isInTime) {
             WaitTimeouts.warn(what, deadline.elapsedMs());
         }

@@ -28,6 +28,9 @@ public final class SessionLock {
 
     private int waitingSends;
 
+    /** Null until the session has delivered a message. */
+    private BrokerWaits receiverWaits;
+
     /** A single timed wait, for either a response or an arrival. */
     interface TimedWait {
         void await(long timeoutNs) throws InterruptedException;
@@ -188,6 +191,19 @@ public final class SessionLock {
         return isInTime;
     }
 
+    /** Notes that the current thread takes a message. Lock held. */
+    public void onReceiving() {
+        BrokerWaits waits = BrokerWaits.ofCurrentThread(receiverWaits);
+        if (waits != receiverWaits) {
+            receiverWaits = waits;
+        }
+    }
+
+    /** The waits of the thread that has taken the session's latest message; null if there is none. Lock held. */
+    public BrokerWaits receiverWaits() {
+        return receiverWaits;
+    }
+
     /** Whether the application is waiting for the broker to accept or confirm a send, on any shard. Lock held. */
     public boolean isSendWaiting() {
         return waitingSends > 0;
@@ -204,8 +220,23 @@ public final class SessionLock {
         }
     }
 
-    /** Waits for a response. If it can, the caller runs the event loop itself meanwhile, which saves a thread handoff. */
+    /** Waits for a response, and adds the time to the thread's {@link BrokerWaits}. */
     void awaitResponse(long timeoutNs) throws InterruptedException {
+        setWaitingForBroker(true);
+        try {
+            borrowOrWait(timeoutNs);
+        } finally {
+            setWaitingForBroker(false);
+        }
+    }
+
+    /** See {@link BrokerWaits#setWaiting}. Any thread. */
+    void setWaitingForBroker(boolean isWaiting) {
+        BrokerWaits.setWaiting(isWaiting, loop);
+    }
+
+    /** If it can, the caller runs the event loop itself meanwhile, which saves a thread handoff. */
+    private void borrowOrWait(long timeoutNs) throws InterruptedException {
         wakeBeforeWait();
         if (lock.getHoldCount() == 1 && loop.tryBorrow()) {
             lock.unlock();

@@ -1,5 +1,6 @@
 package io.epona.jms.shard;
 
+import io.epona.jms.errors.Backpressure;
 import io.epona.jms.link.ClientSession;
 import io.epona.jms.link.SharedClientResources;
 import io.epona.jms.xa.BranchPlacements;
@@ -61,9 +62,11 @@ final class ShardedBranchCompleter {
         }
     }
 
-    /** A rollback is no failed delivery if a shard that the branch needs is or was unreachable. */
+    /** A rollback is no failed delivery under backpressure, or if a shard that the branch needs is or was unreachable. */
     void markIfUncounted(BranchPlacements.Placement placement) {
-        if (shards.count() == 1) {
+        if (Backpressure.hasFailedWork()) {
+            placement.markUncounted();
+        } else if (shards.count() == 1) {
             return;
         }
         List<Integer> members = ShardSets.list(placement.shards());

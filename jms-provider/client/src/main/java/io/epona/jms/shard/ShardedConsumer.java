@@ -126,6 +126,23 @@ public final class ShardedConsumer {
         return take(true);
     }
 
+    /** See {@link ClientConsumer#isAskedForDemand}. */
+    public boolean isAskedForDemand() {
+        for (int i = 0; i < attached.size(); i++) {
+            if (attached.get(i).consumer().isAskedForDemand()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** See {@link SessionReceiver#onWaiting}. */
+    public void onWaiting() {
+        if (isAskedForDemand()) {
+            attached.forEach(each -> each.session().receiving().onWaiting(each.consumer()));
+        }
+    }
+
     /** See {@link SessionReceiver#beginRun}. The run stays on the {@link #source}. */
     public DeliveryRun beginRun(int maxCount) {
         int limit = attached.size() == 1 ? maxCount : Math.min(maxCount, RUN_LENGTH - runCount);

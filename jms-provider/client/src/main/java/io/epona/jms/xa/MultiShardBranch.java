@@ -1,5 +1,6 @@
 package io.epona.jms.xa;
 
+import io.epona.jms.errors.Backpressure;
 import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.session.OutgoingFrame;
 import io.epona.protocol.BranchXid;
@@ -83,9 +84,9 @@ public final class MultiShardBranch {
         }
     }
 
-    /** A rollback is no failed delivery if a shard has not responded to the prepare, or holds a key. */
+    /** A rollback is no failed delivery if a shard has not responded to the prepare, or is under backpressure. */
     private void markIfUncounted(Exception failure) {
-        if (!(failure instanceof XAException response) || response.errorCode == XAException.XA_RBTRANSIENT) {
+        if (!(failure instanceof XAException) || Backpressure.hasFailedWork()) {
             markUncounted();
         }
     }

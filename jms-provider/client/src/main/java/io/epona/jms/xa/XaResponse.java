@@ -1,5 +1,6 @@
 package io.epona.jms.xa;
 
+import io.epona.jms.errors.Backpressure;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.ErrorCode;
 import javax.transaction.xa.XAException;
@@ -15,6 +16,7 @@ public record XaResponse(int code, String text) {
     static final XaResponse OK = new XaResponse(XAResource.XA_OK, "");
 
     public static XAException failure(int code, String text) {
+        Backpressure.onXaError(code, text);
         XAException failure = new XAException(text);
         failure.errorCode = code;
         return failure;

@@ -204,12 +204,12 @@ final class CoreFrameWriter {
         end(frame.encodedLength());
     }
 
-    void recover(int request, int session, List<LoadedConsumer> consumers) {
+    void recover(int request, int session, List<LoadedConsumer> consumers, boolean isUncounted) {
         RecoverEncoder frame = new RecoverEncoder()
                 .wrapAndApplyHeader(begin(RANGE_LENGTH * consumers.size()), frames.offset(), header)
                 .request(request)
                 .session(session)
-                .uncounted((short) 0);
+                .uncounted(flag(isUncounted));
         RecoverEncoder.DeliveredEncoder group = frame.deliveredCount(consumers.size());
         consumers.forEach(each -> group.next().consumer(each.number()).to(each.count()));
         end(frame.encodedLength());
@@ -242,6 +242,8 @@ final class CoreFrameWriter {
                 .nextDeliveryId(1)
                 .heldMore(0)
                 .unconfirmed((short) 1)
+                .recallable(flag(false))
+                .settledTo(0)
                 .priority(OpenConsumerEncoder.priorityNullValue())
                 .from(OpenConsumerEncoder.fromNullValue());
         frame.flags()
@@ -364,7 +366,8 @@ final class CoreFrameWriter {
                 .wrapAndApplyHeader(buffer, frames.offset(), header)
                 .consumer(settledConsumer)
                 .deadLetter(flag(settlement == Settlement.DEAD_LETTER))
-                .lost(flag(settlement == Settlement.ABANDON));
+                .lost(flag(settlement == Settlement.ABANDON))
+                .released(flag(settlement == Settlement.CLIENT_RELEASE));
         FailDeliveriesEncoder.RangesEncoder group = frame.rangesCount(ranges.count());
         for (int i = 0; i < ranges.count(); i++) {
             group.next().from(ranges.from(i)).to(ranges.to(i));

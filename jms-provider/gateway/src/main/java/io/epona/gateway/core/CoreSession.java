@@ -235,8 +235,8 @@ public final class CoreSession {
     }
 
     /** Discards the transacted sends, and redelivers the deliveries of these consumers. */
-    void recover(int request, List<LoadedConsumer> consumers) {
-        frames.recover(request, number, consumers);
+    void recover(int request, List<LoadedConsumer> consumers, boolean isUncounted) {
+        frames.recover(request, number, consumers, isUncounted);
         transactedSends = 0;
     }
 

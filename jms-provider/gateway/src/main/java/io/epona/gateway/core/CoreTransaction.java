@@ -119,7 +119,10 @@ public final class CoreTransaction {
         if (session.hasFailed()) {
             end(onDone);
         } else {
-            session.recover(requests.add(error -> end(onDone)), loaded);
+            session.recover(
+                    requests.add(error -> end(onDone)),
+                    loaded,
+                    failure != null && failure.code().isBackpressure());
         }
     }
 

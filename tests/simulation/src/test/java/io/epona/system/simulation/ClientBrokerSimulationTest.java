@@ -66,6 +66,7 @@ class ClientBrokerSimulationTest {
             "acknowledge OUTCOME_UNKNOWN",
             "acknowledge ACK_TIMED_OUT",
             "consumer hangs",
+            "prefetched messages recalled",
             "individual acknowledge confirmed",
             "automatic acknowledgements confirmed",
             "rollback",

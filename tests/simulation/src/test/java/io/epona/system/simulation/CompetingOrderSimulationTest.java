@@ -36,7 +36,7 @@ import org.junit.jupiter.api.TestFactory;
 
 /**
  * Consumers with growing windows join a busy queue or shared subscription, and stall for seconds. None closes or rolls
- * back, so each must receive its messages in order, and a group must be in order across all of them.
+ * back, so a group must be in order across all of them. Each must receive other messages in order too, except after a recall.
  */
 class CompetingOrderSimulationTest {
     private static final int SEED_COUNT = 12;
@@ -65,6 +65,8 @@ class CompetingOrderSimulationTest {
         private final BitSet received = new BitSet();
         private final Map<String, Integer> latestOfGroup = new HashMap<>();
 
+        private int recallCount;
+
         Run(long seed) {
             random = new Random(seed);
             scheduler = new VirtualScheduler(random);
@@ -73,6 +75,7 @@ class CompetingOrderSimulationTest {
             process = new SimulatedProcess(scheduler);
             groupCount = random.nextInt(3) == 0 ? 2 + random.nextInt(40) : 0;
             isTopic = random.nextInt(3) == 0;
+            network.onRecall(() -> recallCount++);
         }
 
         void check() {
@@ -139,6 +142,7 @@ class CompetingOrderSimulationTest {
                     ? session.createSharedDurableConsumer(session.createTopic(NAME), NAME)
                     : session.createConsumer(session.createQueue(NAME), selector);
             int latest = -1;
+            int reversals = 0;
             while (received.cardinality() < MESSAGE_COUNT) {
                 Message message = consumer.receive();
                 int number = message.getIntProperty("number");
@@ -146,7 +150,10 @@ class CompetingOrderSimulationTest {
                 received.set(number);
                 String group = message.getStringProperty("JMSXGroupID");
                 int previous = group == null ? latest : latestOfGroup.getOrDefault(group, -1);
-                assertTrue(number > previous, "out of order: number=" + number + " previous=" + previous);
+                // A recall returns two ranges: what the client has, and what is on its way.
+                assertTrue(
+                        number > previous || group == null && ++reversals <= 2 * recallCount,
+                        "out of order: number=" + number + " previous=" + previous);
                 latest = number;
                 latestOfGroup.put(group, number);
                 if (random.nextInt(200) == 0) {

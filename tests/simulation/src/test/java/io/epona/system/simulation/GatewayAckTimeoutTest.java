@@ -1,16 +1,16 @@
 package io.epona.system.simulation;
 
-import static io.epona.system.simulation.AckTimeoutFixture.LATEST_MS;
-import static io.epona.system.simulation.AckTimeoutFixture.QUEUE;
-import static io.epona.system.simulation.AckTimeoutFixture.TIMEOUT_MS;
-import static io.epona.system.simulation.AckTimeoutFixture.drain;
-import static io.epona.system.simulation.AckTimeoutFixture.pass;
+import static io.epona.system.simulation.DeliveryFixture.LATEST_MS;
+import static io.epona.system.simulation.DeliveryFixture.QUEUE;
+import static io.epona.system.simulation.DeliveryFixture.TIMEOUT_MS;
+import static io.epona.system.simulation.DeliveryFixture.drain;
+import static io.epona.system.simulation.DeliveryFixture.pass;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.system.simulation.AckTimeoutFixture.GatewayClient;
+import io.epona.system.simulation.DeliveryFixture.GatewayClient;
 import io.epona.system.simulation.gateway.ProtocolClient;
 import io.epona.system.simulation.world.VirtualScheduler;
 import jakarta.jms.JMSException;
@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The acknowledgement timeout for AMQP and STOMP clients, on a simulated clock. */
 class GatewayAckTimeoutTest {
-    private final AckTimeoutFixture world = new AckTimeoutFixture();
+    private final DeliveryFixture world = new DeliveryFixture();
 
     @AfterEach
     void stop() {
@@ -186,13 +186,15 @@ class GatewayAckTimeoutTest {
         });
     }
 
-    /** The simulated AMQP client always has the same container id, like one that fails over while its listener hangs. */
-    @Test
-    void shouldDeadLetterOnlyOneMessageForAHungClientThatKeepsReconnecting() {
+    /** The simulated AMQP client always has the same container id, like one that fails over while its listener hangs. The STOMP client has no id. */
+    @ParameterizedTest
+    @EnumSource
+    void shouldDeadLetterOnlyOneMessageForAHungClientThatKeepsReconnecting(GatewayProtocol protocol) {
         world.run(() -> {
             limitDeliveries(QUEUE, TIMEOUT_MS);
             world.fill(QUEUE, 3);
-            hang(GatewayProtocol.AMQP, 20);
+            hang(protocol, 20);
+            pass(60_000);
 
             assertEquals(1, world.admin().queue("DLQ." + QUEUE).messages());
             assertEquals(List.of("1#2", "2#2"), drain(world.competitor()));

@@ -1,12 +1,12 @@
 package io.epona.system.simulation;
 
-import static io.epona.system.simulation.AckTimeoutFixture.LATEST_MS;
-import static io.epona.system.simulation.AckTimeoutFixture.QUEUE;
-import static io.epona.system.simulation.AckTimeoutFixture.TIMEOUT_MS;
-import static io.epona.system.simulation.AckTimeoutFixture.consumer;
-import static io.epona.system.simulation.AckTimeoutFixture.describe;
-import static io.epona.system.simulation.AckTimeoutFixture.drain;
-import static io.epona.system.simulation.AckTimeoutFixture.pass;
+import static io.epona.system.simulation.DeliveryFixture.LATEST_MS;
+import static io.epona.system.simulation.DeliveryFixture.QUEUE;
+import static io.epona.system.simulation.DeliveryFixture.TIMEOUT_MS;
+import static io.epona.system.simulation.DeliveryFixture.consumer;
+import static io.epona.system.simulation.DeliveryFixture.describe;
+import static io.epona.system.simulation.DeliveryFixture.drain;
+import static io.epona.system.simulation.DeliveryFixture.pass;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -45,7 +45,7 @@ class SimulatedAckTimeoutTest {
     private static final Xid XID = BranchXid.of(1, new byte[] {1}, new byte[] {1});
     private static final List<String> REDELIVERED = List.of("0#2", "1#1", "2#1");
 
-    private final AckTimeoutFixture world = new AckTimeoutFixture();
+    private final DeliveryFixture world = new DeliveryFixture();
 
     @AfterEach
     void stop() {

@@ -247,7 +247,8 @@ class SimulatedDeliveryRateTest {
             pause(5_000);
 
             long inFlight = admin.queue(QUEUE).inFlight();
-            assertTrue(inFlight > 50 && inFlight <= 100, "inFlight=" + inFlight);
+            // The broker has recalled the messages of those that had stalled while another one waited.
+            assertTrue(inFlight > (isExclusive ? 50 : 0) && inFlight <= 100, "inFlight=" + inFlight);
         });
     }
 

@@ -77,6 +77,10 @@ final class Simulation implements AutoCloseable {
         scheduler = new VirtualScheduler(random);
         network = new SimulatedNetwork(scheduler);
         workload = new Workload(scenario, scheduler, new Observer(scheduler, scenario, trace, occurred));
+        network.onRecall(() -> {
+            workload.history.onRecall();
+            workload.observer.count("prefetched messages recalled", "");
+        });
         coordinator = new XaCoordinator(workload);
         gateways = new GatewayApplications(workload, network);
         ShardSupervisors supervisors = new ShardSupervisors(workload, network);

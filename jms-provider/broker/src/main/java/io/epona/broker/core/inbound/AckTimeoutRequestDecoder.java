@@ -3,14 +3,16 @@ package io.epona.broker.core.inbound;
 import io.epona.broker.session.AckTimeoutHandler;
 import io.epona.broker.session.BrokerConnection;
 import io.epona.broker.transaction.DeliveryIdRange;
+import io.epona.protocol.wire.Demand;
 import io.epona.protocol.wire.MessageHeaderDecoder;
+import io.epona.protocol.wire.ReportDemandDecoder;
 import io.epona.protocol.wire.SuspendConsumerDecoder;
 import io.epona.protocol.wire.TimeOutDeliveriesDecoder;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.DirectBuffer;
 
-/** Decodes the frames with which a client applies the acknowledgement timeout. Event loop only. */
+/** Decodes the frames with which a client applies the acknowledgement timeout, and answers a recall. Event loop only. */
 public final class AckTimeoutRequestDecoder {
     private final AckTimeoutHandler handler;
 
@@ -23,7 +25,20 @@ public final class AckTimeoutRequestDecoder {
         switch (header.templateId()) {
             case SuspendConsumerDecoder.TEMPLATE_ID -> {
                 SuspendConsumerDecoder frame = new SuspendConsumerDecoder().wrapAndApplyHeader(buffer, offset, header);
-                handler.suspend(connection, (int) frame.consumer(), frame.firstUnreceivedId(), frame.nextDeliveryId());
+                handler.suspend(
+                        connection,
+                        (int) frame.consumer(),
+                        frame.firstUnreceivedId(),
+                        frame.nextDeliveryId(),
+                        frame.recalled() == 1);
+            }
+            case ReportDemandDecoder.TEMPLATE_ID -> {
+                ReportDemandDecoder frame = new ReportDemandDecoder().wrapAndApplyHeader(buffer, offset, header);
+                handler.onDemand(
+                        connection,
+                        (int) frame.consumer(),
+                        EnumFieldDecoder.of(frame::demand, Demand.NULL_VAL),
+                        frame.nextDeliveryId());
             }
             case TimeOutDeliveriesDecoder.TEMPLATE_ID ->
                 timeOut(connection, new TimeOutDeliveriesDecoder().wrapAndApplyHeader(buffer, offset, header));

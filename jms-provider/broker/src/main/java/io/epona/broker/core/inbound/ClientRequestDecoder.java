@@ -262,7 +262,8 @@ public final class ClientRequestDecoder {
                 hasPriority ? frame.priority() : 0,
                 frame.flags().loads(),
                 hasPriority,
-                frame.flags().batches());
+                frame.flags().batches(),
+                frame.recallable() == 1);
         boolean isResumed = frame.flags().resumed();
         boolean isInUse = isResumed && frame.unconfirmed() != 1;
         long nextDeliveryId = frame.nextDeliveryId();
@@ -289,6 +290,7 @@ public final class ClientRequestDecoder {
                     isInUse,
                     nextDeliveryId,
                     more,
+                    frame.settledTo(),
                     destination,
                     subscription,
                     selector);

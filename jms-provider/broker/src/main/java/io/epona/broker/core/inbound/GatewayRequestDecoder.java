@@ -1,6 +1,6 @@
 package io.epona.broker.core.inbound;
 
-import io.epona.broker.destination.delivery.RedeliveryHandler.RequeueReason;
+import io.epona.broker.destination.delivery.RedeliveryCause;
 import io.epona.broker.runtime.ProtocolViolationException;
 import io.epona.broker.session.BrokerConnection;
 import io.epona.broker.session.BrokerConsumer;
@@ -47,10 +47,16 @@ public final class GatewayRequestDecoder {
     private static void fail(BrokerConnection connection, FailDeliveriesDecoder frame) {
         BrokerConsumer consumer = connection.consumers().find((int) frame.consumer());
         if (consumer != null) {
-            RequeueReason failure = frame.lost() == 1 ? RequeueReason.LOST : RequeueReason.DELIVERED;
-            RequeueReason reason = frame.deadLetter() != 0 ? RequeueReason.REJECTED : failure;
             for (FailDeliveriesDecoder.RangesDecoder range : frame.ranges()) {
-                consumer.fail(range.from(), range.to(), reason);
+                if (frame.deadLetter() != 0) {
+                    consumer.fail(range.from(), range.to(), RedeliveryCause.REJECTED);
+                } else if (frame.lost() == 1) {
+                    consumer.requeueLost(range.from(), range.to());
+                } else if (frame.released() == 1) {
+                    consumer.release(range.from(), range.to());
+                } else {
+                    consumer.fail(range.from(), range.to(), RedeliveryCause.FAILED);
+                }
             }
             connection.consumers().removeIfSettled(consumer);
         }

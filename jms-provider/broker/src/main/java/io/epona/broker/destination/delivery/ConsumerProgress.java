@@ -1,10 +1,8 @@
 package io.epona.broker.destination.delivery;
 
-import io.epona.broker.destination.delivery.RedeliveryHandler.RequeueReason;
-
 /**
- * The settlements since a consumer was opened, and their meaning for the deliveries that it abandons. This is the rule for both
- * gateways, and it ignores how the consumer has ended: workers close properly after a failure, and are killed while
+ * The settlements since a consumer was opened, and their meaning for the deliveries that it abandons. This is the rule for the
+ * clients that report no demand, and it ignores how the consumer has ended: workers close properly after a failure, and are killed while
  * healthy. Event loop only.
  *
  * <p>A client receives in order, so only the oldest unsettled delivery can be held responsible. Even that may merely have
@@ -12,6 +10,7 @@ import io.epona.broker.destination.delivery.RedeliveryHandler.RequeueReason;
  * it returns to the head of its queue, where it is the first delivery to the next worker that starts.
  */
 public final class ConsumerProgress {
+
     private final SessionCount session;
     private final long countAtOpen;
     private final boolean isOfGateway;
@@ -53,13 +52,13 @@ public final class ConsumerProgress {
     }
 
     /** Why the oldest delivery that the consumer has left unsettled is requeued. */
-    RequeueReason judgeOldest(long deliveryId) {
+    RedeliveryCause judgeOldest(long deliveryId) {
         long settledCount = session.count - countAtOpen;
         // A healthy JMS client says what it has seen when it closes, so one that abandons deliveries has failed.
         if (!isOfGateway || settledCount == 0 || highestSettledId > deliveryId) {
-            return RequeueReason.DELIVERED;
+            return RedeliveryCause.FAILED;
         }
         // A worker that takes one job per run always leaves the next one behind.
-        return settledCount == 1 ? RequeueReason.PREFETCHED : RequeueReason.SUSPECTED;
+        return settledCount == 1 ? RedeliveryCause.INTERRUPTED : RedeliveryCause.SUSPECTED;
     }
 }

@@ -18,6 +18,7 @@ import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.broker.storage.index.IndexedJournal;
 import io.epona.journal.Journal;
 import io.epona.protocol.transport.ChunkedQueue;
+import io.epona.protocol.wire.Demand;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 import io.epona.shaded.org.agrona.collections.LongArrayQueue;
 import java.util.ArrayDeque;
@@ -65,6 +66,7 @@ public final class DeliveryScheduler {
     private final ArrivingKeyHold hold;
     private final LeavingKeyHold leaving;
     private final DeliveryRateLimiter rates;
+    private final RecallSweeper recalls;
     private final CpuCachePrefetcher prefetch = new CpuCachePrefetcher();
     /** See {@link #afterTurn}. */
     private final Map<MessageQueue, Deque<AfterTurnTask>> afterTurnTasks = new HashMap<>();
@@ -101,6 +103,7 @@ public final class DeliveryScheduler {
         this.hold = new ArrivingKeyHold(policies.shards(), message);
         this.leaving = new LeavingKeyHold(policies.shards(), message, loop, this::schedule);
         this.rates = new DeliveryRateLimiter(policies, loop, this::schedule);
+        this.recalls = new RecallSweeper(loop, clock, policies);
         this.stages = new MessageStageLatencies(journal);
     }
 
@@ -165,6 +168,32 @@ public final class DeliveryScheduler {
                 .computeIfAbsent(queue, key -> new ArrayDeque<>(1))
                 .add(new AfterTurnTask(consumer, journal.appendPosition(), task));
         schedule(queue);
+    }
+
+    /** Like {@link #afterTurn}, but also waits for the messages that a recall finds for an application that polls. */
+    public void poll(QueueConsumer consumer, Runnable task) {
+        Runnable end = () -> {
+            consumer.demand().onPollEnded();
+            task.run();
+        };
+        afterTurn(consumer, () -> {
+            if (!recalls.recallFor(consumer, () -> afterTurn(consumer, end))) {
+                end.run();
+            }
+        });
+    }
+
+    /** Handles a client's {@code ReportDemand}. */
+    public void onDemand(QueueConsumer consumer, Demand demand, long nextDeliveryId) {
+        if (demand == Demand.NONE) {
+            consumer.prefetched().onRecallAnswered();
+            recalls.resumePolls();
+            return;
+        }
+        consumer.demand().onReport(demand, nextDeliveryId);
+        if (demand == Demand.WAITING) {
+            afterTurn(consumer, () -> recalls.sweepFor(consumer));
+        }
     }
 
     /** The time of the clock that dispatch uses. */
@@ -271,6 +300,7 @@ public final class DeliveryScheduler {
         DispatchStopReason result = queue.dispatch(turn);
         rates.endTurn(queue, deliveredCount - deliveredBefore, result == DispatchStopReason.THROTTLED);
         expiry.end(queue);
+        recalls.watch(queue);
         return result;
     }
 

@@ -1,18 +1,20 @@
 package io.epona.broker.destination.delivery;
 
 import io.epona.broker.destination.delivery.DeadLetterMover.DeadLetterCause;
+import io.epona.broker.message.queue.CrashSuspects;
+import io.epona.broker.message.queue.MessageGroupKey;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueConsumer;
 import io.epona.broker.message.queue.QueueEntryAttributes;
 import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.message.queue.QueueEntryDeadlines;
 import io.epona.broker.message.queue.QueueEntryVisitor;
+import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.settings.DeliveryPolicy;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.RequeueRecordEncoder;
 import io.epona.broker.storage.effect.RequeuedMessages;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
-import java.util.SplittableRandom;
 import org.agrona.concurrent.EpochClock;
 
 /**
@@ -23,20 +25,19 @@ public final class RedeliveryHandler implements QueueEntryVisitor {
     /** Minimum redelivery delay for a message that cannot be dead-lettered. */
     private static final long RETRY_MS = 1_000;
 
-    /** By how many deliveries a suspected message may exceed the limit. */
-    private static final int EXTRA_SUSPECTED_DELIVERIES = 5;
-
     private final DeadLetterMover deadLetters;
     private final ExpiredMessageHandler expiry;
     private final MessageRemover removal;
     private final RequeueRecordEncoder encoder;
     private final EpochClock clock;
+    private final RedeliveryDelays delays;
     private final RequeuedMessages requeued = new RequeuedMessages();
     private final LongArrayList dropped = new LongArrayList();
     private MessageQueue queue;
-    private RequeueReason reason;
+    private RedeliveryCause cause;
     private DeliveryPolicy policy;
     private boolean mayDeadLetter;
+    private boolean hasReachedLimit;
     private long nowMs;
     private int batchCount;
 
@@ -45,7 +46,9 @@ public final class RedeliveryHandler implements QueueEntryVisitor {
             ExpiredMessageHandler expiry,
             MessageRemover removal,
             JournalEffectWriter effects,
-            EpochClock clock) {
+            EpochClock clock,
+            BrokerEventLoop loop) {
+        this.delays = new RedeliveryDelays(loop);
         this.deadLetters = deadLetters;
         this.expiry = expiry;
         this.removal = removal;
@@ -53,67 +56,70 @@ public final class RedeliveryHandler implements QueueEntryVisitor {
         this.clock = clock;
     }
 
-    /** Why messages are requeued. */
-    public enum RequeueReason {
-        /** They were not delivered to the application. */
-        UNSEEN,
-        /** They were delivered to the application. */
-        DELIVERED,
-        /**
-         * They have failed for another cause: a shard has kept their transaction from committing, or their consumer hangs at another
-         * message. They are only marked, like {@link #PREFETCHED}, but wait for the redelivery delay.
-         */
-        UNCOUNTED,
-        /** The application has rejected them, so they are dead-lettered whatever their delivery count. */
-        REJECTED,
-        /** They were sent, but probably not processed. They are marked as redelivered, by a count of at least 1. */
-        PREFETCHED,
-        /** Their consumer has ended, either because of them or before it began them. They count, with a higher limit. */
-        SUSPECTED,
-        /** Their consumer has ended without saying which it has processed. {@link ConsumerProgress} decides. */
-        LOST;
-
-        /** The reason for the messages that a rolled-back transaction has received. */
-        public static RequeueReason ofRollback(boolean isUncounted) {
-            return isUncounted ? UNCOUNTED : DELIVERED;
+    /**
+     * Requeues the deliveries in this inclusive range of ids, which a consumer has left without saying which of them it has processed.
+     *
+     * @param isAlone whether no other consumer of the connection had a suspect
+     */
+    public void requeueLost(QueueConsumer consumer, long from, long to, ConsumerProgress progress, boolean isAlone) {
+        if (!consumer.hasAnyInFlight(from, to)) {
+            return;
         }
-
-        private boolean onlyMarks() {
-            return this == PREFETCHED || this == UNCOUNTED;
+        if (consumer.demand().isRecallable()) {
+            consumer.queue().suspects().add(consumer);
+            requeueSuspects(consumer, from, Math.min(to, consumer.lastSingleId()), isAlone);
+        } else {
+            long oldest = consumer.firstInFlight(from);
+            RedeliveryCause ofOldest = progress.judgeOldest(oldest);
+            if (ofOldest == RedeliveryCause.FAILED) {
+                consumer.queue().suspects().add(consumer);
+            }
+            requeue(consumer, oldest, oldest, ofOldest);
         }
+        requeue(consumer, from, to, RedeliveryCause.INTERRUPTED);
     }
 
-    /** Requeues the deliveries in this inclusive range of ids, which their consumer has abandoned. */
-    public void requeueLost(QueueConsumer consumer, long from, long to, ConsumerProgress progress) {
-        if (consumer.hasAnyInFlight(from, to)) {
-            long oldest = consumer.firstInFlight(from);
-            requeue(consumer, oldest, oldest, progress.judgeOldest(oldest));
-            requeue(consumer, oldest, to, RequeueReason.PREFETCHED);
+    /**
+     * Requeues the {@link CrashSuspects} that the application had received. It was working on the last one, unless it had asked for more.
+     * The others count too whenever that is dead-lettered, or a batch that is processed as a whole would keep its poison message for ever.
+     */
+    private void requeueSuspects(QueueConsumer consumer, long from, long last, boolean isAlone) {
+        boolean wasAtLast =
+                last == consumer.lastDeliveryId() && !consumer.demand().hasDemand();
+        if (consumer.hasAnyInFlight(last, last) && (wasAtLast || consumer.inFlightCount() == 1)) {
+            requeue(consumer, last, last, isAlone ? RedeliveryCause.FAILED : RedeliveryCause.SUSPECTED);
+            if (!hasReachedLimit) {
+                return;
+            }
         }
+        requeue(consumer, from, last, RedeliveryCause.SUSPECTED);
     }
 
     /** Requeues a consumer's deliveries in this inclusive range of ids. For lost ones, see {@link #requeueLost}. */
-    public void requeue(QueueConsumer consumer, long from, long to, RequeueReason newReason) {
-        assert newReason != RequeueReason.LOST;
-        begin(consumer.queue(), newReason);
+    public void requeue(QueueConsumer consumer, long from, long to, RedeliveryCause newCause) {
+        begin(consumer.queue(), newCause);
         consumer.takeInFlight(from, to, this);
         endBatch();
+        delays.end();
     }
 
     /** Requeues the messages of one queue that a transaction had consumed and locked. */
-    public void requeue(MessageQueue from, XaLockedMessages messages, RequeueReason newReason) {
-        begin(from, newReason);
+    public void requeue(MessageQueue from, XaLockedMessages messages, RedeliveryCause newCause) {
+        begin(from, newCause);
         messages.forEach(this);
         endBatch();
+        delays.end();
     }
 
-    private void begin(MessageQueue newQueue, RequeueReason newReason) {
+    private void begin(MessageQueue newQueue, RedeliveryCause newCause) {
         queue = newQueue;
-        reason = newReason;
+        cause = newCause;
         policy = deadLetters.policy(queue);
-        mayDeadLetter = reason == RequeueReason.REJECTED
+        mayDeadLetter = cause == RedeliveryCause.REJECTED
                 ? deadLetters.routes().deadLettersFailures(queue.fullName())
                 : deadLetters.routes().limitsDeliveries(queue.fullName());
+        hasReachedLimit = false;
+        delays.begin(queue, policy, mayDeadLetter);
         nowMs = clock.time();
         beginBatch();
     }
@@ -138,45 +144,28 @@ public final class RedeliveryHandler implements QueueEntryVisitor {
             beginBatch();
         }
         batchCount++;
-        boolean isCounted = reason.onlyMarks() ? chunk.deliveryCount(index) == 0 : reason != RequeueReason.UNSEEN;
-        if (isCounted) {
+        long delayMs = delays.delayMs(cause, chunk.number(index), countAfter(chunk.deliveryCount(index)));
+        boolean isIncremented =
+                cause.increments(chunk.deliveryCount(index)) || delayMs > 0 && needsMarkForDelay(chunk, index);
+        if (isIncremented) {
             chunk.countDelivery(index);
         }
         if (chunk.isExpired(index, nowMs)) {
             expiry.onEntry(chunk, index);
-        } else if (isCounted || reason == RequeueReason.UNCOUNTED) {
-            redeliver(chunk, index);
+        } else if (isIncremented || delayMs > 0) {
+            redeliver(chunk, index, delayMs);
         } else {
             queue.requeue(chunk, index);
         }
     }
 
-    private boolean isAtLimit(int deliveryCount) {
-        int extra = reason == RequeueReason.SUSPECTED ? EXTRA_SUSPECTED_DELIVERIES : 0;
-        return mayDeadLetter && !reason.onlyMarks() && deliveryCount - extra >= policy.maxDeliveries();
+    /** An unmarked message would pass for one that its sender has delayed. Its group would not wait, and it would replace newer values. */
+    private boolean needsMarkForDelay(QueueEntryChunk chunk, int index) {
+        return chunk.deliveryCount(index) == 0 && (chunk.group(index) != MessageGroupKey.NONE || queue.mayEvict());
     }
 
-    private long delayMs(long messageNumber, int deliveryCount) {
-        return switch (reason) {
-            case PREFETCHED -> 0;
-            case SUSPECTED -> suspectedDelayMs(deliveryCount);
-            default -> policy.redeliveryDelayMs() > 0 ? configuredDelayMs(messageNumber, deliveryCount) : 0;
-        };
-    }
-
-    /**
-     * Workers that shut down together pass a good job along quickly, and a backoff lets them leave before it is dead-lettered.
-     * A delay reorders the queue, so it begins only at the limit, where the message would otherwise have left the queue.
-     */
-    private long suspectedDelayMs(int deliveryCount) {
-        int doublings = deliveryCount - policy.maxDeliveries();
-        return mayDeadLetter && doublings >= 0 ? RETRY_MS << Math.min(doublings, EXTRA_SUSPECTED_DELIVERIES - 1) : 0;
-    }
-
-    /** The jitter depends only on the delivery, so that simulations are reproducible. */
-    private long configuredDelayMs(long messageNumber, int deliveryCount) {
-        long seed = (messageNumber * 31 + deliveryCount) * 31 + queue.number();
-        return policy.redeliveryDelayMs(deliveryCount, new SplittableRandom(seed).nextDouble());
+    private int countAfter(int deliveryCount) {
+        return cause.increments(deliveryCount) ? deliveryCount + 1 : deliveryCount;
     }
 
     /** Dead-letters a ready message that had to wait for its turn, unless the delivery limit was raised meanwhile. */
@@ -222,15 +211,15 @@ public final class RedeliveryHandler implements QueueEntryVisitor {
         };
     }
 
-    private void redeliver(QueueEntryChunk chunk, int index) {
+    private void redeliver(QueueEntryChunk chunk, int index, long delayMs) {
         int count = chunk.deliveryCount(index);
-        long delayMs = delayMs(chunk.number(index), count);
         long dueMs = delayMs == 0 ? 0 : nowMs + delayMs;
-        boolean isRejected = reason == RequeueReason.REJECTED;
+        boolean isRejected = cause == RedeliveryCause.REJECTED;
         if (isRejected && !mayDeadLetter) {
             // Without a delay, a consumer that rejects everything in a dead-letter queue would spin.
             dueMs = nowMs + Math.max(delayMs, RETRY_MS);
-        } else if (isRejected || isAtLimit(count)) {
+        } else if (mayDeadLetter && cause.reachesLimit(count, policy.maxDeliveries())) {
+            hasReachedLimit = true;
             dueMs = deadLetter(
                     chunk, index, isRejected ? DeadLetterCause.REJECTED : DeadLetterCause.MAX_DELIVERIES, delayMs);
             if (dueMs == 0) {

@@ -18,6 +18,14 @@ public interface ConsumerDeliverySender {
     /** Called for the first message that the consumer skips because of its length. */
     default void onTooLong(int length) {}
 
+    /** Sends a {@code Recall} to a {@linkplain ConsumerDemand#isRecallable recallable} client, if that is connected. */
+    default void recall(long deliveryId) {}
+
+    /** The instance that all consumers of the client's connection share. */
+    default IsolatedDelivery isolatedDelivery() {
+        return new IsolatedDelivery();
+    }
+
     /** See {@link CpuCachePrefetcher}. */
     default int prefetch() {
         return 0;

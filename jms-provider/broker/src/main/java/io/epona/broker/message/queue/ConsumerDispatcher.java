@@ -20,14 +20,22 @@ final class ConsumerDispatcher {
     /** A run of several messages has at most this many bytes, so it has no large one and hardly overfills a socket. */
     private static final int MAX_RUN_BYTES = MessageBatch.MAX_LENGTH;
 
+    /** In one turn, a consumer receives at most this many messages, and this fraction of its share of the ready ones. */
+    private static final int MAX_TURN_COUNT = 128;
+
+    private static final int TURNS_PER_SHARE = 16;
+
     private final QueuePriorityLane[] lanes;
     private final Runnable onWork;
     /** The single waiting consumer; null if there is none, or once {@link #waiting} exists. */
     private QueueConsumer onlyConsumer;
     /** Null until two consumers wait: there may be very many queues, and most have one consumer. */
     private ArrayDeque<QueueConsumer> waiting;
-    /** Null while {@link #waiting} is. */
-    private RoundRobinQuantum quantum;
+    /** How many messages the first waiting consumer has received in its turn, which takes several runs if it spans records. */
+    private int turnCount;
+
+    /** Null until two consumers are attached. */
+    private PrefetchRecall recall;
 
     private final List<QueueConsumer> selectiveConsumers = new ArrayList<>(0);
 
@@ -69,6 +77,17 @@ final class ConsumerDispatcher {
         hasPriorities = true;
     }
 
+    /** Whether the attached consumers differ in their priority. */
+    boolean hasPriorities() {
+        return hasPriorities
+                && attached.stream()
+                        .anyMatch(each -> each.priority() != attached.get(0).priority());
+    }
+
+    PrefetchRecall recall() {
+        return recall;
+    }
+
     boolean isEmpty() {
         return first() == null;
     }
@@ -83,7 +102,7 @@ final class ConsumerDispatcher {
             return;
         } else if (waiting == null) {
             waiting = new ArrayDeque<>();
-            quantum = new RoundRobinQuantum();
+
             waiting.add(onlyConsumer);
             onlyConsumer = null;
         }
@@ -91,6 +110,7 @@ final class ConsumerDispatcher {
     }
 
     private QueueConsumer pollFirst() {
+        turnCount = 0;
         if (waiting != null) {
             return waiting.pollFirst();
         }
@@ -102,6 +122,9 @@ final class ConsumerDispatcher {
     void attach(QueueConsumer consumer) {
         consumer.setAttached(true);
         attached.add(consumer);
+        if (recall == null && attached.size() > 1) {
+            recall = new PrefetchRecall(consumer.queue(), attached);
+        }
         if (restriction != null) {
             consumer.restrict(restriction);
         }
@@ -143,9 +166,7 @@ final class ConsumerDispatcher {
         attached.remove(consumer);
         exclusiveConsumer = exclusiveConsumer == consumer ? null : exclusiveConsumer;
         selectiveConsumers.remove(consumer);
-        if (quantum != null) {
-            quantum.end(consumer);
-        }
+
         if (consumer.isInLine()) {
             consumer.setInLine(false);
             if (waiting == null) {
@@ -248,9 +269,7 @@ final class ConsumerDispatcher {
     /** Called when a message is no longer in flight. */
     void onReleased() {
         lockedCount--;
-        if (quantum != null) {
-            quantum.onSettled();
-        }
+
         if (isExclusive) {
             chooseExclusiveConsumer();
         }
@@ -430,32 +449,33 @@ final class ConsumerDispatcher {
             // The consumer keeps its place at the head of the line, so it gets the next token.
             consumer.putBack(chunk, index);
             return true;
-        } else if (!consumer.admits(chunk, index)) {
+        } else if (!consumer.admits(chunk, index, turn.nowMs())) {
             return true;
         } else if (!turn.verifier().verifyFirst(chunk, index)) {
             turn.use(1);
             MessageQueue.of(chunk).delay(chunk, index, turn.nowMs() + DAMAGED_DELAY_MS);
             return true;
         }
+        CrashSuspects suspects = consumer.queue().suspects;
+        int limit = suspects != null && suspects.beforeDelivery(consumer, chunk, index, turn.nowMs()) ? 1 : turn.left();
         // The owner of a group may receive its messages out of turn.
         boolean isInTurn = hasSeveralWaiting() && consumer == first();
-        int share = isInTurn
-                ? quantum.left(consumer, attached.size(), readyCount(consumer.queue()), turn.nowMs())
-                : Integer.MAX_VALUE;
-        int count = lockRun(turn, consumer, chunk, index, Math.min(share, Math.min(turn.left(), consumer.room())));
+        int share = isInTurn ? Math.max(1, turnLength(turn, consumer) - turnCount) : Integer.MAX_VALUE;
+        int count = lockRun(turn, consumer, chunk, index, Math.min(share, Math.min(limit, consumer.room())));
         turn.onDelivered(count);
         if (count == share) {
-            quantum.end(consumer);
             enqueue(pollFirst());
         } else if (isInTurn) {
-            quantum.use(consumer, count);
+            turnCount += count;
         }
         consumer.deliver(chunk, index, count, turn.nowMs());
         return true;
     }
 
-    private long readyCount(MessageQueue queue) {
-        return queue.messageCount() - lockedCount - queue.delayedCount();
+    /** Consecutive messages are cheaper to send and to acknowledge. They may all be slow jobs, so their consumer must be recallable. */
+    private int turnLength(QueueDispatchTurn turn, QueueConsumer consumer) {
+        long length = consumer.queue().readyCount() / attached.size() / TURNS_PER_SHARE;
+        return consumer.demand().isRecallable() && !turn.isRateLimited() ? (int) Math.min(MAX_TURN_COUNT, length) : 1;
     }
 
     /** Locks a verified entry, and those after it that the consumer would receive next anyway. Returns their number. */

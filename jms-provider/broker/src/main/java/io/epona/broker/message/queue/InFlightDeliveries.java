@@ -29,6 +29,11 @@ final class InFlightDeliveries {
 
     private int count;
 
+    /** Visits deliveries for as long as it returns true. */
+    interface Visitor {
+        boolean onDelivery(long deliveryId, QueueEntryChunk chunk, int index);
+    }
+
     int count() {
         return count;
     }
@@ -122,6 +127,17 @@ final class InFlightDeliveries {
             int at = at(slot);
             if (handles[at] != HOLE) {
                 visitor.onEntry(chunks[at], chunks[at].resolve(handles[at]));
+            }
+        }
+    }
+
+    /** Visits the deliveries in this inclusive range of ids. */
+    void scan(long from, long to, Visitor visitor) {
+        for (long slot = firstNotBefore(from); slot < tail && deliveryIds[at(slot)] <= to; slot++) {
+            int at = at(slot);
+            if (handles[at] != HOLE
+                    && !visitor.onDelivery(deliveryIds[at], chunks[at], chunks[at].resolve(handles[at]))) {
+                return;
             }
         }
     }

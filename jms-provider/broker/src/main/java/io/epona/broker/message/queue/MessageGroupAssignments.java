@@ -412,6 +412,11 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
         }
     }
 
+    /** Lets each group go to another consumer once it is free, as if one had attached. */
+    void rebalance() {
+        epoch++;
+    }
+
     void dropOffers(QueueConsumer consumer) {
         while (consumer.firstOffer() != 0) {
             consumer.dropOffer();

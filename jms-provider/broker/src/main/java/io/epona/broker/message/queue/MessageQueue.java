@@ -40,6 +40,12 @@ public final class MessageQueue implements DeliveryBudget.Waiter {
     long delayedCount;
     long addedCount;
     QueueEntryObserver observer;
+
+    /** Null until a consumer is lost. */
+    CrashSuspects suspects;
+
+    private int pauseCount;
+    private boolean isListedForSweep;
     private Set<Long> lockedEarly = Set.of();
 
     /** Creates a JMS queue that is not paged, and whose deadlines and compaction no duty cycle runs. */
@@ -186,6 +192,58 @@ public final class MessageQueue implements DeliveryBudget.Waiter {
     @Override
     public int lockedCount() {
         return dispatcher.lockedCount();
+    }
+
+    /** The number of messages that are neither in flight nor delayed. */
+    long readyCount() {
+        return messageCount - lockedCount() - delayedCount;
+    }
+
+    /** Whether a limit or a last-value key may remove ready messages. */
+    public boolean mayEvict() {
+        return observer != null;
+    }
+
+    public CrashSuspects suspects() {
+        suspects = suspects == null ? new CrashSuspects() : suspects;
+        return suspects;
+    }
+
+    /** Null until the queue has had two consumers at once. */
+    public PrefetchRecall recall() {
+        return dispatcher.recall();
+    }
+
+    /** Whether {@link #sweep} could have anything to do. */
+    public boolean needsSweep() {
+        return recall() != null && recall().needsSweep() || suspects != null && suspects.hasDeferred();
+    }
+
+    /** Sets the flag that prevents listing the queue twice, and returns whether that has changed. */
+    public boolean setListedForSweep(boolean isListed) {
+        boolean isChanged = isListed != isListedForSweep;
+        isListedForSweep = isListed;
+        return isChanged;
+    }
+
+    /** Recalls stale deliveries, and retries deferred ones. Returns whether another sweep is needed even without a dispatch. */
+    public boolean sweep(long nowMs, QueueScanBudget budget) {
+        boolean isUnfinished = recall() != null && recall().sweep(nowMs, budget);
+        if (suspects != null) {
+            suspects.retryDeferred();
+        }
+        return isUnfinished;
+    }
+
+    /** Stops dispatch until the returned task has run. */
+    public Runnable pause() {
+        pauseCount++;
+        return () -> {
+            pauseCount--;
+            if (!isDiscarded) {
+                wake();
+            }
+        };
     }
 
     /** How many consumers are attached. */
@@ -335,6 +393,9 @@ public final class MessageQueue implements DeliveryBudget.Waiter {
     public void detach(QueueConsumer consumer) {
         consumer.deactivate();
         consumerCount--;
+        if (suspects != null) {
+            suspects.onDetached(consumer);
+        }
         dispatcher.detach(consumer);
         shrinkIfIdle();
     }
@@ -344,6 +405,7 @@ public final class MessageQueue implements DeliveryBudget.Waiter {
         if (messageCount == 0 && consumerCount == 0) {
             Arrays.fill(lanes, null);
             dispatcher.setGroups(null);
+            suspects = null;
         }
     }
 
@@ -381,7 +443,7 @@ public final class MessageQueue implements DeliveryBudget.Waiter {
      * @return why the turn ended
      */
     public DispatchStopReason dispatch(QueueDispatchTurn turn) {
-        if (!awaitedHolders.isEmpty()) {
+        if (!awaitedHolders.isEmpty() || pauseCount > 0) {
             return DispatchStopReason.DONE;
         }
         turn.withhold(releaseWithheld(turn.durablePosition()));
@@ -392,7 +454,7 @@ public final class MessageQueue implements DeliveryBudget.Waiter {
 
     /** Whether messages are waiting, and the last dispatch could not deliver all that were available. */
     public boolean isBacklogged() {
-        return !isCaughtUp && messageCount > lockedCount() + delayedCount;
+        return !isCaughtUp && readyCount() > 0;
     }
 
     /** A counter that advances with each new message and each new consumer. */

@@ -27,6 +27,9 @@ public final class QueueConsumer {
 
     private final InFlightDeliveries inFlight = new InFlightDeliveries();
 
+    private final ConsumerDemand demand;
+    private final PrefetchedDeliveries prefetched;
+    private final long ordinal;
     private int inFlightLimit = Protocol.MAX_GROUP_COUNT;
     /** Negative while it is overdrawn. */
     private long creditMessages;
@@ -61,6 +64,11 @@ public final class QueueConsumer {
     /** Whether its session has resumed an XA branch that consumed messages of its groups. */
     private boolean isInResumedBranch;
 
+    /** Whether an {@link IsolatedDelivery} holds it up. */
+    private boolean isDeferred;
+
+    private long lastSingleId;
+
     /** Creates a consumer without a selector. */
     public QueueConsumer(MessageQueue queue, ConsumerDeliverySender sender) {
         this(queue, sender, null);
@@ -75,6 +83,9 @@ public final class QueueConsumer {
         this.queue = queue;
         this.sender = sender;
         this.filter = filter;
+        this.demand = new ConsumerDemand(this, sender);
+        this.prefetched = new PrefetchedDeliveries(this, sender);
+        this.ordinal = queue.attachedCount() + 1;
         restrict(null);
     }
 
@@ -86,6 +97,34 @@ public final class QueueConsumer {
 
     public MessageQueue queue() {
         return queue;
+    }
+
+    public ConsumerDemand demand() {
+        return demand;
+    }
+
+    public PrefetchedDeliveries prefetched() {
+        return prefetched;
+    }
+
+    /** Tells the consumers of one queue apart. */
+    long ordinal() {
+        return ordinal;
+    }
+
+    /** Null if the consumer accepts all messages. */
+    QueueEntryFilter filter() {
+        return filter;
+    }
+
+    /** Called whenever the consumer is opened on a socket. See {@link ConsumerDemand#isRecallable}. */
+    public void onOpened(boolean isRecallable) {
+        demand.onOpened(isRecallable);
+        prefetched.onOpened();
+        lastSingleId = Math.min(lastSingleId, lastDeliveryId());
+        if (queue.recall() != null) {
+            queue.recall().onOpened(this);
+        }
     }
 
     /** Consumers with a higher priority receive messages first, as long as they can accept any. */
@@ -170,6 +209,38 @@ public final class QueueConsumer {
         queue.dispatcher().dropExclusive(this);
     }
 
+    /** Like {@link #suspend}, for a consumer that answers a recall. It keeps what it owns. */
+    public void onRecalled(long deliveryId) {
+        clearCredit();
+        nextDeliveryId = Math.max(nextDeliveryId, deliveryId);
+        if (queue.recall() != null) {
+            queue.recall().onRecalled(this);
+        }
+    }
+
+    public long lastDeliveryId() {
+        return nextDeliveryId - 1;
+    }
+
+    /** Makes the next delivery the only one until the application asks again. */
+    void deliverNextSingly() {
+        lastSingleId = nextDeliveryId;
+        demand.allow(1);
+    }
+
+    /** The id of the latest delivery of a {@linkplain CrashSuspects suspect}, or 0. The application has received all before it. */
+    public long lastSingleId() {
+        return lastSingleId;
+    }
+
+    IsolatedDelivery isolatedOnConnection() {
+        return sender.isolatedDelivery();
+    }
+
+    void setDeferred(boolean isNowDeferred) {
+        isDeferred = isNowDeferred;
+    }
+
     boolean isSuspended() {
         return isSuspended;
     }
@@ -207,9 +278,7 @@ public final class QueueConsumer {
 
     /** Whether the consumer has continuously had messages in flight since this time, while others are ready. */
     public boolean isHoldingUp(long sinceMs) {
-        return inFlight.count() > 0
-                && busySinceMs <= sinceMs
-                && queue.messageCount() > queue.lockedCount() + queue.delayedCount();
+        return inFlight.count() > 0 && busySinceMs <= sinceMs && queue.readyCount() > 0;
     }
 
     /** Whether this message is in flight under this delivery id. */
@@ -247,6 +316,10 @@ public final class QueueConsumer {
         boolean wasFull = inFlight.count() >= inFlightLimit;
         isStarved = false;
         inFlight.take(from, to, visitor);
+        if (inFlight.count() == 0 && isActive && !demand.isRecallable() && queue.needsSweep()) {
+            demand.renewRation();
+            queue.wake();
+        }
         if (wasFull) {
             // The consumer was dequeued with credit left, so its client has no reason to grant more.
             queue.enqueueConsumer(this);
@@ -269,6 +342,8 @@ public final class QueueConsumer {
     boolean canAccept() {
         return isActive
                 && hasCredit()
+                && demand.allowance() > 0
+                && !isDeferred
                 && inFlight.count() < inFlightLimit
                 && sender.isWritable()
                 && queue.memory.deliveryBudget().admitsDelivery(inFlight.count(), queue);
@@ -276,7 +351,7 @@ public final class QueueConsumer {
 
     /** How many messages in a row the consumer {@linkplain #canAccept can accept}, if they are short enough. */
     int room() {
-        long room = Math.min(usableCredit(), inFlightLimit - inFlight.count());
+        long room = Math.min(usableCredit(), Math.min(demand.allowance(), inFlightLimit - inFlight.count()));
         return (int) Math.min(room, queue.memory.deliveryBudget().deliveryRoom(inFlight.count()));
     }
 
@@ -297,9 +372,10 @@ public final class QueueConsumer {
         sender.onTooLong(length);
     }
 
-    /** Whether the transport accepts a message that was found for this consumer. If not, it will be found again. */
-    boolean admits(QueueEntryChunk chunk, int index) {
-        boolean isAdmitted = sender.admits(chunk, index);
+    /** Whether a message that was found for this consumer may be sent now. If not, it will be found again. */
+    boolean admits(QueueEntryChunk chunk, int index, long nowMs) {
+        boolean isAdmitted = (queue.suspects == null || queue.suspects.admits(this, chunk, index, nowMs))
+                && sender.admits(chunk, index);
         if (!isAdmitted) {
             putBack(chunk, index);
         }
@@ -338,6 +414,8 @@ public final class QueueConsumer {
             inFlight.add(firstId + i, chunk, from + i);
         }
         sender.deliver(firstId, chunk, from, count);
+        prefetched.onDelivered(nowMs);
+        demand.onDelivered(count);
     }
 
     /**
@@ -421,5 +499,19 @@ public final class QueueConsumer {
     /** Visits the in-flight entries. */
     public void forEachInFlight(QueueEntryVisitor visitor) {
         inFlight.forEach(visitor);
+    }
+
+    void scanInFlight(long from, long to, InFlightDeliveries.Visitor visitor) {
+        inFlight.scan(from, to, visitor);
+    }
+
+    /** The id under which this message is in flight; 0 if it is not. */
+    public long deliveryIdOf(long messageNumber) {
+        long[] found = {0};
+        inFlight.scan(0, Long.MAX_VALUE, (deliveryId, chunk, index) -> {
+            found[0] = chunk.number(index) == messageNumber ? deliveryId : 0;
+            return found[0] == 0;
+        });
+        return found[0];
     }
 }

@@ -27,6 +27,7 @@ public final class QueueDispatchTurn {
     /** How many more deliveries the rate allows. Unlike {@link #limit}, it does not count expired messages. */
     private long allowance;
 
+    private boolean isRateLimited;
     private boolean isThrottled;
     private QueueEntryVisitor onExpired;
     private boolean isHidden;
@@ -60,6 +61,7 @@ public final class QueueDispatchTurn {
         nowMs = newNowMs;
         limit = newLimit;
         allowance = Long.MAX_VALUE;
+        isRateLimited = false;
         isThrottled = false;
         if (onExpired != newOnExpired) {
             // Skipping a redundant store avoids the GC write barrier.
@@ -75,6 +77,11 @@ public final class QueueDispatchTurn {
     /** Limits the deliveries of the turn that has just begun to those that the queue's rate allows. */
     public void allow(long deliveries) {
         allowance = deliveries;
+        isRateLimited = deliveries != Long.MAX_VALUE;
+    }
+
+    boolean isRateLimited() {
+        return isRateLimited;
     }
 
     /** Called for a message that a consumer could take. Ends the turn if the rate allows no more deliveries. */

@@ -28,6 +28,7 @@ import io.epona.protocol.wire.HeldRefusedEncoder;
 import io.epona.protocol.wire.MessageHeaderEncoder;
 import io.epona.protocol.wire.PrefetchLimitEncoder;
 import io.epona.protocol.wire.ProducerCreditEncoder;
+import io.epona.protocol.wire.RecallEncoder;
 import io.epona.protocol.wire.ResponseEncoder;
 import io.epona.protocol.wire.SendConfirmedEncoder;
 import io.epona.protocol.wire.SendRateLimitEncoder;
@@ -297,8 +298,19 @@ public final class BrokerFrameEncoder {
         checkAckTimeout(socket, consumer, timeoutMs, hasBranchTimedOut, false);
     }
 
-    /** Asks for a consumer's deliveries, if its session has waited so long in vain for another message. */
-    public void recall(ClientSocket socket, long consumer, long starvedMs) {
+    /** Asks for a consumer's prefetched deliveries if one up to this id is among them or, with 0, for its next demand. */
+    public void recall(ClientSocket socket, long consumer, long deliveryId) {
+        int length = HEADER + RecallEncoder.BLOCK_LENGTH;
+        MutableDirectBuffer buffer = socket.begin(length);
+        new RecallEncoder()
+                .wrapAndApplyHeader(buffer, socket.offset(), header)
+                .consumer(consumer)
+                .deliveryId(deliveryId);
+        socket.end(length);
+    }
+
+    /** Asks for all deliveries of a consumer, if its session has waited so long in vain for another message. */
+    public void recallBatch(ClientSocket socket, long consumer, long starvedMs) {
         checkAckTimeout(socket, consumer, starvedMs, false, true);
     }
 

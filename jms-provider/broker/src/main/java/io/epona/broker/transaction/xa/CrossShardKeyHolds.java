@@ -118,11 +118,6 @@ public final class CrossShardKeyHolds {
         return null;
     }
 
-    /** Whether a gate is that of a current hold. */
-    public boolean isHold(DestinationSendGate gate) {
-        return holds.stream().anyMatch(hold -> hold.gate == gate);
-    }
-
     /** Marks the arrival of a request. It does not wait for branches that are prepared later, which could starve it. */
     public long arrival() {
         return numbers.last();

@@ -79,7 +79,7 @@ public final class XaBranchAssociations {
      * An XA end request.
      *
      * @param isRollbackOnly whether the client knows that a message it consumed was redelivered to another consumer
-     * @param isUncounted whether a shard keeps the branch from committing, so that a rollback is no failed delivery
+     * @param isUncounted whether backpressure or an outage keeps the branch from committing, so that a rollback is no failed delivery
      * @param ranges the consumed deliveries
      */
     public record XaEndRequest(
@@ -363,6 +363,9 @@ public final class XaBranchAssociations {
     }
 
     private XaBranchResult reject(XaBranch branch, ErrorCode code, String text) {
+        if (code.isBackpressure()) {
+            branch.work().markUncounted();
+        }
         XaBranchResult result = XaBranchResult.rolledBack(code, text);
         rollBack(branch, result.code(), result.text());
         return result;

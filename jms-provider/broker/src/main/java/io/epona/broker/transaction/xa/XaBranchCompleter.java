@@ -238,7 +238,7 @@ public final class XaBranchCompleter {
             end(branch, BranchOutcome.COMMITTED, true);
             return XaBranchResult.READ_ONLY;
         } else if (throttle.isDiskFull() && branch.work().sentCount() > 0 || !hasRoom(branch)) {
-            return reject(branch, XAException.XA_RBOTHER, throttle.describeFullDisk());
+            return rejectBlocked(branch, XAException.XA_RBOTHER, throttle.describeFullDisk());
         }
         branch.prepare(router.numbers().take(), store.nowMs(), shards);
         try (RecordGroup group = effects.openGroup()) {
@@ -273,15 +273,19 @@ public final class XaBranchCompleter {
         }
         DestinationSendGate closed = branch.work().closedGate();
         if (closed != null) {
-            return reject(branch, XAException.XA_RBOTHER, closed.describe());
+            return rejectBlocked(branch, XAException.XA_RBOTHER, closed.describe());
         }
         DestinationSendGate held = shards == 0 ? holds.gateFor(branch) : null;
         if (held != null) {
-            // By this code the client knows that its rollbacks on the other shards are uncounted too.
-            branch.work().markUncounted();
-            return reject(branch, XAException.XA_RBTRANSIENT, held.describe());
+            return rejectBlocked(branch, XAException.XA_RBTRANSIENT, held.describe());
         }
         return null;
+    }
+
+    /** Rejects a branch under backpressure. By the code, the client knows that its rollbacks elsewhere are uncounted too. */
+    private XaBranchResult rejectBlocked(XaBranch branch, int code, String reason) {
+        branch.work().markUncounted();
+        return reject(branch, code, reason);
     }
 
     /** Rolls back and completes a branch that cannot be prepared or committed. */
@@ -312,7 +316,7 @@ public final class XaBranchCompleter {
             end(branch, BranchOutcome.COMMITTED, true);
             return XaBranchResult.OK;
         } else if (!hasRoom(branch)) {
-            return reject(branch, XAException.XA_RBOTHER, throttle.describeFullDisk());
+            return rejectBlocked(branch, XAException.XA_RBOTHER, throttle.describeFullDisk());
         }
         apply(branch, BranchOutcome.COMMITTED);
         return XaBranchResult.OK;

@@ -10,7 +10,7 @@ import io.epona.protocol.wire.BranchVerb;
  * @param shards the set of shards if the request belongs to the commit of a cross-shard transaction, otherwise 0
  * @param firstPart identifies a branch that was started early, until the client knows that it is prepared;
  *     otherwise null
- * @param isUncounted whether a shard has caused a rollback, which therefore is no failed delivery
+ * @param isUncounted whether backpressure or an outage has caused a rollback, which therefore is no failed delivery
  * @param isSendsOnly whether a commit must leave the branch prepared with the messages that it has consumed
  */
 public record XaCompleteRequest(

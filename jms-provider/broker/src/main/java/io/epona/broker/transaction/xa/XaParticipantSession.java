@@ -32,7 +32,7 @@ public interface XaParticipantSession {
     /**
      * Requeues messages that were delivered to the application.
      *
-     * @param isUncounted whether a shard has caused the rollback
+     * @param isUncounted whether backpressure or an outage has caused the rollback
      */
     void requeue(DeliveryIdRange range, boolean isUncounted);
 }

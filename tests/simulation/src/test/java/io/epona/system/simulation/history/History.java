@@ -63,6 +63,11 @@ public final class History {
         requeues.onRequeue(worker, source);
     }
 
+    /** A consumer returns what it has prefetched, which may reorder the ungrouped messages of its competitors. */
+    public void onRecall() {
+        requeues.onRecall(++step);
+    }
+
     /** The worker has received a message, so the broker has completed its earlier requeues. */
     public void onProgress(Object worker) {
         requeues.onReceipt(worker, ++step);

@@ -207,11 +207,14 @@ final class HistoryChecker {
                         && next.message().sentStep > first.step());
     }
 
-    /** A message may be late only if a competitor can have prefetched and requeued it. */
+    /** A message may be late only if a competitor can have prefetched and requeued it. A recall never reorders a group. */
     private boolean mustBeInOrder(Receipt receipt) {
         Reader reader = receipt.reader();
+        boolean mayBeRecalled = receipt.message().group == null
+                && requeues.hasRecall(receipt.message().work.requestedStep, receipt.step());
         return reader.isExclusive()
                 || !reader.mayBeStale()
+                        && !mayBeRecalled
                         && !requeues.hasAny(reader.source(), receipt.message().work.requestedStep, receipt.step());
     }
 

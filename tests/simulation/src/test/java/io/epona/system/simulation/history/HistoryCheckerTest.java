@@ -164,6 +164,21 @@ class HistoryCheckerTest {
     }
 
     @Test
+    void shouldExcuseAWrongOrderAfterARecallOnlyOutsideAGroup() {
+        Reader reader = history.newReader(QUEUE, history.newSession(), false, false);
+        int excused = send(Outcome.CONFIRMED);
+        int overtaking = send(Outcome.CONFIRMED);
+        int first = send(Outcome.CONFIRMED);
+        int second = send(Outcome.CONFIRMED);
+        history.setGroup(first, QUEUE, "g");
+        history.setGroup(second, QUEUE, "g");
+        history.onRecall();
+        consume(reader, Outcome.CONFIRMED, overtaking, excused, second, first);
+
+        assertViolations("out of order, after m3: message=m2");
+    }
+
+    @Test
     void shouldExcuseOnlyTheLossesThatADurabilityLevelAllows() {
         send(Outcome.CONFIRMED, Failure.RESTART, QUEUE);
         send(Outcome.CONFIRMED, Failure.CRASH, QUEUE);

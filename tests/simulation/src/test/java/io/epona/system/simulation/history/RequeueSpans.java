@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
@@ -16,6 +17,16 @@ final class RequeueSpans {
     private final List<Span> ended = new ArrayList<>();
     private final Map<Object, Span> open = new HashMap<>();
     private final Map<Object, Long> receiptSteps = new HashMap<>();
+
+    private final TreeSet<Long> recallSteps = new TreeSet<>();
+
+    void onRecall(long step) {
+        recallSteps.add(step);
+    }
+
+    boolean hasRecall(long fromStep, long toStep) {
+        return fromStep < toStep && !recallSteps.subSet(fromStep, toStep).isEmpty();
+    }
 
     void onRequeue(Object worker, String source) {
         open.putIfAbsent(worker, new Span(source, receiptSteps.getOrDefault(worker, 0L), Long.MAX_VALUE));

@@ -1,6 +1,7 @@
 package io.epona.system.simulation.world;
 
 import io.epona.protocol.transport.Transports;
+import io.epona.protocol.wire.SuspendConsumerEncoder;
 import io.epona.shaded.io.netty.util.concurrent.Future;
 import io.epona.shaded.io.netty.util.concurrent.Promise;
 import java.net.ConnectException;
@@ -22,6 +23,7 @@ public final class SimulatedNetwork {
     private final VirtualScheduler scheduler;
     private final List<SimulatedSocket> sockets = new ArrayList<>();
     private Consumer<SimulatedSocket> onConnected = socket -> {};
+    private Runnable onRecall;
     private final Map<Integer, Listener> listeners = new HashMap<>();
 
     private final Set<Integer> silentPorts = new HashSet<>();
@@ -36,6 +38,11 @@ public final class SimulatedNetwork {
     /** @param observer sees each new socket before its first byte */
     public void onConnected(Consumer<SimulatedSocket> observer) {
         onConnected = observer;
+    }
+
+    /** @param observer runs whenever a consumer on a later socket returns what it has prefetched */
+    public void onRecall(Runnable observer) {
+        onRecall = observer;
     }
 
     /** A silent port neither accepts nor refuses the connects of Epona's client, like one of a machine that is gone. */
@@ -123,6 +130,7 @@ public final class SimulatedNetwork {
         Listener listener = listeners.get(address.getPort());
         SimulatedStream toBroker = new SimulatedStream(scheduler, path);
         SimulatedStream toClient = new SimulatedStream(scheduler, path);
+        toBroker.onFrame(SuspendConsumerEncoder.BLOCK_LENGTH, SuspendConsumerEncoder.TEMPLATE_ID, onRecall);
         toBroker.onRefused(() -> toClient.reset(path.latencyNs()));
         toClient.onRefused(() -> toBroker.reset(path.latencyNs()));
         InetSocketAddress from =

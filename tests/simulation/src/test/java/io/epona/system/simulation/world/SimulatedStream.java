@@ -1,5 +1,7 @@
 package io.epona.system.simulation.world;
 
+import io.epona.protocol.Protocol;
+import io.epona.protocol.wire.MessageHeaderEncoder;
 import io.epona.shaded.io.netty.buffer.ByteBuf;
 import io.epona.shaded.io.netty.buffer.Unpooled;
 import java.util.ArrayDeque;
@@ -23,6 +25,9 @@ public final class SimulatedStream {
     private Runnable onWritable = () -> {};
     private Runnable onRefused = () -> {};
     private Runnable onCut;
+    private Runnable onHeader;
+    private long awaitedHeader;
+    private long latestBytes;
     private long bytesUntilCut = Long.MAX_VALUE;
     private long stalledUntilNs;
     private long arrivedLength;
@@ -60,6 +65,15 @@ public final class SimulatedStream {
         onRefused = listener;
     }
 
+    /** @param listener runs whenever the header of this kind of frame is written */
+    void onFrame(int blockLength, long templateId, Runnable listener) {
+        awaitedHeader = blockLength
+                | templateId << 16
+                | (long) MessageHeaderEncoder.SCHEMA_ID << 32
+                | (long) Protocol.VERSION << 48;
+        onHeader = listener;
+    }
+
     boolean hasRoom() {
         return unreadLength < path.windowLength();
     }
@@ -73,6 +87,12 @@ public final class SimulatedStream {
                 [scheduler.random().nextInt(8) == 0 ? 1 + scheduler.random().nextInt(length) : length];
         source.getBytes(source.readerIndex(), bytes);
         unreadLength += bytes.length;
+        for (int i = 0; onHeader != null && i < bytes.length; i++) {
+            latestBytes = latestBytes >>> Byte.SIZE | (long) bytes[i] << Long.SIZE - Byte.SIZE;
+            if (latestBytes == awaitedHeader) {
+                onHeader.run();
+            }
+        }
         send(bytes);
         return bytes.length;
     }

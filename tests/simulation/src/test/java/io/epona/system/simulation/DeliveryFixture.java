@@ -41,27 +41,37 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /** Two brokers on a simulated clock and network, of which the first has a queue with an acknowledgement timeout. */
-final class AckTimeoutFixture implements AutoCloseable {
-    static final String QUEUE = "orders";
-    static final long TIMEOUT_MS = 10_000;
+public final class DeliveryFixture implements AutoCloseable {
+    public static final String QUEUE = "orders";
+    public static final long TIMEOUT_MS = 10_000;
     /** The manual promises the timeout by then. */
-    static final long LATEST_MS = TIMEOUT_MS * 3 / 2;
+    public static final long LATEST_MS = TIMEOUT_MS * 3 / 2;
 
-    private final Random random = new Random(Seeds.any());
-    private final VirtualScheduler scheduler = new VirtualScheduler(random);
-    private final SimulatedNetwork network = new SimulatedNetwork(scheduler);
-    private final NetworkPath path =
-            new NetworkPath(scheduler, 1_000_000, 64 * Scenario.KIB, NetworkPath.FAST_BYTES_PER_S);
-    private final SimulatedProcess process = new SimulatedProcess(scheduler);
+    private final Random random;
+    private final VirtualScheduler scheduler;
+    private final SimulatedNetwork network;
+    private final NetworkPath path;
+    private final SimulatedProcess process;
     private final Scenario scenario =
             new Scenario(Set.of(Feature.NO_LOGINS), Set.of(), Durability.FSYNC, 30_000, 5_000, 0);
     private final List<SimulatedBroker> brokers = new ArrayList<>();
     private EponaAdmin admin;
     private Session sending;
+    private int recallCount;
 
     record GatewayClient(ProtocolClient client, ClientWire wire) {}
 
-    AckTimeoutFixture() {
+    public DeliveryFixture() {
+        this(Seeds.any());
+    }
+
+    public DeliveryFixture(long seed) {
+        random = new Random(seed);
+        scheduler = new VirtualScheduler(random);
+        network = new SimulatedNetwork(scheduler);
+        path = new NetworkPath(scheduler, 1_000_000, 64 * Scenario.KIB, NetworkPath.FAST_BYTES_PER_S);
+        process = new SimulatedProcess(scheduler);
+        network.onRecall(() -> recallCount++);
         for (int shard = 0; shard < 2; shard++) {
             brokers.add(new SimulatedBroker(
                     scheduler,
@@ -81,7 +91,7 @@ final class AckTimeoutFixture implements AutoCloseable {
         brokers.forEach(SimulatedBroker::start);
     }
 
-    void run(Coroutine.Body script) {
+    public void run(Coroutine.Body script) {
         Coroutine thread = Coroutine.start(process, "client", () -> {
             admin = SimulatedAdmins.connect(scenario.uri(0, ""), Credentials.ANONYMOUS, newPlatform());
             set(QUEUE, "ackTimeoutMs", TIMEOUT_MS);
@@ -95,11 +105,11 @@ final class AckTimeoutFixture implements AutoCloseable {
         scheduler.close();
     }
 
-    SimulatedBroker broker() {
+    public SimulatedBroker broker() {
         return brokers.get(0);
     }
 
-    EponaAdmin admin() {
+    public EponaAdmin admin() {
         return admin;
     }
 
@@ -107,7 +117,7 @@ final class AckTimeoutFixture implements AutoCloseable {
         return scenario.address(1);
     }
 
-    List<SimulatedSocket> sockets() {
+    public List<SimulatedSocket> sockets() {
         return network.socketsOf(process);
     }
 
@@ -115,22 +125,22 @@ final class AckTimeoutFixture implements AutoCloseable {
         return new SimulatedClientPlatform(process, network, path);
     }
 
-    static void pass(long durationMs) {
+    public static void pass(long durationMs) {
         Coroutine.delay(VirtualScheduler.ms(durationMs));
     }
 
-    void restartBroker() {
+    public void restartBroker() {
         broker().stop(SimulatedBroker.Stop.KILL);
         pass(500);
         scheduler.after(0, broker()::start);
     }
 
-    void set(String queue, String key, Object value) throws JMSException {
+    public void set(String queue, String key, Object value) throws JMSException {
         admin.setQueueProperties(queue, true, Map.of(key, value.toString()));
     }
 
     /** Blocks the sends to a queue for a while, and returns at once. */
-    void pauseProducers(String queue, long durationMs) throws JMSException {
+    public void pauseProducers(String queue, long durationMs) throws JMSException {
         admin.pauseQueue(queue, Paused.SENDERS, "test");
         Coroutine.start(process, "operator", () -> {
             pass(durationMs);
@@ -145,16 +155,39 @@ final class AckTimeoutFixture implements AutoCloseable {
         return value[0];
     }
 
-    long timeouts() throws JMSException {
+    public long timeouts() throws JMSException {
         return count("queue://" + QUEUE, "ackTimeouts");
     }
 
-    Session session(int mode, String options) throws JMSException {
+    public Session session(int mode, String options) throws JMSException {
+        return connection(process, options).createSession(mode);
+    }
+
+    /** Returns a started connection. */
+    public Connection connection(SimulatedProcess owner, String options) throws JMSException {
         Connection connection = new EponaConnectionFactory(scenario.uri(0, options))
-                .with(SimulatedRuntimes.on(newPlatform()))
+                .with(SimulatedRuntimes.on(new SimulatedClientPlatform(owner, network, path)))
                 .createConnection();
         connection.start();
-        return connection.createSession(mode);
+        return connection;
+    }
+
+    /** The process of the test's script. */
+    public SimulatedProcess process() {
+        return process;
+    }
+
+    public VirtualScheduler scheduler() {
+        return scheduler;
+    }
+
+    public SimulatedNetwork network() {
+        return network;
+    }
+
+    /** How often a consumer has returned what it had prefetched. */
+    public int recallCount() {
+        return recallCount;
     }
 
     JMSContext context(int mode) {
@@ -163,7 +196,7 @@ final class AckTimeoutFixture implements AutoCloseable {
                 .createContext(mode);
     }
 
-    XASession xaSession() throws JMSException {
+    public XASession xaSession() throws JMSException {
         XAConnection connection = new EponaXAConnectionFactory(scenario.uri(0, ""))
                 .with(SimulatedRuntimes.on(newPlatform()))
                 .createXAConnection();
@@ -180,7 +213,7 @@ final class AckTimeoutFixture implements AutoCloseable {
     }
 
     /** Sends the texts 0, 1, 2 and so on, in one group. */
-    void fill(String queue, int count) throws JMSException {
+    public void fill(String queue, int count) throws JMSException {
         sending = sending == null ? session(Session.AUTO_ACKNOWLEDGE, "") : sending;
         for (int i = 0; i < count; i++) {
             Message message = sending.createTextMessage(Integer.toString(i));
@@ -189,16 +222,16 @@ final class AckTimeoutFixture implements AutoCloseable {
         }
     }
 
-    static MessageConsumer consumer(Session session) throws JMSException {
+    public static MessageConsumer consumer(Session session) throws JMSException {
         return session.createConsumer(session.createQueue(QUEUE));
     }
 
-    MessageConsumer competitor() throws JMSException {
+    public MessageConsumer competitor() throws JMSException {
         return consumer(session(Session.AUTO_ACKNOWLEDGE, ""));
     }
 
     /** Returns the text and the delivery count, as in {@code 0#2}. */
-    static String describe(Message message) {
+    public static String describe(Message message) {
         try {
             return message.getBody(String.class) + "#" + message.getIntProperty("JMSXDeliveryCount");
         } catch (JMSException e) {
@@ -207,7 +240,7 @@ final class AckTimeoutFixture implements AutoCloseable {
     }
 
     /** Describes the messages that a consumer can receive now. */
-    static List<String> drain(MessageConsumer consumer) throws JMSException {
+    public static List<String> drain(MessageConsumer consumer) throws JMSException {
         List<String> received = new ArrayList<>();
         for (Message next = consumer.receive(100); next != null; next = consumer.receive(100)) {
             received.add(describe(next));

@@ -1,0 +1,119 @@
+package io.epona.broker.destination.delivery;
+
+import io.epona.broker.destination.policy.DestinationPolicyResolver;
+import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.message.queue.PrefetchedDeliveries;
+import io.epona.broker.message.queue.QueueConsumer;
+import io.epona.broker.message.queue.QueueScanBudget;
+import io.epona.broker.runtime.BrokerEventLoop;
+import java.util.ArrayDeque;
+import java.util.List;
+import org.agrona.concurrent.EpochClock;
+
+/** Runs the {@linkplain MessageQueue#sweep sweeps} of all queues on one timer, which stops while none needs any. Event loop only. */
+final class RecallSweeper {
+    private final BrokerEventLoop loop;
+    private final EpochClock clock;
+    private final DestinationPolicyResolver policies;
+    private final ArrayDeque<MessageQueue> listed = new ArrayDeque<>();
+    private final ArrayDeque<Poll> polls = new ArrayDeque<>();
+    private final QueueScanBudget budget = new QueueScanBudget();
+
+    /** All sweeps between two ticks of the timer share this. */
+    private final QueueScanBudget extraBudget = new QueueScanBudget();
+
+    private final Runnable onTimer = this::onTimer;
+    private boolean isTimerSet;
+
+    private record Poll(QueueConsumer consumer, List<QueueConsumer> holders, Runnable task) {
+        boolean isWaiting(long nowMs) {
+            return consumer.demand().isPolling()
+                    && holders.stream().anyMatch(holder -> holder.prefetched().isBeingRecalled(nowMs));
+        }
+    }
+
+    RecallSweeper(BrokerEventLoop loop, EpochClock clock, DestinationPolicyResolver policies) {
+        this.loop = loop;
+        this.clock = clock;
+        this.policies = policies;
+        extraBudget.refill(1);
+    }
+
+    /** Called after each dispatch of a queue. */
+    void watch(MessageQueue queue) {
+        if (queue.needsSweep() && queue.setListedForSweep(true)) {
+            listed.add(queue);
+            setTimer();
+        }
+    }
+
+    /** Sweeps a queue ahead of the timer, because a dispatch has had nothing for a consumer with demand. */
+    void sweepFor(QueueConsumer consumer) {
+        if (consumer.demand().hasDemand() && !extraBudget.isSpent()) {
+            sweep(consumer.queue(), extraBudget);
+        }
+    }
+
+    /**
+     * Recalls messages for a poll that has found none.
+     *
+     * @return whether the poll has to wait. The task then runs once the other consumers have responded
+     */
+    boolean recallFor(QueueConsumer consumer, Runnable task) {
+        MessageQueue queue = consumer.queue();
+        if (!consumer.demand().isPolling() || queue.recall() == null || !queue.needsSweep()) {
+            return false;
+        }
+        sweepFor(consumer);
+        List<QueueConsumer> holders = queue.recall().beingRecalled(clock.time());
+        if (!holders.isEmpty()) {
+            polls.add(new Poll(consumer, holders, task));
+            setTimer();
+        }
+        return !holders.isEmpty();
+    }
+
+    private void setTimer() {
+        if (!isTimerSet) {
+            isTimerSet = true;
+            loop.schedule(PrefetchedDeliveries.STALE_MS, onTimer);
+        }
+    }
+
+    private void onTimer() {
+        isTimerSet = false;
+        extraBudget.refill(1);
+        int sharers = listed.size();
+        for (int left = sharers; left > 0; left--) {
+            MessageQueue queue = listed.remove();
+            queue.setListedForSweep(false);
+            budget.refill(sharers);
+            if (sweep(queue, budget)) {
+                watch(queue);
+            }
+        }
+        resumePolls();
+        loop.requestCycle();
+    }
+
+    /** The consumers of a paused destination may go on with what they have prefetched. */
+    private boolean sweep(MessageQueue queue, QueueScanBudget available) {
+        return queue.needsSweep()
+                && !queue.isDiscarded()
+                && !policies.isDeliveryPaused(queue.fullName())
+                && queue.sweep(clock.time(), available);
+    }
+
+    /** Continues the polls that no longer wait for the response to a recall. */
+    void resumePolls() {
+        for (int left = polls.size(); left > 0; left--) {
+            Poll poll = polls.remove();
+            if (poll.isWaiting(clock.time())) {
+                polls.add(poll);
+                setTimer();
+            } else {
+                poll.task().run();
+            }
+        }
+    }
+}

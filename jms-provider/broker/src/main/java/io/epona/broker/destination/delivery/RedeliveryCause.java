@@ -1,0 +1,88 @@
+package io.epona.broker.destination.delivery;
+
+/**
+ * The reasons why a message in flight returns to its queue, and the table of their effects. Only the application's own failure counts
+ * towards {@code maxDeliveries}. The manual's page on redelivery has the same table.
+ */
+public enum RedeliveryCause {
+    /** The application has not received the message. */
+    UNSEEN(false, Count.NO, Delay.NO),
+    /** An AMQP client has released it, which Qpid JMS also does when a listener throws. */
+    RELEASED(false, Count.NO, Delay.IF_REPEATED),
+    /** The application may have received it, but has not failed at it. */
+    INTERRUPTED(true, Count.NO, Delay.NO),
+    /** Backpressure or an outage has kept the application from finishing it. */
+    BLOCKED(true, Count.NO, Delay.BACKOFF),
+    /** It has timed out at a client that probably still hangs at an earlier message. */
+    STRANDED(true, Count.NO, Delay.LONG_BACKOFF),
+    /** Its consumer has ended or hangs, either because of it or because of another message. */
+    SUSPECTED(true, Count.WITH_ALLOWANCE, Delay.AT_LIMIT),
+    /** The application has failed at it. */
+    FAILED(true, Count.YES, Delay.CONFIGURED),
+    /** The application has rejected it. */
+    REJECTED(true, Count.AS_LAST, Delay.CONFIGURED);
+
+    enum Count {
+        NO,
+        /** It counts, but the limit is higher by {@link #ALLOWANCE}. */
+        WITH_ALLOWANCE,
+        YES,
+        /** The message is dead-lettered whatever its count. */
+        AS_LAST
+    }
+
+    /** {@link RedeliveryDelays} computes them. */
+    enum Delay {
+        NO,
+        IF_REPEATED,
+        BACKOFF,
+        LONG_BACKOFF,
+        AT_LIMIT,
+        CONFIGURED
+    }
+
+    static final int ALLOWANCE = 5;
+
+    private final boolean isMarked;
+    private final Count count;
+    private final Delay delay;
+
+    RedeliveryCause(boolean isMarked, Count count, Delay delay) {
+        this.isMarked = isMarked;
+        this.count = count;
+        this.delay = delay;
+    }
+
+    /** The cause for the messages that a rolled-back transaction has received. */
+    public static RedeliveryCause ofRollback(boolean isUncounted) {
+        return isUncounted ? BLOCKED : FAILED;
+    }
+
+    /** Whether the next delivery has {@code JMSRedelivered}. */
+    public boolean isMarked() {
+        return isMarked;
+    }
+
+    Count count() {
+        return count;
+    }
+
+    Delay delay() {
+        return delay;
+    }
+
+    /** Whether a message's stored count goes up. A count of 1 also stands for the mark. */
+    boolean increments(int deliveryCount) {
+        return count != Count.NO || isMarked && deliveryCount == 0;
+    }
+
+    /** @param deliveryCount the count after this redelivery */
+    boolean reachesLimit(int deliveryCount, int maxDeliveries) {
+        return switch (count) {
+            case NO -> false;
+            case WITH_ALLOWANCE -> deliveryCount - ALLOWANCE >= maxDeliveries;
+            case YES -> deliveryCount >= maxDeliveries;
+            case AS_LAST -> true;
+        };
+    }
+}

@@ -1,0 +1,136 @@
+package io.epona.broker.message.queue;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Takes prefetched messages back from the competing consumers of one queue. A {@linkplain PrefetchedDeliveries stale} delivery is recalled
+ * if a waiting consumer could take it. That of a stalled consumer is also recalled for one that works through later messages.
+ *
+ * <p>The broker does not know which deliveries an application has received. So a recall names one, and the client returns nothing unless
+ * it still has that in its buffer.
+ */
+public final class PrefetchRecall {
+    private final MessageQueue queue;
+    private final List<QueueConsumer> consumers;
+    private boolean isRationing;
+
+    /** The index of the consumer that the next sweep begins with, since the budget may not last for all. */
+    private int nextHolder;
+
+    /** @param consumers the dispatcher's own list */
+    PrefetchRecall(MessageQueue queue, List<QueueConsumer> consumers) {
+        this.queue = queue;
+        this.consumers = consumers;
+    }
+
+    /** Whether a sweep could have anything to do. */
+    boolean needsSweep() {
+        return isRationing || queue.hasCompetingConsumers() && queue.lockedCount() > 0;
+    }
+
+    /** Recalls what is due. Returns whether more can become due without a further dispatch. */
+    boolean sweep(long nowMs, QueueScanBudget budget) {
+        if (isRationing && (queue.readyCount() == 0 || !mayRation())) {
+            isRationing = false;
+            consumers.forEach(consumer -> consumer.demand().endRationing());
+        }
+        if (!queue.hasCompetingConsumers()) {
+            return false;
+        }
+        boolean hasStale = false;
+        boolean isAging = false;
+        for (QueueConsumer consumer : consumers) {
+            PrefetchedDeliveries prefetched = consumer.prefetched();
+            budget.chargeEntry();
+            prefetched.sample(nowMs);
+            hasStale |= prefetched.hasStale();
+            isAging |= prefetched.hasAny()
+                    && (!prefetched.isStalled(nowMs) || prefetched.staleTo() < consumer.lastDeliveryId());
+            isAging |= renewIfStalled(consumer, nowMs);
+        }
+        return hasStale && !recallStale(nowMs, budget) || isAging;
+    }
+
+    /** A client that reports no demand may need more than its ration before it settles anything. Returns whether this is one. */
+    private static boolean renewIfStalled(QueueConsumer consumer, long nowMs) {
+        boolean isOutOfRation =
+                !consumer.demand().isRecallable() && consumer.demand().allowance() == 0;
+        if (isOutOfRation && consumer.prefetched().isStalled(nowMs)) {
+            consumer.prefetched().restartStall(nowMs);
+            consumer.demand().renewRation();
+        }
+        return isOutOfRation;
+    }
+
+    /** Returns false if the budget has not lasted. */
+    private boolean recallStale(long nowMs, QueueScanBudget budget) {
+        List<QueueConsumer> waiting = new ArrayList<>();
+        List<QueueConsumer> waitingOrWorking = new ArrayList<>();
+        for (QueueConsumer consumer : consumers) {
+            boolean isWaiting = consumer.canAccept() && consumer.demand().isWaiting();
+            // A limit may evict a returned message that its consumer was about to receive, so only stalled consumers
+            // return theirs.
+            if (isWaiting && !queue.mayEvict()) {
+                waiting.add(consumer);
+            }
+            if (isWaiting || consumer.prefetched().hasAdvanced()) {
+                waitingOrWorking.add(consumer);
+            }
+            if (consumer.canAccept()) {
+                consumer.demand().ask();
+            }
+        }
+        for (int left = consumers.size(); left > 0; left--) {
+            nextHolder = (nextHolder + 1) % consumers.size();
+            QueueConsumer holder = consumers.get(nextHolder);
+            boolean isStalled = holder.prefetched().isStalled(nowMs);
+            List<QueueConsumer> takers = isStalled ? waitingOrWorking : waiting;
+            if (!takers.isEmpty() && holder.prefetched().hasStale()) {
+                holder.prefetched().recall(new RecallScan(holder, takers, isStalled, budget).run(), nowMs);
+                if (budget.isSpent()) {
+                    return false;
+                }
+            }
+        }
+        return true;
+    }
+
+    /** A consumer that is out of its ration would lose its groups, and its precedence over those of a lower priority. */
+    private boolean mayRation() {
+        ConsumerDispatcher dispatcher = queue.dispatcher();
+        return queue.hasCompetingConsumers()
+                && dispatcher.groups() == null
+                && !dispatcher.hasPriorities()
+                && !queue.mayEvict();
+    }
+
+    /** Called before a consumer returns its prefetched deliveries. It has no credit until its application asks for a message. */
+    void onRecalled(QueueConsumer holder) {
+        if (queue.dispatcher().groups() != null) {
+            queue.dispatcher().groups().rebalance();
+        } else if (mayRation()) {
+            isRationing = true;
+            for (QueueConsumer consumer : consumers) {
+                if (consumer == holder || consumer.canAccept()) {
+                    consumer.demand()
+                            .beginRationing(
+                                    consumer == holder || consumer.demand().hasDemand() ? 1 : 0);
+                }
+            }
+        }
+    }
+
+    void onOpened(QueueConsumer consumer) {
+        if (isRationing && consumer.demand().isRecallable()) {
+            consumer.demand().beginRationing(1);
+        }
+    }
+
+    /** The consumers whose response to a recall is about to arrive. */
+    public List<QueueConsumer> beingRecalled(long nowMs) {
+        return consumers.stream()
+                .filter(consumer -> consumer.prefetched().isBeingRecalled(nowMs))
+                .toList();
+    }
+}

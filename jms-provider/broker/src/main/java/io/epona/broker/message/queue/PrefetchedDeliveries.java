@@ -1,0 +1,142 @@
+package io.epona.broker.message.queue;
+
+/**
+ * The deliveries that may still be in a consumer's prefetch buffer. They are <em>stale</em> once they are {@value #STALE_MS} ms old. The
+ * consumer is <em>stalled</em> once its oldest delivery has stayed the same for {@value #STALL_MS} ms. Both are found by sampling, so a
+ * delivery needs no timestamp.
+ */
+public final class PrefetchedDeliveries {
+    public static final long STALE_MS = 10;
+
+    static final long STALL_MS = 2_000;
+
+    /** A poll waits for at most this long for the response to a recall. */
+    private static final long RESPONSE_MS = 200;
+
+    private final QueueConsumer consumer;
+    private final ConsumerDeliverySender sender;
+
+    /** The deliveries up to this id have been returned, or the application has received them. */
+    private long recalledTo;
+
+    private long staleTo;
+    private long sampledTo;
+    private long sampledMs;
+    private long deliveredMs;
+    private long oldestId;
+    private long oldestSinceMs;
+    private boolean hasAdvanced;
+    private int unansweredCount;
+    private long recalledMs;
+
+    /** Up to this id, no delivery matches a selector of the consumers with this fingerprint. */
+    private long unmatchedTo;
+
+    private long unmatchedFingerprint;
+    private boolean isScanComplete;
+
+    PrefetchedDeliveries(QueueConsumer consumer, ConsumerDeliverySender sender) {
+        this.consumer = consumer;
+        this.sender = sender;
+    }
+
+    /** A resumed consumer uses ids again, and may not have received a recall. */
+    void onOpened() {
+        recalledTo = 0;
+        staleTo = 0;
+        sampledTo = 0;
+        oldestId = 0;
+        unmatchedTo = 0;
+        unansweredCount = 0;
+    }
+
+    void onDelivered(long nowMs) {
+        deliveredMs = nowMs;
+    }
+
+    /** Like all comparisons of times here, this allows for a clock that steps back. */
+    void sample(long nowMs) {
+        if (Math.abs(nowMs - sampledMs) >= STALE_MS) {
+            staleTo = Math.max(staleTo, sampledTo);
+            sampledTo = consumer.lastDeliveryId();
+            sampledMs = nowMs;
+        }
+        if (Math.abs(nowMs - deliveredMs) >= STALE_MS) {
+            staleTo = consumer.lastDeliveryId();
+        }
+        long oldest = consumer.inFlightCount() == 0 ? 0 : consumer.firstInFlight(Long.MIN_VALUE);
+        hasAdvanced = oldestId != 0 && oldest > oldestId;
+        if (oldest != oldestId || oldest == 0) {
+            oldestId = oldest;
+            oldestSinceMs = nowMs;
+        }
+    }
+
+    /** Whether the consumer has settled its oldest delivery between the last two samples, and has more. */
+    boolean hasAdvanced() {
+        return hasAdvanced;
+    }
+
+    boolean isStalled(long nowMs) {
+        return Math.abs(nowMs - oldestSinceMs) >= STALL_MS;
+    }
+
+    void restartStall(long nowMs) {
+        oldestSinceMs = nowMs;
+    }
+
+    /** Whether a recall could return anything. */
+    boolean hasAny() {
+        return consumer.demand().isRecallable()
+                && !consumer.demand().hasDemand()
+                && consumer.isActive()
+                && consumer.hasAnyInFlight(recalledTo + 1, Long.MAX_VALUE);
+    }
+
+    boolean hasStale() {
+        return hasAny() && consumer.hasAnyInFlight(recalledTo + 1, staleTo);
+    }
+
+    long staleTo() {
+        return staleTo;
+    }
+
+    /** Asks for all prefetched deliveries, unless the application has received those up to this id. */
+    public void recall(long deliveryId, long nowMs) {
+        if (deliveryId > recalledTo && hasAny()) {
+            recalledTo = deliveryId;
+            recalledMs = nowMs;
+            unansweredCount++;
+            sender.recall(deliveryId);
+        }
+    }
+
+    public void onRecallAnswered() {
+        unansweredCount = Math.max(0, unansweredCount - 1);
+    }
+
+    /** Whether the response to a recall is about to arrive. */
+    public boolean isBeingRecalled(long nowMs) {
+        return unansweredCount > 0 && Math.abs(nowMs - recalledMs) < RESPONSE_MS;
+    }
+
+    /**
+     * Returns the id after which a scan has to evaluate selectors. A scan that the budget has ended continues, or it might never finish.
+     *
+     * @param fingerprint identifies the consumers that the scan is for
+     */
+    long beginScan(long fingerprint) {
+        if (isScanComplete && fingerprint != unmatchedFingerprint) {
+            unmatchedTo = 0;
+        }
+        if (unmatchedTo == 0) {
+            unmatchedFingerprint = fingerprint;
+        }
+        return Math.max(recalledTo, unmatchedTo);
+    }
+
+    void endScan(long newUnmatchedTo, boolean isComplete) {
+        unmatchedTo = newUnmatchedTo;
+        isScanComplete = isComplete;
+    }
+}

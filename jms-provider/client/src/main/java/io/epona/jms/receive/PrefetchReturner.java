@@ -1,0 +1,166 @@
+package io.epona.jms.receive;
+
+import io.epona.jms.session.FrameWriter;
+import io.epona.jms.session.RequestsAwaitingResponse;
+import io.epona.jms.session.SessionLock;
+import io.epona.protocol.Protocol;
+import io.epona.protocol.wire.Demand;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.Future;
+
+/**
+ * Returns a consumer's prefetched deliveries to the broker, for a waiting competitor, a move or the acknowledgement timeout. That needs
+ * only the session lock, so it works while a listener is blocked. The consumer is then <em>suspended</em>: it has no credit until its
+ * application asks for a message again. Guarded by the session lock.
+ */
+final class PrefetchReturner {
+    /** For so long, an application is taken to work on a grouped message that {@code receive} has already acknowledged. */
+    private static final int GROUP_WORK_MS = 30_000;
+
+    private final FrameWriter writer;
+    private final SessionLock lock;
+    private final SessionTransport transport;
+    private final SessionConsumerSet consumers;
+    private final ConsumerFlowControl flow;
+    private final RequestsAwaitingResponse requests;
+    private final AcknowledgementBatcher acknowledgements;
+
+    /** The recalls that wait for such work to end. */
+    private final Map<ClientConsumer, Deferred> deferred = new HashMap<>();
+
+    private record Deferred(long deliveryId, Future<?> timer) {}
+
+    PrefetchReturner(
+            FrameWriter writer,
+            SessionLock lock,
+            SessionTransport transport,
+            SessionConsumerSet consumers,
+            ConsumerFlowControl flow,
+            RequestsAwaitingResponse requests,
+            AcknowledgementBatcher acknowledgements) {
+        this.writer = writer;
+        this.lock = lock;
+        this.transport = transport;
+        this.consumers = consumers;
+        this.flow = flow;
+        this.requests = requests;
+        this.acknowledgements = acknowledgements;
+    }
+
+    /** Handles the broker's {@code Recall}. */
+    void onRecall(ClientConsumer consumer, long deliveryId) {
+        if (deliveryId == 0) {
+            consumer.setUnreported(Demand.EMPTY);
+            wake(consumer);
+            return;
+        } else if (consumer.isWorkingOnGroup() && !consumer.hasUnacknowledged()) {
+            // The broker would give the group's next message to another consumer, as if this one had finished.
+            Deferred former = deferred.get(consumer);
+            deferred.put(
+                    consumer,
+                    new Deferred(
+                            deliveryId,
+                            former == null ? writer.schedule(() -> onTimer(consumer), GROUP_WORK_MS) : former.timer()));
+        } else {
+            returnIfPrefetched(consumer, deliveryId);
+        }
+        write(consumer, Demand.NONE);
+    }
+
+    /** Event loop, without the lock. */
+    private void onTimer(ClientConsumer consumer) {
+        lock.lock();
+        try {
+            runDeferred(consumer);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void runDeferred(ClientConsumer consumer) {
+        Deferred recall = deferred.isEmpty() ? null : deferred.remove(consumer);
+        if (recall != null) {
+            recall.timer().cancel(false);
+            returnIfPrefetched(consumer, recall.deliveryId());
+        }
+    }
+
+    /** A rollback or a close that is under way returns the deliveries anyway. After a resume, the broker asks again. */
+    private void returnIfPrefetched(ClientConsumer consumer, long deliveryId) {
+        if (mayWrite(consumer) && !flow.isRecovering() && consumer.deliveries().hasPrefetchedUpTo(deliveryId)) {
+            returnAll(consumer, ClientConsumer.Suspension.RECALLED);
+        }
+    }
+
+    private boolean mayWrite(ClientConsumer consumer) {
+        return consumer.isOpenOnLink()
+                && !consumer.isClosing()
+                && !requests.isSealed()
+                && transport.protocolVersion() >= Protocol.PREFETCH_RECALL_VERSION;
+    }
+
+    void returnAll(ClientConsumer consumer, ClientConsumer.Suspension suspension) {
+        // Otherwise the broker would deliver the returned messages to this consumer again.
+        suspend(consumer, suspension);
+        consumers.returnPrefetched(consumer);
+        // An application that is waiting for a message ends the suspension at once.
+        wake(consumer);
+    }
+
+    private void wake(ClientConsumer consumer) {
+        consumer.arrived();
+        lock.signalArrival();
+    }
+
+    private void suspend(ClientConsumer consumer, ClientConsumer.Suspension suspension) {
+        if (!consumer.isClosing()) {
+            consumer.setSuspension(suspension);
+            consumer.prefetch().revoke();
+            long firstUnreceivedId = consumer.deliveries().nextId();
+            consumer.deliveries().voidInTransit();
+            writer.write(SessionRequestEncoder.suspendConsumer(
+                    consumer.number(),
+                    firstUnreceivedId,
+                    consumer.deliveries().nextId(),
+                    suspension == ClientConsumer.Suspension.RECALLED));
+        }
+    }
+
+    /** Ends a suspension, because the application asks for a message. */
+    void onDemand(ClientConsumer consumer) {
+        consumer.setWorkingOnGroup(false);
+        runDeferred(consumer);
+        if (consumer.isSuspended()) {
+            consumer.setSuspension(ClientConsumer.Suspension.REFETCHING);
+            flow.grant(consumer);
+        }
+    }
+
+    /** Reports that the application has found no message, if the broker has asked for that or a poll follows. */
+    void report(ClientConsumer consumer, Demand demand) {
+        boolean isWanted =
+                demand == Demand.POLLING || consumer.unreported() == Demand.EMPTY || consumer.unreported() == demand;
+        if (isWanted && flow.mayDeliver(consumer) && !consumer.deliveries().hasPrefetched()) {
+            consumer.setUnreported(demand == Demand.EMPTY ? Demand.WAITING : Demand.NONE);
+            write(consumer, demand);
+        }
+    }
+
+    private void write(ClientConsumer consumer, Demand demand) {
+        if (mayWrite(consumer)) {
+            // The broker must not take finished messages for the cause of a crash, or keep their groups here.
+            acknowledgements.write();
+            writer.write(SessionRequestEncoder.reportDemand(
+                    consumer.number(), demand, consumer.deliveries().nextId()));
+        }
+    }
+
+    /** A broker that has restarted does not know of a timeout, and may have given the consumer an exclusive queue. */
+    void onReopened(ClientConsumer consumer) {
+        if (consumer.suspension() == ClientConsumer.Suspension.TIMED_OUT
+                && transport.protocolVersion() >= Protocol.ACK_TIMEOUT_VERSION) {
+            suspend(consumer, consumer.suspension());
+        }
+    }
+}

@@ -1,0 +1,223 @@
+package io.epona.system.simulation.delivery;
+
+import static io.epona.system.simulation.DeliveryFixture.describe;
+import static io.epona.system.simulation.DeliveryFixture.drain;
+import static io.epona.system.simulation.DeliveryFixture.pass;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.epona.jms.admin.Paused;
+import io.epona.protocol.BranchXid;
+import io.epona.system.simulation.DeliveryFixture;
+import io.epona.system.simulation.world.SimulatedSocket;
+import jakarta.jms.Connection;
+import jakarta.jms.MessageConsumer;
+import jakarta.jms.Session;
+import jakarta.jms.XASession;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import javax.transaction.xa.XAResource;
+import javax.transaction.xa.Xid;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The recall of prefetched messages. All times are those of the simulated clock. */
+class PrefetchRecallTest {
+    private final DeliveryFixture world = new DeliveryFixture();
+
+    @AfterEach
+    void stop() {
+        world.close();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 0", "2, 0", "1, 100"})
+    void shouldKeepAllWorkersBusyThatJoinABacklog(int slowOneIn, int groupCount) {
+        world.run(() -> {
+            Jobs.send(world, 200, groupCount);
+            List<String> done = new ArrayList<>();
+            long[] workMs = {0};
+            long startMs = world.scheduler().nowMs();
+            Connection connection = world.connection(world.process(), "");
+            for (int i = 0; i < 10; i++) {
+                Jobs.open(connection.createSession()).setMessageListener(Jobs.listener((number, job) -> {
+                    long jobMs = number % slowOneIn == 0 ? 200 : 10;
+                    pass(jobMs);
+                    workMs[0] += jobMs;
+                    done.add(describe(job));
+                }));
+            }
+            while (done.size() < 200) {
+                pass(10);
+            }
+
+            long utilization = 100 * workMs[0] / (10 * (world.scheduler().nowMs() - startMs));
+            assertTrue(utilization >= 75, "utilization=" + utilization);
+            assertEquals(Set.copyOf(Jobs.unmarked(0, 200)), Set.copyOf(done));
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldTakeTheMessagesOfAnIdleOrStoppedConsumerEvenForAPoll(boolean isStopped) {
+        world.run(() -> {
+            Jobs.send(world, 20, 0);
+            Connection connection = world.connection(world.process(), "");
+            MessageConsumer idle = Jobs.open(connection.createSession());
+            idle.receive();
+            if (isStopped) {
+                connection.stop();
+            }
+            pass(100);
+            MessageConsumer polling = Jobs.open(world, "");
+
+            for (String expected : Jobs.unmarked(1, 10)) {
+                assertEquals(expected, describe(polling.receiveNoWait()));
+            }
+            polling.close();
+            connection.start();
+            assertEquals(Jobs.unmarked(10, 20), drain(idle));
+        });
+    }
+
+    @Test
+    void shouldTakeTheMessagesBehindAHungListenerForAWorkerThatNeverWaits() {
+        world.run(() -> {
+            Jobs.send(world, 150, 0);
+            Jobs.open(world, "&prefetchMessages=10").setMessageListener(job -> pass(60_000));
+            pass(100);
+            List<Integer> done = new ArrayList<>();
+            Jobs.open(world, "&prefetchMessages=10").setMessageListener(Jobs.listener((number, job) -> {
+                done.add(number);
+                pass(100);
+            }));
+            pass(10_000);
+
+            assertTrue(done.contains(1) && !done.contains(0) && !done.contains(149), "done=" + done);
+        });
+    }
+
+    @Test
+    void shouldServeAnIncompleteBatchAndLeaveAnOpenBranchItsMessage() {
+        world.run(() -> {
+            Jobs.send(world, 10, 0);
+            XASession session = world.xaSession();
+            Xid xid = BranchXid.of(1, new byte[] {1}, new byte[] {1});
+            session.getXAResource().start(xid, XAResource.TMNOFLAGS);
+            Jobs.open(session).receive();
+
+            assertEquals(Jobs.unmarked(1, 10), drain(Jobs.open(world.session(Session.SESSION_TRANSACTED, ""))));
+            session.getXAResource().end(xid, XAResource.TMSUCCESS);
+            session.getXAResource().commit(xid, true);
+            assertEquals(9, world.admin().queue(Jobs.NAME).messages());
+        });
+    }
+
+    @Test
+    void shouldRecallNothingFromConsumersThatKeepUp() {
+        world.run(() -> {
+            for (int i = 0; i < 4; i++) {
+                Jobs.open(world, "").setMessageListener(job -> pass(50));
+            }
+            for (int i = 0; i < 20; i++) {
+                Jobs.send(world, 2, 0);
+                pass(60);
+            }
+            Jobs.awaitEmpty(world);
+
+            assertEquals(0, world.recallCount());
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"exclusive", "group", "priority", "selector", "pause"})
+    void shouldRecallNothingThatTheWaitingConsumerMayNotTake(String obstacle) {
+        world.run(() -> {
+            world.set(Jobs.NAME, "exclusive", obstacle.equals("exclusive"));
+            Jobs.send(world, 10, obstacle.equals("group") ? 1 : 0);
+            MessageConsumer holder = Jobs.open(world.session(
+                    Session.CLIENT_ACKNOWLEDGE, obstacle.equals("priority") ? "&consumerPriority=1" : ""));
+            holder.receive();
+            if (obstacle.equals("pause")) {
+                world.admin().pauseQueue(Jobs.NAME, Paused.RECEIVERS, "test");
+            }
+            Session other = world.session(Session.AUTO_ACKNOWLEDGE, "");
+
+            assertNull(other.createConsumer(
+                            other.createQueue(Jobs.NAME), obstacle.equals("selector") ? "number > 99" : null)
+                    .receive(10_000));
+            assertEquals(0, world.recallCount());
+            assertEquals(Jobs.unmarked(1, 10), drain(holder));
+        });
+    }
+
+    @Test
+    void shouldRecallForASelectorAndKeepTheOrderOfTheRest() {
+        world.run(() -> {
+            Jobs.send(world, 10, 0);
+            MessageConsumer holder = Jobs.open(world, "");
+            holder.receive();
+            Session other = world.session(Session.AUTO_ACKNOWLEDGE, "");
+
+            assertEquals(Jobs.unmarked(9, 10), drain(other.createConsumer(other.createQueue(Jobs.NAME), "number = 9")));
+            assertEquals(Jobs.unmarked(1, 9), drain(holder));
+        });
+    }
+
+    @Test
+    void shouldNotPassAGroupOnWhileItsAcknowledgedMessageMayBeInWork() {
+        world.run(() -> {
+            Jobs.send(world, 6, 2);
+            Jobs.open(world, "").receive();
+            MessageConsumer other = Jobs.open(world, "");
+
+            assertNull(other.receive(20_000));
+            pass(20_000);
+            assertEquals(Jobs.unmarked(1, 6), drain(other));
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldLoseAndMarkNothingIfTheReturnIsLostWithTheSocket(boolean isRestarted) {
+        world.run(() -> {
+            Jobs.send(world, 10, 0);
+            Session session = world.session(Session.SESSION_TRANSACTED, "");
+            Jobs.open(session).receive();
+            pass(100);
+            List<SimulatedSocket> sockets = world.sockets();
+            sockets.forEach(socket -> socket.toBroker().breakOff());
+            MessageConsumer other = Jobs.open(world, "");
+            assertNull(other.receive(500));
+            assertEquals(1, world.recallCount());
+            sockets.forEach(socket -> socket.toClient().reset(0));
+            if (isRestarted) {
+                world.restartBroker();
+            }
+            pass(10_000);
+            session.commit();
+
+            assertEquals(Jobs.unmarked(1, 10), drain(other));
+        });
+    }
+
+    @Test
+    void shouldStopSweepingWhileNothingChanges() {
+        world.run(() -> {
+            Jobs.send(world, 10, 0);
+            Jobs.open(world, "");
+            Jobs.open(world, "");
+            pass(10_000);
+            long before = world.scheduler().eventCount();
+            pass(60_000);
+
+            long events = world.scheduler().eventCount() - before;
+            assertTrue(events < 3_000, "events=" + events);
+        });
+    }
+}
