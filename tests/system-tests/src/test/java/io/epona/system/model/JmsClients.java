@@ -1,6 +1,7 @@
 package io.epona.system.model;
 
 import io.epona.jms.EponaJms;
+import io.epona.jms.errors.Backpressure;
 import io.epona.server.cli.CliRun;
 import io.epona.testing.driver.BrokerResponse;
 import io.epona.testing.driver.ClientDriver;
@@ -128,6 +129,8 @@ final class JmsClients implements ClientDriver {
 
     @Override
     public void rollBack(ModelSessionId id, List<ObservedDelivery> seen) {
+        // One thread plays all applications, so the rejected send of another one would make this rollback uncounted.
+        Backpressure.onNewWork();
         JmsApplication application = applications[id.client()];
         JmsCall.run(() -> {
             switch (id.mode()) {

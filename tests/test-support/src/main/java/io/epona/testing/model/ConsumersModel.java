@@ -181,6 +181,7 @@ public final class ConsumersModel {
     private void requeueLost(List<ModelMessageCopy> copies, boolean isGateway) {
         for (ModelMessageCopy copy : copies) {
             boolean isOldest = copy == copies.get(0);
+            copy.source.hasLostConsumer = true;
             lifecycle.requeue(
                     copy, isOldest ? returnOfOldest(copy, isGateway) : MessageLifecycleModel.Return.PREFETCHED);
         }

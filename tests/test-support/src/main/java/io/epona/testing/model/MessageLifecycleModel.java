@@ -11,6 +11,7 @@ import java.util.Set;
 /** Models requeueing, delayed delivery, and the ways in which a message leaves its queue without being consumed. */
 final class MessageLifecycleModel {
     private static final long REJECTION_DELAY_MS = 1_000;
+    private static final long FIRST_BACKOFF_MS = 1_000;
     private static final int EXTRA_SUSPECTED_DELIVERIES = 5;
     /** By delivery count, from the limit. */
     private static final List<Integer> SUSPECTED_DELAYS_S = List.of(1, 2, 4, 8, 16);
@@ -32,6 +33,8 @@ final class MessageLifecycleModel {
         SEEN,
         /** Its consumer has ended, probably before it began the message. */
         PREFETCHED,
+        /** Backpressure has failed its transaction. */
+        BLOCKED,
         /** Its consumer has ended, perhaps because of the message. */
         SUSPECTED
     }
@@ -41,7 +44,8 @@ final class MessageLifecycleModel {
             return;
         }
         long limit = maxDeliveries(copy.source.modelDestinationName);
-        if (reason != Return.UNSEEN && (reason != Return.PREFETCHED || copy.deliveryCount == 0)) {
+        if (reason != Return.UNSEEN
+                && (reason != Return.PREFETCHED && reason != Return.BLOCKED || copy.deliveryCount == 0)) {
             copy.deliveryCount++;
         }
         copy.release(ModelMessageCopy.State.READY);
@@ -52,6 +56,8 @@ final class MessageLifecycleModel {
         if (reason == Return.SEEN) {
             failures = copy.deliveryCount;
             delayMs = policy.redeliveryDelayMs(copy.deliveryCount);
+        } else if (reason == Return.BLOCKED) {
+            delayMs = policy.redeliveryDelayMs(1) > 0 ? policy.redeliveryDelayMs(copy.deliveryCount) : backoffMs(copy);
         } else if (reason == Return.SUSPECTED) {
             failures = copy.deliveryCount - EXTRA_SUSPECTED_DELIVERIES;
             if (DestinationTopologyModel.reaches(copy.deliveryCount, limit)) {
@@ -69,6 +75,21 @@ final class MessageLifecycleModel {
             copy.state = ModelMessageCopy.State.AWAITING_REDELIVERY;
             copy.dueMs = topology.nowMs + delayMs;
         }
+    }
+
+    /** The queue of a sole consumer pauses instead, which the scenario waits for. */
+    private long backoffMs(ModelMessageCopy copy) {
+        copy.wasBlocked = true;
+        return copy.source.consumers.size() > 1 && copy.source.exclusivity == ModelQueue.Exclusivity.OFF
+                ? FIRST_BACKOFF_MS
+                : 0;
+    }
+
+    /** A restart forgets the backoff, and a limit may evict during it. */
+    boolean canPredictBackoff(ModelMessageCopy copy) {
+        return !copy.wasBlocked
+                && copy.source.exclusivity != ModelQueue.Exclusivity.UNSETTLED
+                && (!hasLimit(copy.source) || copy.source.consumers.stream().allMatch(each -> each.credit == 0));
     }
 
     /** The application has received the message, and reports a failure. */

@@ -119,7 +119,7 @@ final class ModelDispatchRules {
     void checkNothingIsWithheld(ModelConsumer consumer) {
         for (ModelMessageCopy copy : indexOf(consumer).ready) {
             ModelViolation.unless(
-                    verdict(consumer, copy) != Verdict.MUST,
+                    verdict(consumer, copy) != Verdict.MUST || consumer.source.mayIsolate(),
                     "message is not delivered",
                     () -> copy + " to " + consumer + topology.describe(consumer.source.modelDestinationName));
         }
@@ -130,7 +130,8 @@ final class ModelDispatchRules {
         ModelViolation.unless(
                 delivered.holder.spec.priority() >= consumer.spec.priority()
                         || delivered.message().properties().group() != null
-                        || verdict(consumer, delivered) != Verdict.MUST,
+                        || verdict(consumer, delivered) != Verdict.MUST
+                        || consumer.source.mayIsolate(),
                 "consumer priority is ignored",
                 () -> delivered + " instead of " + consumer);
     }

@@ -28,6 +28,7 @@ public final class ModelMessageCopy {
 
     long readyStep;
     int deliveryCount;
+    boolean wasBlocked;
     /** A client that did not outlive a restart had it, so it must arrive as redelivered. */
     boolean isMarked;
     /** A newer value of its key has arrived while it was in flight. */

@@ -28,6 +28,7 @@ public final class ModelQueue {
     long resumedStep = -1;
 
     boolean hasHadConsumer;
+    boolean hasLostConsumer;
     /** The step of the last restart that may have marked its messages as redelivered. */
     long markedStep = -1;
 
@@ -46,6 +47,11 @@ public final class ModelQueue {
         this.modelDestinationName = modelDestinationName;
         this.spec = spec;
         this.connection = connection;
+    }
+
+    /** Whether a message that may have crashed its consumers is being delivered in isolation. */
+    boolean mayIsolate() {
+        return hasLostConsumer && copies.stream().anyMatch(copy -> copy.holder != null && copy.deliveryCount >= 2);
     }
 
     /** The queue, or the topic or pattern that is subscribed to. */

@@ -156,6 +156,17 @@ public final class TransactionsModel {
         seen.forEach(lifecycle::fail);
     }
 
+    /** Whether the model knows when these messages are redelivered after {@link #onBlocked}. */
+    public boolean canPredictBackoff(List<ModelMessageCopy> consumed) {
+        return consumed.stream().allMatch(lifecycle::canPredictBackoff);
+    }
+
+    /** Requeues what a transaction has consumed whose commit was rejected under backpressure. */
+    public void onBlocked(List<ModelMessageCopy> consumed) {
+        consumed.forEach(ModelMessageCopy::noteSettled);
+        consumed.forEach(copy -> lifecycle.requeue(copy, MessageLifecycleModel.Return.BLOCKED));
+    }
+
     void prepare(
             String id,
             ModelSessionId session,

@@ -89,13 +89,23 @@ final class SettlementSteps {
             run.expect(true, isRepeatable ? run.crashable(isVolatile, call) : call.get());
             return true;
         }
-        if (session.mode() == ModelSessionId.Mode.XA && !run.has(ModelTestFeature.VIRTUAL_TIME)) {
-            // It would wait 20 seconds for room.
-            run.clients.rollBack(session, RunContext.deliveries(consumed));
-        } else {
-            run.expect(false, call.get());
+        TransactionsModel transactions = run.model.transactions();
+        boolean backsOff = !consumed.isEmpty() && !transactions.isDoomed(session);
+        // In real time, an XA branch would wait 20 seconds for room.
+        boolean isPredictable = run.has(ModelTestFeature.VIRTUAL_TIME)
+                ? !backsOff || transactions.canPredictBackoff(consumed)
+                : !backsOff && session.mode() != ModelSessionId.Mode.XA;
+        if (!isPredictable) {
+            rollBack(run, session, consumed);
+            return false;
         }
-        onRolledBack(run, session, consumed);
+        run.expect(false, call.get());
+        if (backsOff) {
+            // This runs the broker's timers, which ends the pause of a sole consumer's queue.
+            run.faults.setClock(run.faults.nowMs());
+            transactions.onBlocked(consumed);
+        }
+        onRolledBack(run, session, backsOff ? List.of() : consumed);
         return false;
     }
 

@@ -64,8 +64,7 @@ final class RedeliveryDelays {
         return switch (cause.delay()) {
             case NO -> 0;
             case IF_REPEATED -> backoffMs(LONG_BACKOFF_MS, repeat(number) - FREE_RELEASES, MAX_LONG_BACKOFF_MS);
-            case BACKOFF ->
-                policy.redeliveryDelayMs() > 0 ? configuredMs(number, count + repeat(number)) : blockedMs(number);
+            case BACKOFF -> policy.redeliveryDelayMs() > 0 ? configuredMs(number, count) : blockedMs(number);
             case LONG_BACKOFF ->
                 Math.max(configuredMs(number, count), backoffMs(LONG_BACKOFF_MS, repeat(number), MAX_LONG_BACKOFF_MS));
             case AT_LIMIT -> suspectedMs(count);

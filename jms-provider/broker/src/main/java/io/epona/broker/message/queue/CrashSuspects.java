@@ -54,7 +54,8 @@ public final class CrashSuspects {
         if (mustSettleFirst(consumer, isRecallable && needsIsolation(chunk, index), nowMs)
                 || isSuspect(chunk, index)
                         && (isolated.holdsUp(consumer, nowMs)
-                                || consumer.isolatedOnConnection().holdsUp(consumer, nowMs))) {
+                                || isRecallable
+                                        && consumer.isolatedOnConnection().holdsUp(consumer, nowMs))) {
             consumer.setDeferred(true);
             deferred.add(consumer);
             return false;
@@ -94,7 +95,8 @@ public final class CrashSuspects {
 
     /** Has the dispatcher try the deferred consumers again. */
     void retryDeferred() {
-        for (QueueConsumer consumer : deferred) {
+        for (int i = 0; i < deferred.size(); i++) {
+            QueueConsumer consumer = deferred.get(i);
             consumer.setDeferred(false);
             consumer.queue().enqueueConsumer(consumer);
         }

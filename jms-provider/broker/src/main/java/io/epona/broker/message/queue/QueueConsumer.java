@@ -320,6 +320,9 @@ public final class QueueConsumer {
             demand.renewRation();
             queue.wake();
         }
+        if (queue.suspects != null) {
+            queue.suspects.retryDeferred();
+        }
         if (wasFull) {
             // The consumer was dequeued with credit left, so its client has no reason to grant more.
             queue.enqueueConsumer(this);
