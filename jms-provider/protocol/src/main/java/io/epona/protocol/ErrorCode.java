@@ -51,6 +51,8 @@ public enum ErrorCode {
     FORGED_SENDER(1026),
     /** The client has seen a site with a higher epoch than this broker's. */
     SITE_SUPERSEDED(1030),
+    /** The client ran out of memory or threads, or its own code threw an exception. */
+    CLIENT_FAILED(1031),
 
     /** The name or kind of a destination is not acceptable. */
     INVALID_DESTINATION(2001),

@@ -95,6 +95,17 @@ public final class AsyncLogger {
 
     /** Logs a line. If the last argument is a {@link Throwable}, it is the cause. */
     public void log(Level level, String format, Object... arguments) {
+        try {
+            submit(level, format, arguments);
+        } catch (OutOfMemoryError e) {
+            // Losing the line must not abort the caller's work, unless that work must leave an audit record.
+            if (isAudit) {
+                throw e;
+            }
+        }
+    }
+
+    private void submit(Level level, String format, Object[] arguments) {
         if (isEnabled(level)) {
             FormattingTuple text = MessageFormatter.arrayFormat(format, arguments);
             String message = String.valueOf(text.getMessage());

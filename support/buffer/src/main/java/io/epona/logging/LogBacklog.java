@@ -2,7 +2,9 @@ package io.epona.logging;
 
 import java.util.ArrayDeque;
 import java.util.HashMap;
+import java.util.LinkedList;
 import java.util.Map;
+import java.util.Queue;
 import org.slf4j.Logger;
 import org.slf4j.event.Level;
 
@@ -12,7 +14,9 @@ import org.slf4j.event.Level;
  */
 final class LogBacklog {
     private final long limit;
-    private final ArrayDeque<LogLine> lines = new ArrayDeque<>();
+    /** Linked, because an {@code ArrayDeque} loses its elements if it runs out of memory while it grows. */
+    private final Queue<LogLine> lines = new LinkedList<>();
+
     private final Map<Logger, Gap> gaps = new HashMap<>();
     private long size;
 

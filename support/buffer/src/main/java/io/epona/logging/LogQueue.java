@@ -74,6 +74,23 @@ final class LogQueue {
     }
 
     private void run() {
+        try {
+            writeAll();
+        } catch (OutOfMemoryError e) {
+            onThreadFailed();
+        }
+    }
+
+    /** The next line or flush starts another thread. */
+    private synchronized void onThreadFailed() {
+        if (thread == Thread.currentThread()) {
+            thread = null;
+            removeShutdownHook();
+            notifyAll();
+        }
+    }
+
+    private void writeAll() {
         for (LogLine line = next(); line != null; line = next()) {
             try {
                 line.write();

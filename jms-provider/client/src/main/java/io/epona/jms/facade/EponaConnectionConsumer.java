@@ -84,12 +84,16 @@ final class EponaConnectionConsumer implements ConnectionConsumer {
     }
 
     private void run() {
-        while (awaitMessages()) {
-            if (dispatch()) {
-                pauseMs = MIN_PAUSE_MS;
-            } else {
-                pause();
+        try {
+            while (awaitMessages()) {
+                if (dispatch()) {
+                    pauseMs = MIN_PAUSE_MS;
+                } else {
+                    pause();
+                }
             }
+        } catch (Throwable e) {
+            lock.scope().fail(e);
         }
     }
 
@@ -168,13 +172,14 @@ final class EponaConnectionConsumer implements ConnectionConsumer {
                             into.receiving(),
                             maxMessages,
                             load -> target.loaded().add(new ShardConsumer(into, load)));
-        } catch (JMSException | RuntimeException e) {
+        } catch (Throwable e) {
+            lock.scope().failIfUnchecked(e);
             returnToPool(server, e);
             throw e;
         }
     }
 
-    private static void returnToPool(ServerSession server, Exception failure) {
+    private static void returnToPool(ServerSession server, Throwable failure) {
         try {
             server.start();
         } catch (Throwable e) {

@@ -170,6 +170,9 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ConsumerWit
             }
             session.settle(next.source(), next.delivery());
             return next.message();
+        } catch (Throwable e) {
+            lock.scope().failIfUnchecked(e);
+            throw e;
         } finally {
             lock.unlock();
         }
@@ -213,6 +216,9 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ConsumerWit
         lock.lock();
         try {
             return awaitNext(timeoutNs, true);
+        } catch (Throwable e) {
+            lock.scope().failIfUnchecked(e);
+            throw e;
         } finally {
             lock.unlock();
         }
@@ -228,6 +234,9 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ConsumerWit
                 session.settle(next.source(), consumer.takePeeked());
             }
             return isNext;
+        } catch (Throwable e) {
+            lock.scope().failIfUnchecked(e);
+            throw e;
         } finally {
             lock.unlock();
         }

@@ -57,6 +57,9 @@ final class EponaXAResource implements XAResource {
             return call.call();
         } catch (JMSException e) {
             throw failure(XAException.XAER_RMFAIL, e.getMessage(), e);
+        } catch (Throwable e) {
+            state.protocolSession().lock().scope().failIfUnchecked(e);
+            throw e;
         } finally {
             // A deferred close completes once this resource is unreachable, which must not happen during a call.
             Reference.reachabilityFence(this);

@@ -94,6 +94,9 @@ final class JmsMessageSender {
                     completions.add(new AsyncSend(
                             sent.sequence(), message, encoded.length(), listener, sent.sender(), producer));
                 }
+            } catch (Throwable e) {
+                session.lock().scope().failIfUnchecked(e);
+                throw e;
             } finally {
                 session.lock().unlock();
             }

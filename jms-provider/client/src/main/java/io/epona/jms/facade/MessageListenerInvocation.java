@@ -9,6 +9,7 @@ import io.epona.jms.receive.InboundDelivery;
 import io.epona.jms.shard.ShardConsumer;
 import io.epona.jms.shard.ShardedConsumer;
 import io.epona.logging.AsyncLogger;
+import io.epona.protocol.loop.FailureScope;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageListener;
 
@@ -72,8 +73,9 @@ final class MessageListenerInvocation implements ListenerInvocation {
 
     @Override
     public void run() {
+        FailureScope scope = session.protocolSession().lock().scope();
         InboundDelivery delivery = first;
-        while (call(delivery)) {
+        while (call(delivery) && !scope.hasFailed()) {
             delivery = rest.peek();
             if (delivery == null || EponaConsumer.isExpired(delivery) || !rest.claim()) {
                 return;
@@ -86,9 +88,9 @@ final class MessageListenerInvocation implements ListenerInvocation {
     /** Returns false if the message is malformed or the listener throws. */
     private boolean call(InboundDelivery delivery) {
         isConsumed = false;
-        EponaMessage message = null;
+        // An error in decoding is not the listener's: the next commit would acknowledge a message that it never saw.
+        EponaMessage message = decode(delivery);
         try {
-            message = decode(delivery);
             if (message != null) {
                 listener.onMessage(message);
                 isConsumed = true;

@@ -89,6 +89,9 @@ final class ServerSessionRunner {
             session.onListenerFailed();
             Thread.currentThread().interrupt();
             throw JmsExceptionFactory.of(ErrorCode.INTERRUPTED, "interrupted while running the session", e);
+        } catch (Throwable e) {
+            lock.scope().failIfUnchecked(e);
+            throw e;
         } finally {
             session.protocolSession().flushAcknowledgements();
             lock.unlock();
@@ -152,11 +155,14 @@ final class ServerSessionRunner {
             // A failing listener must not stop the delivery of other messages.
             LOG.warn("listener failed: message={}", message, e);
         } finally {
-            if (!isConsumed) {
-                session.onListenerFailed();
+            try {
+                if (!isConsumed) {
+                    session.onListenerFailed();
+                }
+            } finally {
+                lock.lock();
+                session.dispatcher().leaveServerThread();
             }
-            lock.lock();
-            session.dispatcher().leaveServerThread();
             session.xa().onListenerReturned();
         }
         if (isConsumed) {

@@ -11,6 +11,7 @@ import io.epona.protocol.tls.TlsException;
 import io.epona.protocol.transport.FrameLink;
 import io.epona.protocol.transport.FrameListener;
 import io.epona.protocol.transport.Transports;
+import io.epona.shaded.io.netty.util.concurrent.FutureListener;
 import io.epona.shaded.io.netty.util.concurrent.ScheduledFuture;
 import java.net.InetSocketAddress;
 import java.util.LinkedHashSet;
@@ -257,7 +258,7 @@ final class BrokerDialer {
     private void connectInVm(int current) {
         try {
             Transports.connectInVm(uri.vmName(), endpoint(current))
-                    .addListener(future -> onOutcome(current, future.cause()));
+                    .addListener(outcomeListener(current));
         } catch (RejectedExecutionException e) {
             failed(current, unreachable("the broker's event loop has stopped"), false);
         }
@@ -350,12 +351,12 @@ final class BrokerDialer {
             Consumer<Boolean> onTcpOutcome = watchConnect(current);
             platform.connect(socketKey.address(), timeoutMs, endpoint(current))
                     .addListener(future -> onTcpOutcome.accept(future.isSuccess()))
-                    .addListener(future -> onOutcome(current, future.cause()));
+                    .addListener(outcomeListener(current));
         } else {
             SharedClientSocketPool.SocketKey wanted = socketKey;
             // Reading certificate files can block.
             CompletableFuture.supplyAsync(() -> engine(wanted), task -> platform.offload(task, "epona-client-tls"))
-                    .whenCompleteAsync((engine, failure) -> dialSecurely(current, engine, failure), loop);
+                    .whenComplete((engine, failure) -> loop.execute(() -> dialSecurely(current, engine, failure)));
         }
     }
 
@@ -372,7 +373,7 @@ final class BrokerDialer {
             onOutcome(current, failure.getCause());
         } else if (current == attempt) {
             Transports.connect(socketKey.address(), timeoutMs, endpoint(current), engine, watchConnect(current))
-                    .addListener(future -> onOutcome(current, future.cause()));
+                    .addListener(outcomeListener(current));
         }
     }
 
@@ -385,6 +386,17 @@ final class BrokerDialer {
 
     void onEnded(FrameLink link) {
         sockets.remove(link);
+    }
+
+    /** Netty only logs the exception of a listener, which may have ended one attempt without starting the next. */
+    private FutureListener<Object> outcomeListener(int current) {
+        return future -> {
+            try {
+                onOutcome(current, future.cause());
+            } catch (Throwable e) {
+                loop.failures().failAll(e);
+            }
+        };
     }
 
     /** @param cause null if the socket is connected */

@@ -360,7 +360,12 @@ public final class ClientSession implements SessionXaBranches.Owner {
     void fail(ErrorCodeAndText reason) {
         lock.lock();
         try {
-            branches.abandon();
+            try {
+                branches.abandon();
+            } catch (RuntimeException e) {
+                // Damaged state must not keep the calls of this session, or of the next, waiting.
+                lock.scope().fail(e);
+            }
             events.onFailure(reason);
         } finally {
             lock.unlock();

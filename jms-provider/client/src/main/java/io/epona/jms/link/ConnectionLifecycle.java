@@ -13,6 +13,7 @@ import io.epona.protocol.LoginMechanism;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.UriOption;
 import io.epona.protocol.loop.ClientLoop;
+import io.epona.protocol.loop.FailureScope;
 import io.epona.protocol.shard.ShardPromotion;
 import io.epona.protocol.shard.ShardSets;
 import io.epona.protocol.transport.FrameLink;
@@ -28,8 +29,7 @@ import java.util.random.RandomGenerator;
 /** The state machine of a connection: connect, handshake, reconnect and resume, failure and close. Event loop only. */
 final class ConnectionLifecycle implements FrameReader.Owner {
     private static final AsyncLogger LOG = AsyncLogger.of(ConnectionLifecycle.class);
-    private static final ErrorCodeAndText NO_LONGER_A_SHARD = new ErrorCodeAndText(
-            ErrorCode.WRONG_SHARD, "broker was a shard and has lost its data, restore it or run epona shards replace");
+    private static final ErrorCodeAndText CLOSED = new ErrorCodeAndText(ErrorCode.CLOSED, "connection is closed");
 
     private final EponaUri uri;
     private final LoginMethod login;
@@ -37,6 +37,7 @@ final class ConnectionLifecycle implements FrameReader.Owner {
     private final CutTokens cutTokens;
     private final DeploymentMemory memory;
     private final ClientLoop loop;
+    private final FailureScope scope;
     private final FrameWriter writer;
     private final FrameRoutingTable routingTable;
     private final TemporaryDestinationRegistry temporaryNames;
@@ -48,7 +49,7 @@ final class ConnectionLifecycle implements FrameReader.Owner {
     private final ReconnectScheduler reconnects;
     private final Heartbeats heartbeats;
     private final LinkCloser closer;
-    private final DamagedMessageResendLimit resends = new DamagedMessageResendLimit();
+    private final RepeatedFailureLimit repeats = new RepeatedFailureLimit();
     private ConnectionIdentity identity;
     private volatile ConnectionState state = ConnectionState.NEW;
     private FrameReader reader;
@@ -67,18 +68,17 @@ final class ConnectionLifecycle implements FrameReader.Owner {
     private boolean expectsShard;
 
     private boolean hasBeenLost;
+    private boolean isScopeFailureHandled;
     private volatile ErrorCodeAndText failure;
     /** Why a shard has been unreachable for longer than the resume timeout; usually null. */
     private String outage;
 
-    private volatile long brokerRunId;
-    private volatile int protocolVersion;
-    private volatile boolean checksSends;
-    private volatile boolean verifiesSender;
+    private volatile BrokerProfile broker = BrokerProfile.UNKNOWN;
 
     ConnectionLifecycle(
             BrokerUriAndCredentials target,
             SharedClientEventLoop.Lease lease,
+            FailureScope scope,
             FrameWriter writer,
             FrameRoutingTable routingTable,
             TemporaryDestinationRegistry temporaryNames,
@@ -94,6 +94,7 @@ final class ConnectionLifecycle implements FrameReader.Owner {
         cutTokens = lease.cutTokens();
         this.memory = target.memory();
         this.loop = lease.loop();
+        this.scope = scope;
         this.allocator = lease.allocator();
         this.writer = writer;
         this.routingTable = routingTable;
@@ -107,28 +108,14 @@ final class ConnectionLifecycle implements FrameReader.Owner {
     }
 
     /** From the last handshake; any thread. */
-    int protocolVersion() {
-        return protocolVersion;
-    }
-
-    /** Whether the broker checks permissions on sends, according to the last handshake; any thread. */
-    boolean checksSends() {
-        return checksSends;
-    }
-
-    boolean verifiesSender() {
-        return verifiesSender;
-    }
-
-    /** The broker's run id from the last handshake, 0 before the first; any thread. */
-    long brokerRunId() {
-        return brokerRunId;
+    BrokerProfile broker() {
+        return broker;
     }
 
     /** Whether a socket to a broker is established, with all sessions resumed; any thread. */
     boolean isConnected() {
         ConnectionState current = state;
-        return current == ConnectionState.LIVE || current == ConnectionState.IDLE;
+        return (current == ConnectionState.LIVE || current == ConnectionState.IDLE) && !scope.hasFailed();
     }
 
     /** Why the connection has failed permanently, or null; any thread. */
@@ -150,8 +137,18 @@ final class ConnectionLifecycle implements FrameReader.Owner {
 
     /** Connects the first socket. */
     void connect(CompletableFuture<Void> outcome) {
+        if (beginWait(outcome)) {
+            startDialing();
+        }
+    }
+
+    /** Returns false, and fails the outcome, if the connection has ended. */
+    private boolean beginWait(CompletableFuture<Void> outcome) {
         waiting = outcome;
-        startDialing();
+        if (state == ConnectionState.CLOSED || failure != null) {
+            fail(waiting, state == ConnectionState.CLOSED ? CLOSED : failure);
+        }
+        return !waiting.isDone();
     }
 
     /** Connects to a further shard like a connection that is lost, so that sessions can be added and used meanwhile. */
@@ -180,9 +177,7 @@ final class ConnectionLifecycle implements FrameReader.Owner {
 
     /** Starts the handshake on the first link, or on a new one if that was lost. */
     void handshake(String clientId, CompletableFuture<Void> outcome) {
-        waiting = outcome;
-        if (state == ConnectionState.CLOSED) {
-            fail(waiting, new ErrorCodeAndText(ErrorCode.CLOSED, "connection is closed"));
+        if (!beginWait(outcome)) {
             return;
         }
         isHandshakeRequested = true;
@@ -198,7 +193,7 @@ final class ConnectionLifecycle implements FrameReader.Owner {
 
     private FrameListener onConnected(FrameLink link) {
         dropUnwelcomed();
-        FrameReader connected = new FrameReader(link, this, router, allocator);
+        FrameReader connected = new FrameReader(link, this, router, allocator, scope);
         reader = connected;
         Runnable onAuthenticated = () -> {
             if (reader == connected) {
@@ -238,15 +233,9 @@ final class ConnectionLifecycle implements FrameReader.Owner {
         if (from != reader) {
             return;
         }
-        int minVersion = shards.map() == null ? Protocol.MIN_VERSION : Protocol.SHARD_VERSION;
-        if (welcome.protocolVersion() < minVersion || welcome.protocolVersion() > Protocol.VERSION) {
-            from.end(new ErrorCodeAndText(
-                    ErrorCode.UNSUPPORTED_VERSION,
-                    "unsupported broker protocol version: version=" + welcome.protocolVersion() + " known=" + minVersion
-                            + "-" + Protocol.VERSION));
-            return;
-        } else if (expectsShard && welcome.sharded() != 1) {
-            from.end(NO_LONGER_A_SHARD);
+        ErrorCodeAndText mismatch = BrokerProfile.mismatchOf(welcome, shards.map() != null, expectsShard);
+        if (mismatch != null) {
+            from.end(mismatch);
             return;
         }
         AnnouncedEpoch epoch = AnnouncedEpoch.of(welcome);
@@ -263,21 +252,17 @@ final class ConnectionLifecycle implements FrameReader.Owner {
     /** @param loss the warning of a forced promotion; usually null */
     private void onAccepted(FrameReader from, WelcomeDecoder welcome, ErrorCodeAndText loss) {
         dialer.onSucceeded();
-        protocolVersion = welcome.protocolVersion();
-        checksSends = welcome.checksSends() == 1;
-        verifiesSender = welcome.verifiesSender() == 1;
+        repeats.onWelcomed(loop.nowNs());
+        boolean isSameRun = welcome.brokerRunId() == broker.runId();
+        broker = BrokerProfile.of(welcome);
+        int version = broker.protocolVersion();
         dialer.share(from.link());
-        boolean isSameRun = welcome.brokerRunId() == brokerRunId;
-        brokerRunId = welcome.brokerRunId();
         from.link().setMaxFrameLength((int) Math.min(Integer.MAX_VALUE, welcome.maxFrameLength()));
-        if (protocolVersion >= Protocol.FRAGMENT_VERSION) {
+        if (version >= Protocol.FRAGMENT_VERSION) {
             from.link().enableFragments(new FrameSessions(routingTable::sessionOf));
         }
-        int messageLimit = protocolVersion >= Protocol.MESSAGE_LIMIT_VERSION
-                ? (int) Math.min(Protocol.HIGHEST_MESSAGE_LIMIT, welcome.maxMessageLength())
-                : Protocol.MAX_MESSAGE_LENGTH;
-        writer.forward(protocolVersion >= Protocol.SITE_EPOCH_VERSION ? cutTokens : null);
-        writer.attach(from.link(), protocolVersion, welcome.acceptsCompression() == 1, messageLimit);
+        writer.forward(version >= Protocol.SITE_EPOCH_VERSION ? cutTokens : null);
+        writer.attach(from.link(), version, welcome.acceptsCompression() == 1, broker.messageLimit());
         heartbeats.start(from, Math.max(1, welcome.heartbeatMs()));
         if (state == ConnectionState.GREETING) {
             moveTo(ConnectionState.LIVE);
@@ -372,7 +357,7 @@ final class ConnectionLifecycle implements FrameReader.Owner {
         } else if (failure != null) {
             session.events().onFailure(failure);
         } else if (state == ConnectionState.CLOSED) {
-            session.events().onFailure(new ErrorCodeAndText(ErrorCode.CLOSED, "connection is closed"));
+            session.events().onFailure(CLOSED);
         } else if (reader != null && reader.isWelcomed()) {
             session.events().onLink(true);
         } else if (outage != null) {
@@ -388,7 +373,7 @@ final class ConnectionLifecycle implements FrameReader.Owner {
         if (state == ConnectionState.CLOSED) {
             closer.onClosed();
             return;
-        } else if (from != reader) {
+        } else if (from != reader || scope.hasFailed()) {
             return;
         }
         if (!isFinal(reason)) {
@@ -399,9 +384,9 @@ final class ConnectionLifecycle implements FrameReader.Owner {
         reader = null;
         heartbeats.stop();
         writer.detach();
-        if (wasWelcomed && reason.code() == ErrorCode.DAMAGED_IN_TRANSIT && !resends.mayRetry(reason.text())) {
-            fail(new ErrorCodeAndText(
-                    reason.code(), reason.text() + " attempts=" + DamagedMessageResendLimit.MAX_ATTEMPTS));
+        ErrorCodeAndText repeated = wasWelcomed ? repeats.onEnded(reason, from.hasReassembled(), loop.nowNs()) : null;
+        if (repeated != null) {
+            fail(repeated);
             return;
         }
         switch (state) {
@@ -524,6 +509,26 @@ final class ConnectionLifecycle implements FrameReader.Owner {
         abort(reason);
         shards.onFailed(reason);
         onFailure.accept(reason);
+        scope.setReported();
+    }
+
+    /** Ends the connection after an exception in the client's own code. It is called again if it runs out of memory halfway. */
+    void onScopeFailed() {
+        if (isScopeFailureHandled) {
+            return;
+        }
+        ErrorCodeAndText reason = ErrorCodeAndText.ofEscaped(scope.cause());
+        try {
+            abort(reason);
+            // An earlier abort may have been cut short.
+            endLinkAndCalls(failure == null ? reason : failure);
+        } finally {
+            if (state != ConnectionState.CLOSED && !scope.isReported()) {
+                fail(reason);
+                LOG.error("exception in the client's own code", scope.cause());
+            }
+        }
+        isScopeFailureHandled = true;
     }
 
     /** Fails the connection without reporting it, as when the link to another shard has failed. */
@@ -531,12 +536,23 @@ final class ConnectionLifecycle implements FrameReader.Owner {
         if (state.permits(ConnectionState.FAILED)) {
             failure = reason;
             moveTo(ConnectionState.FAILED);
+            endLinkAndCalls(reason);
+        }
+    }
+
+    private void endLinkAndCalls(ErrorCodeAndText reason) {
+        try {
             reconnects.stop();
             // A graceful close would tell the broker that the application has seen none of its deliveries.
             endReader(ended -> ended.end(reason));
-            routingTable.sessions().forEach(session -> session.fail(reason));
-            fail(waiting, reason);
+        } finally {
+            failCalls(reason);
         }
+    }
+
+    private void failCalls(ErrorCodeAndText reason) {
+        routingTable.sessions().forEach(session -> session.fail(reason));
+        fail(waiting, reason);
     }
 
     private static void fail(CompletableFuture<Void> outcome, ErrorCodeAndText reason) {
@@ -553,12 +569,10 @@ final class ConnectionLifecycle implements FrameReader.Owner {
         moveTo(ConnectionState.CLOSED);
 
         reconnects.stop();
-        ErrorCodeAndText reason = new ErrorCodeAndText(ErrorCode.CLOSED, "connection is closed");
-        routingTable.sessions().forEach(session -> session.fail(reason));
-        fail(waiting, reason);
+        failCalls(CLOSED);
         closer.await(reader, whenClosed);
         // Before the resume is complete, the broker does not know which deliveries the application has seen.
-        endReader(isResuming ? ended -> ended.end(reason) : FrameReader::disconnect);
+        endReader(isResuming ? ended -> ended.end(CLOSED) : FrameReader::disconnect);
     }
 
     private void endReader(Consumer<FrameReader> how) {

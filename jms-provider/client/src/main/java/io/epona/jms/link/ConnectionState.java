@@ -22,9 +22,9 @@ enum ConnectionState {
     boolean permits(ConnectionState next) {
         return switch (this) {
             case NEW -> next == DIALING || next == LOST || next == FAILED || next == CLOSED;
-            case DIALING -> next == IDLE || next == GREETING || next == NEW || next == CLOSED;
-            case IDLE -> next == GREETING || next == NEW || next == CLOSED;
-            case GREETING -> next == LIVE || next == DIALING || next == NEW || next == CLOSED;
+            case DIALING -> next == IDLE || next == GREETING || next == NEW || next == FAILED || next == CLOSED;
+            case IDLE -> next == GREETING || next == NEW || next == FAILED || next == CLOSED;
+            case GREETING -> next == LIVE || next == DIALING || next == NEW || next == FAILED || next == CLOSED;
             case LIVE -> next == LOST || next == FAILED || next == CLOSED;
             case LOST -> next == LIVE || next == FAILED || next == CLOSED;
             case FAILED -> next == CLOSED;

@@ -5,6 +5,7 @@ import io.epona.jms.session.OutgoingFrame;
 import io.epona.protocol.ConnectionEnding;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.loop.FailureScope;
 import io.epona.protocol.shard.ShardPromotion;
 import io.epona.protocol.transport.FrameLink;
 import io.epona.protocol.transport.FrameListener;
@@ -51,6 +52,7 @@ final class FrameReader implements FrameListener, FragmentedFrame.Listener {
 
     private final FrameLink link;
     private final Owner owner;
+    private final FailureScope scope;
     private final InboundFrameRouter router;
     private final LargeArrayAllocator allocator;
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
@@ -64,13 +66,16 @@ final class FrameReader implements FrameListener, FragmentedFrame.Listener {
     /** The negotiated protocol version; 0 before the welcome. */
     private int brokerVersion;
 
+    private boolean hasReassembled;
     private boolean isEnded;
     /** Whether frames are dropped: after a disconnect, and after a damaged message, whose resend they would overtake. */
     private boolean isDiscarding;
 
     private ErrorCodeAndText reason = LOST;
 
-    FrameReader(FrameLink link, Owner owner, InboundFrameRouter router, LargeArrayAllocator allocator) {
+    FrameReader(
+            FrameLink link, Owner owner, InboundFrameRouter router, LargeArrayAllocator allocator, FailureScope scope) {
+        this.scope = scope;
         this.allocator = allocator;
         this.link = link;
         this.owner = owner;
@@ -85,6 +90,11 @@ final class FrameReader implements FrameListener, FragmentedFrame.Listener {
         return isWelcomed;
     }
 
+    /** Whether a frame has arrived in fragments. */
+    boolean hasReassembled() {
+        return hasReassembled;
+    }
+
     /** Starts authentication; must be called before anything else. */
     void authenticate(LoginHandshake begun) {
         handshake = begun;
@@ -93,6 +103,9 @@ final class FrameReader implements FrameListener, FragmentedFrame.Listener {
 
     /** Writes a frame directly, bypassing the connection's writer, which is attached only after the handshake. */
     void writeNow(OutgoingFrame frame) {
+        if (scope.hasFailed()) {
+            return;
+        }
         OutgoingFrameBuffer frames = new OutgoingFrameBuffer();
         MutableDirectBuffer buffer = frames.begin(frame.maxLength());
         frames.end(frame.encoding().encode(buffer, frames.offset(), new MessageHeaderEncoder()));
@@ -101,7 +114,12 @@ final class FrameReader implements FrameListener, FragmentedFrame.Listener {
 
     /** Closes the link; the owner is notified. */
     void close() {
-        link.close();
+        if (scope.hasFailed()) {
+            // A write may have broken off halfway. The other connections on the socket resume.
+            link.drop();
+        } else {
+            link.close();
+        }
     }
 
     /**
@@ -137,19 +155,20 @@ final class FrameReader implements FrameListener, FragmentedFrame.Listener {
 
     @Override
     public void onReassembled(DirectBuffer buffer, int frameLength, FragmentedFrame.Message message) {
+        hasReassembled = true;
         onFrame(buffer, 0, frameLength, message);
         // The socket signals the end of a read only to links for which it has dispatched a whole frame.
-        router.endFrames();
+        onFramesEnd();
     }
 
     /**
      * A resumed connection gets the same frame again. Up to the default message limit the shortage may pass, but a client that is
-     * too small for a raised limit fails for good.
+     * too small for a raised limit fails at once. The {@link RepeatedFailureLimit} ends the other attempts.
      */
     @Override
     public void onHeapExhausted(int frameLength) {
         isDiscarding = true;
-        ErrorCode code = frameLength > Protocol.MAX_FRAME_LENGTH ? ErrorCode.FRAME_TOO_LONG : ErrorCode.CONNECT_FAILED;
+        ErrorCode code = frameLength > Protocol.MAX_FRAME_LENGTH ? ErrorCode.FRAME_TOO_LONG : ErrorCode.CLIENT_FAILED;
         end(new ErrorCodeAndText(code, "too little heap for a message, raise -Xmx: length=" + frameLength));
     }
 
@@ -160,7 +179,7 @@ final class FrameReader implements FrameListener, FragmentedFrame.Listener {
 
     /** @param message null unless the frame's message has been reassembled apart from the buffer */
     private void onFrame(DirectBuffer buffer, int offset, int length, FragmentedFrame.Message message) {
-        if (isDiscarding) {
+        if (isDiscarding || scope.hasFailed()) {
             return;
         }
         header.wrap(buffer, offset);
@@ -178,6 +197,8 @@ final class FrameReader implements FrameListener, FragmentedFrame.Listener {
             onMalformed(
                     ErrorCode.MALFORMED_FRAME,
                     "truncated frame: template=" + header.templateId() + " length=" + length);
+        } catch (Throwable e) {
+            scope.fail(e);
         }
     }
 
@@ -259,7 +280,20 @@ final class FrameReader implements FrameListener, FragmentedFrame.Listener {
 
     @Override
     public void onFramesEnd() {
-        router.endFrames();
+        try {
+            if (!scope.hasFailed()) {
+                router.endFrames();
+            }
+        } catch (Throwable e) {
+            scope.fail(e);
+        }
+    }
+
+    @Override
+    public void onSocketException(Throwable cause) {
+        if (reason == LOST && isWelcomed) {
+            reason = ErrorCodeAndText.ofEscaped(cause);
+        }
     }
 
     @Override
@@ -274,10 +308,14 @@ final class FrameReader implements FrameListener, FragmentedFrame.Listener {
 
     @Override
     public void onClosed() {
-        if (!isEnded) {
-            isEnded = true;
-            router.endFrames();
-            owner.onEnded(this, reason);
+        try {
+            if (!isEnded) {
+                isEnded = true;
+                onFramesEnd();
+                owner.onEnded(this, reason);
+            }
+        } catch (Throwable e) {
+            scope.fail(e);
         }
     }
 }

@@ -17,6 +17,7 @@ import io.epona.protocol.ErrorCode;
 import io.epona.protocol.UriOption;
 import io.epona.protocol.loop.ClientLoop;
 import io.epona.protocol.loop.EventLoops;
+import io.epona.protocol.loop.FailureScope;
 import io.epona.protocol.shard.BranchResolution;
 import io.epona.protocol.shard.ShardPromotion;
 import io.epona.protocol.shard.ShardRule;
@@ -40,7 +41,11 @@ public final class ResumableConnection implements XaSessionTransport {
 
     private final SharedClientResources resources;
     private final EponaUri uri;
+    private final SharedClientEventLoop.Lease lease;
     private final ClientLoop loop;
+    private final FailureScope scope;
+    private final Runnable failureWatcher = this::checkScope;
+    private final CompletableFuture<Void> disconnected;
     private final FrameWriter writer;
     private final FrameRoutingTable routingTable = new FrameRoutingTable();
     private final TemporaryDestinationRegistry temporaryNames =
@@ -55,12 +60,16 @@ public final class ResumableConnection implements XaSessionTransport {
     private volatile boolean isCloseRequested;
     private boolean isHandshakeDone;
 
+    /** @param sibling the same connection's link to another shard; null for none */
     private ResumableConnection(
             BrokerUriAndCredentials target,
             SharedClientResources resources,
+            ResumableConnection sibling,
             ShardListener shards,
             Consumer<JMSException> onFailure) {
-        SharedClientEventLoop.Lease lease = resources.loop().acquire();
+        lease = sibling == null ? resources.loop().acquire() : resources.loop().retain(sibling.lease);
+        scope = sibling == null ? lease.loop().failures().newScope() : sibling.scope;
+        disconnected = resources.platform().newFuture();
         this.shards = shards;
         this.resources = resources;
         this.uri = target.uri();
@@ -68,15 +77,31 @@ public final class ResumableConnection implements XaSessionTransport {
         loop.busyPoll().add(uri.option(UriOption.BUSY_POLL_US));
         this.onFailure = onFailure;
         random = resources.platform().newRandom();
-        writer = new FrameWriter(loop);
+        writer = new FrameWriter(loop, scope);
         lifecycle = new ConnectionLifecycle(
                 target,
                 lease,
+                scope,
                 writer,
                 routingTable,
                 temporaryNames,
                 shards,
                 failure -> onFailure.accept(failure.toException()));
+        loop.failures().watch(failureWatcher);
+    }
+
+    /** Event loop. */
+    private void checkScope() {
+        try {
+            if (scope.hasFailed()) {
+                lifecycle.onScopeFailed();
+            }
+        } finally {
+            if (scope.hasFailed() && isClosed.get()) {
+                // The failure may have hit the close itself.
+                disconnected.complete(null);
+            }
+        }
     }
 
     /**
@@ -92,12 +117,8 @@ public final class ResumableConnection implements XaSessionTransport {
     }
 
     /** Creates the link to a further shard, which {@link #connectInBackground} starts. */
-    public static ResumableConnection unconnected(
-            BrokerUriAndCredentials target,
-            SharedClientResources resources,
-            ShardListener shards,
-            Consumer<JMSException> onFailure) {
-        return new ResumableConnection(target, resources, shards, onFailure);
+    public ResumableConnection newSibling(BrokerUriAndCredentials target, ShardListener listener) {
+        return new ResumableConnection(target, resources, this, listener, onFailure);
     }
 
     /** Like the overload without a runtime, but shares resources only with connections of the given runtime, and may route. */
@@ -107,7 +128,7 @@ public final class ResumableConnection implements XaSessionTransport {
             ShardListener shards,
             Consumer<JMSException> onFailure)
             throws JMSException {
-        ResumableConnection connection = new ResumableConnection(target, resources, shards, onFailure);
+        ResumableConnection connection = new ResumableConnection(target, resources, null, shards, onFailure);
         boolean isConnected = false;
         try {
             connection.await(connection.lifecycle::connect, "connect");
@@ -205,7 +226,7 @@ public final class ResumableConnection implements XaSessionTransport {
 
     private ClientSession addSession(boolean isTransacted, ClientSession sibling, long producerId) {
         int number = routingTable.nextSession();
-        SessionLock lock = sibling == null ? new SessionLock(loop, resources.platform()) : sibling.lock();
+        SessionLock lock = sibling == null ? new SessionLock(loop, scope, resources.platform()) : sibling.lock();
         ClientSession session = new ClientSession(
                 this,
                 number,
@@ -329,19 +350,23 @@ public final class ResumableConnection implements XaSessionTransport {
     private void end() {
         if (isClosed.compareAndSet(false, true)) {
             loop.busyPoll().remove(uri.option(UriOption.BUSY_POLL_US));
-            CompletableFuture<Void> said = resources.platform().newFuture();
-            loop.execute(() -> lifecycle.close(() -> said.complete(null)));
+            loop.execute(() -> lifecycle.close(() -> disconnected.complete(null)));
             if (loop.inEventLoop()) {
                 // The event loop cannot wait for its own termination.
-                said.thenRun(() -> resources
+                disconnected.thenRun(() -> resources
                         .platform()
-                        .newSharedThread(resources.loop()::release, "epona-client-end")
+                        .newSharedThread(this::releaseLoop, "epona-client-end")
                         .start());
             } else {
-                said.join();
-                resources.loop().release();
+                disconnected.join();
+                releaseLoop();
             }
         }
+    }
+
+    private void releaseLoop() {
+        loop.failures().unwatch(failureWatcher);
+        resources.loop().release(lease);
     }
 
     @Override
@@ -370,22 +395,22 @@ public final class ResumableConnection implements XaSessionTransport {
 
     @Override
     public int protocolVersion() {
-        return lifecycle.protocolVersion();
+        return lifecycle.broker().protocolVersion();
     }
 
     @Override
     public boolean checksSends() {
-        return lifecycle.checksSends();
+        return lifecycle.broker().checksSends();
     }
 
     /** Whether the broker that it is or was last connected to sets {@code JMSXUserID}; false before the first handshake. */
     public boolean verifiesSender() {
-        return lifecycle.verifiesSender();
+        return lifecycle.broker().verifiesSender();
     }
 
     /** The run id of the broker that it is or was last connected to; 0 before the first handshake. */
     public long brokerRunId() {
-        return lifecycle.brokerRunId();
+        return lifecycle.broker().runId();
     }
 
     @Override

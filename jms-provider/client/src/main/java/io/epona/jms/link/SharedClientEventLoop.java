@@ -4,8 +4,14 @@ import io.epona.jms.session.ClientPlatform;
 import io.epona.jms.session.CutTokens;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.loop.ClientLoop;
+import java.util.IdentityHashMap;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 
-/** The event loop that the connections of a {@link SharedClientResources} share; it lives as long as one of them does. Thread-safe. */
+/**
+ * The event loop that the connections of a {@link SharedClientResources} share; it lives as long as one of them does. After it has
+ * failed, new connections get another. Thread-safe.
+ */
 final class SharedClientEventLoop {
     /**
      * Created eagerly: an application server may have closed the class loader by the time the last connection closes.
@@ -17,8 +23,9 @@ final class SharedClientEventLoop {
     /** Outlives the loop. */
     private final KnownEpochs epochs = new KnownEpochs();
 
+    private final Map<Lease, AtomicInteger> userCounts = new IdentityHashMap<>();
+    /** The lease for new connections; null while there is none. */
     private Lease lease;
-    private int userCount;
 
     /** The shared resources that a connection uses until it releases them. */
     record Lease(
@@ -37,7 +44,7 @@ final class SharedClientEventLoop {
     }
 
     synchronized Lease acquire() {
-        if (userCount++ == 0) {
+        if (lease == null || lease.loop().failures().cause() != null) {
             ClientLoop loop = platform.newLoop();
             lease = new Lease(
                     loop,
@@ -50,7 +57,13 @@ final class SharedClientEventLoop {
                     new LargeArrayAllocator(task -> platform.offload(task, "epona-client-allocator")),
                     platform);
         }
-        return lease;
+        return retain(lease);
+    }
+
+    /** Like {@link #acquire}, for a further link of a connection, which must run on the same loop even if that has failed. */
+    synchronized Lease retain(Lease used) {
+        userCounts.computeIfAbsent(used, unused -> new AtomicInteger()).incrementAndGet();
+        return used;
     }
 
     /**
@@ -62,22 +75,23 @@ final class SharedClientEventLoop {
      * <li>The old loop stops outside the lock, which blocks only the closing thread.
      * </ol>
      */
-    void release() {
-        ClientLoop unused = removeUser();
-        if (unused != null) {
-            unused.end();
+    void release(Lease used) {
+        if (removeUser(used)) {
+            used.loop().end();
             AsyncLogger.flush();
             leakWorkaround.clear();
         }
     }
 
-    /** Returns the loop if this was its last user, else null. */
-    private synchronized ClientLoop removeUser() {
-        if (--userCount > 0) {
-            return null;
+    /** Returns whether this was the last user. */
+    private synchronized boolean removeUser(Lease used) {
+        if (userCounts.get(used).decrementAndGet() > 0) {
+            return false;
         }
-        ClientLoop unused = lease.loop();
-        lease = null;
-        return unused;
+        userCounts.remove(used);
+        if (lease == used) {
+            lease = null;
+        }
+        return true;
     }
 }

@@ -28,10 +28,19 @@ final class SharedDnsLookups {
     /** @param onResolved receives the result of {@link BrokerAddressRotation#resolve} later, on the event loop */
     void resolve(Host host, Consumer<List<InetSocketAddress>> onResolved) {
         if (!pending.containsKey(host)) {
-            platform.offload(() -> lookUp(host), "epona-client-resolver");
+            platform.offload(() -> lookUpGuarded(host), "epona-client-resolver");
             pending.put(host, new ArrayList<>());
         }
         pending.get(host).add(onResolved);
+    }
+
+    private void lookUpGuarded(Host host) {
+        try {
+            lookUp(host);
+        } catch (OutOfMemoryError e) {
+            // The lookup may still be pending, and all later ones of this name would wait for it.
+            loop.failures().failAll(e);
+        }
     }
 
     private void lookUp(Host host) {

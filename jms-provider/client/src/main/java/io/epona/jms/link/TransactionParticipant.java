@@ -166,6 +166,9 @@ public final class TransactionParticipant {
             if (isTaken) {
                 throw LocalTransactionState.lostToOtherConsumer();
             }
+        } catch (Throwable e) {
+            lock.scope().failIfUnchecked(e);
+            throw e;
         } finally {
             lock.unlock();
         }

@@ -28,6 +28,8 @@ public final class CompletionListenerDispatcher {
     private long givenUpCount;
     /** The completions being reported; valid while the invoker has a current invocation. */
     private CompletionRun running;
+    /** A send whose rejection may have been taken and lost, so that it would look confirmed; usually null. */
+    private AsyncSend inDoubt;
 
     /** @param backlogLimit the bytes of messages that may await their listeners; 0 for no limit */
     public CompletionListenerDispatcher(SessionLink link, ListenerThreadPool threads, int backlogLimit) {
@@ -80,11 +82,26 @@ public final class CompletionListenerDispatcher {
                 break;
             }
             run = run == null ? new CompletionRun(first.producer(), backlog, unreported.size()) : run;
-            run.add(unreported.poll(), isReady ? first.takeRejection() : unknown());
+            if (!tryAdd(run, first, isReady)) {
+                run = run.size() == 0 ? null : run;
+                break;
+            }
         }
         running = run;
         backlog.onListenerStarted();
         return run;
+    }
+
+    private boolean tryAdd(CompletionRun run, AsyncSend first, boolean isReady) {
+        try {
+            run.add(first, isReady && first != inDoubt ? first.takeRejection() : unknown());
+            unreported.poll();
+            return true;
+        } catch (Throwable e) {
+            inDoubt = first;
+            lock.scope().fail(e);
+            return false;
+        }
     }
 
     private JMSException unknown() {

@@ -1,10 +1,12 @@
 package io.epona.jms.listener;
 
 import io.epona.jms.session.ClientPlatform;
+import io.epona.jms.session.Locks;
 import io.epona.logging.AsyncLogger;
 import jakarta.jms.ExceptionListener;
 import jakarta.jms.JMSException;
-import java.util.ArrayDeque;
+import java.util.LinkedList;
+import java.util.Queue;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
@@ -21,7 +23,7 @@ public final class ExceptionListenerDispatcher {
 
     private final ClientPlatform platform;
     private final ReentrantLock lock = new ReentrantLock();
-    private final ArrayDeque<JMSException> pending = new ArrayDeque<>();
+    private final Queue<JMSException> pending = new LinkedList<>();
     private boolean isDispatching;
     private volatile ExceptionListener listener;
 
@@ -37,33 +39,24 @@ public final class ExceptionListenerDispatcher {
         listener = newListener;
     }
 
+    /** @throws OutOfMemoryError if there is no heap or no thread for the report, which the caller then has to repeat */
     public void add(JMSException failure) {
         if (listener == null) {
             return;
         }
-        lock.lock();
+        Locks.acquire(lock);
         try {
             if (pending.size() >= LIMIT) {
                 LOG.warn("exception listener backlog is full: unheard={}", pending.size(), failure);
                 return;
             }
-            pending.add(failure);
             if (!isDispatching) {
-                isDispatching = startThread();
+                platform.offload(this::dispatch, "epona-exception-listener");
+                isDispatching = true;
             }
+            pending.add(failure);
         } finally {
             lock.unlock();
-        }
-    }
-
-    private boolean startThread() {
-        try {
-            platform.offload(this::dispatch, "epona-exception-listener");
-            return true;
-        } catch (OutOfMemoryError e) {
-            // The system is out of threads. The next report tries again; this caller has other work to do.
-            LOG.warn("cannot start a thread for the exception listener: unheard={}", pending.size(), e);
-            return false;
         }
     }
 
@@ -83,7 +76,7 @@ public final class ExceptionListenerDispatcher {
     }
 
     private JMSException next() {
-        lock.lock();
+        Locks.acquire(lock);
         try {
             JMSException failure = pending.poll();
             isDispatching = failure != null;

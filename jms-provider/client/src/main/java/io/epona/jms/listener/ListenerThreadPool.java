@@ -1,8 +1,11 @@
 package io.epona.jms.listener;
 
 import io.epona.jms.session.ClientPlatform;
+import io.epona.jms.session.Locks;
 import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashSet;
+import java.util.LinkedList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -26,9 +29,10 @@ public final class ListenerThreadPool {
     private final ClientPlatform platform;
     private final ThreadFactory factory;
     private final ReentrantLock lock = new ReentrantLock();
-    private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
+    /** Linked, because an {@code ArrayDeque} loses its elements if it runs out of memory while it grows. */
+    private final Deque<Runnable> tasks = new LinkedList<>();
     /** A stack: the most recently idle worker is woken first, since its data is still in the CPU cache. */
-    private final ArrayDeque<Worker> idle = new ArrayDeque<>();
+    private final Deque<Worker> idle = new LinkedList<>();
     /**
      * Whether a worker was woken and is not running yet. True whenever tasks are queued, unless the system is out of
      * threads.
@@ -77,7 +81,7 @@ public final class ListenerThreadPool {
 
     /** A connection has been opened. */
     public void enter() {
-        lock.lock();
+        Locks.acquire(lock);
         try {
             userCount++;
         } finally {
@@ -92,7 +96,7 @@ public final class ListenerThreadPool {
 
     /** Retires the current generation, and returns the threads to join if this was the last connection. */
     private List<Thread> retire() {
-        lock.lock();
+        Locks.acquire(lock);
         try {
             generation++;
             idle.forEach(worker -> worker.called.signal());
@@ -109,7 +113,7 @@ public final class ListenerThreadPool {
      * @throws OutOfMemoryError if there is no thread and none can be created; the task will not run
      */
     void execute(Runnable task) {
-        lock.lock();
+        Locks.acquire(lock);
         try {
             wakeWorker();
             tasks.add(task);
@@ -133,20 +137,22 @@ public final class ListenerThreadPool {
     }
 
     private boolean startThread() {
-        Thread thread = factory.newThread(new Worker());
-        thread.setName("epona-listener-" + ++startedCount);
-        thread.setDaemon(true);
-        thread.setContextClassLoader(null);
+        Thread thread = null;
         try {
+            thread = factory.newThread(new Worker());
+            thread.setName("epona-listener-" + ++startedCount);
+            thread.setDaemon(true);
+            thread.setContextClassLoader(null);
+            threads.add(thread);
             thread.start();
+            return true;
         } catch (OutOfMemoryError e) {
+            threads.remove(thread);
             if (threads.isEmpty()) {
                 throw e;
             }
             return false;
         }
-        threads.add(thread);
-        return true;
     }
 
     private final class Worker implements Runnable {
@@ -158,7 +164,7 @@ public final class ListenerThreadPool {
 
         @Override
         public void run() {
-            lock.lock();
+            Locks.acquire(lock);
             try {
                 while (isCalled) {
                     isCalled = false;
@@ -166,6 +172,9 @@ public final class ListenerThreadPool {
                     runTasks();
                     awaitCall();
                 }
+            } catch (OutOfMemoryError e) {
+                // There is no heap to wait with. The worker exits, and nobody must count on waking it.
+                idle.remove(this);
             } finally {
                 threads.remove(Thread.currentThread());
                 lock.unlock();
@@ -181,7 +190,7 @@ public final class ListenerThreadPool {
                 try {
                     task.run();
                 } finally {
-                    lock.lock();
+                    Locks.acquire(lock);
                 }
             }
         }

@@ -82,7 +82,10 @@ public final class MessageListenerDispatcher {
 
     /** A session calls one listener at a time. */
     private boolean mayCall() {
-        return serverThread == null && !isPaused && !link.hasFailed();
+        return serverThread == null
+                && !isPaused
+                && !link.hasFailed()
+                && !lock.scope().hasFailed();
     }
 
     private ListenerInvocation next() {

@@ -1,7 +1,6 @@
 package io.epona.jms.listener;
 
 import io.epona.jms.session.SessionLock;
-import io.epona.logging.AsyncLogger;
 import java.util.function.Supplier;
 
 /**
@@ -9,8 +8,6 @@ import java.util.function.Supplier;
  * work. Guarded by the session's monitor.
  */
 final class SerialListenerInvoker {
-    private static final AsyncLogger LOG = AsyncLogger.of(SerialListenerInvoker.class);
-
     private final SessionLock lock;
     private final ListenerThreadPool threads;
     private final Supplier<ListenerInvocation> next;
@@ -45,20 +42,20 @@ final class SerialListenerInvoker {
     void schedule() {
         assert lock.isHeld();
         if (!isScheduled) {
-            isScheduled = true;
             lock.wakeAfterUnlock(requestThread);
+            isScheduled = true;
         }
     }
 
     private void requestThread() {
         try {
             threads.execute(turn);
-        } catch (OutOfMemoryError | RuntimeException e) {
-            // No thread could be created; the next arrival tries again.
+        } catch (Throwable e) {
+            // No thread could be created, and there may be no further arrival to try again.
+            lock.scope().fail(e);
             lock.lock();
             isScheduled = false;
             lock.unlock();
-            throw e;
         }
     }
 
@@ -81,13 +78,15 @@ final class SerialListenerInvoker {
 
     private void run() {
         Thread.currentThread().setContextClassLoader(contextClassLoader);
-        ActiveWorker own = new ActiveWorker();
         lock.lock();
-        visit = own;
         try {
+            ActiveWorker own = new ActiveWorker();
+            visit = own;
             for (own.current = next.get(); own.current != null; own.current = next.get()) {
                 callApplication(own);
             }
+        } catch (Throwable e) {
+            lock.scope().fail(e);
         } finally {
             visit = null;
             isScheduled = false;
@@ -102,14 +101,17 @@ final class SerialListenerInvoker {
         try {
             work.run();
         } catch (Throwable e) {
-            // A failing listener must not stop delivery to the others.
-            LOG.warn("listener failed: message={}", work, e);
+            // An invocation handles the application's exceptions, so this one is the client's.
+            lock.scope().fail(e);
         } finally {
             // Clear an interrupt that the application left on this shared thread, so that the next listener does not
             // see it.
             Thread.interrupted();
             lock.lock();
+        }
+        try {
             work.finish();
+        } finally {
             own.current = null;
             lock.signalArrival();
         }

@@ -4,6 +4,7 @@ import io.epona.protocol.MessageBatch;
 import io.epona.protocol.MessageChecksum;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.loop.ClientLoop;
+import io.epona.protocol.loop.FailureScope;
 import io.epona.protocol.message.OmittedMessage;
 import io.epona.protocol.transport.FrameLink;
 import io.epona.protocol.transport.OutgoingFrameBuffer;
@@ -37,6 +38,7 @@ public final class FrameWriter {
 
     private final ReentrantLock lock = new ReentrantLock();
     private final ClientLoop loop;
+    private final FailureScope scope;
     private final Runnable flush = this::flush;
     private final Runnable closeBatch = this::closeBatch;
     private final Runnable wakeUp;
@@ -70,7 +72,8 @@ public final class FrameWriter {
     private volatile boolean allowsImportedStamps = true;
     private volatile long lastFlushNs;
 
-    public FrameWriter(ClientLoop loop) {
+    public FrameWriter(ClientLoop loop, FailureScope scope) {
+        this.scope = scope;
         this.loop = loop;
         wakeUp = loop::wakeUp;
         lastFlushNs = loop.nowNs();
@@ -377,7 +380,7 @@ public final class FrameWriter {
     }
 
     private boolean mayFlushHere() {
-        return !isFlushScheduled && !isFlushing && !hasTokensToForward();
+        return !isFlushScheduled && !isFlushing && !hasTokensToForward() && !scope.hasFailed();
     }
 
     private boolean hasTokensToForward() {
@@ -402,12 +405,20 @@ public final class FrameWriter {
     }
 
     private void flush() {
+        try {
+            flushFrames();
+        } catch (Throwable e) {
+            scope.fail(e);
+        }
+    }
+
+    private void flushFrames() {
         for (Runnable task = nextBeforeFlush(); task != null; task = nextBeforeFlush()) {
             task.run();
         }
         FrameLink target = beginFlush();
         try {
-            if (target == null) {
+            if (target == null || scope.hasFailed()) {
                 flushing.clear();
             } else {
                 lastFlushNs = loop.nowNs();

@@ -176,6 +176,8 @@ public final class SessionLink {
     public void checkAlive() throws JMSException {
         if (!isAlive()) {
             throw end().toException();
+        } else if (lock.scope().hasFailed()) {
+            throw ErrorCodeAndText.ofEscaped(lock.scope().cause()).toException();
         }
     }
 

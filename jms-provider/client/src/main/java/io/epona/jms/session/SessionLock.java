@@ -1,6 +1,7 @@
 package io.epona.jms.session;
 
 import io.epona.protocol.loop.ClientLoop;
+import io.epona.protocol.loop.FailureScope;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -13,6 +14,7 @@ import java.util.function.LongSupplier;
  */
 public final class SessionLock {
     private final ClientLoop loop;
+    private final FailureScope scope;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition response;
     private final Condition arrival;
@@ -36,7 +38,8 @@ public final class SessionLock {
         void await(long timeoutNs) throws InterruptedException;
     }
 
-    public SessionLock(ClientLoop loop, ClientPlatform platform) {
+    public SessionLock(ClientLoop loop, FailureScope scope, ClientPlatform platform) {
+        this.scope = scope;
         this.loop = loop;
         response = platform.newCondition(lock);
         arrival = platform.newCondition(lock);
@@ -47,8 +50,13 @@ public final class SessionLock {
         return loop.nowNs();
     }
 
+    /** Takes an exception that may have left the guarded state half changed, if possible before the lock is released. Any thread. */
+    public FailureScope scope() {
+        return scope;
+    }
+
     public void lock() {
-        lock.lock();
+        Locks.acquire(lock);
         onAcquired();
     }
 
@@ -65,7 +73,12 @@ public final class SessionLock {
         Runnable task = acquisitionTask;
         if (task != null) {
             acquisitionTask = null;
-            task.run();
+            try {
+                task.run();
+            } catch (Throwable e) {
+                // The caller has yet to enter the block that releases the lock.
+                scope.fail(e);
+            }
         }
     }
 

@@ -105,6 +105,9 @@ public final class CommitCoordinator {
                 // A repeated commit asks for the outcome, and a normal return would claim success.
                 throw forgotten.cause().toException();
             }
+        } catch (Throwable e) {
+            lock.scope().failIfUnchecked(e);
+            throw e;
         } finally {
             lock.unlock();
         }
@@ -356,6 +359,9 @@ public final class CommitCoordinator {
             dropForgotten();
             checkNotEnded();
             rollBack(select(TransactionParticipant::needsRecovery));
+        } catch (Throwable e) {
+            lock.scope().failIfUnchecked(e);
+            throw e;
         } finally {
             lock.unlock();
         }

@@ -153,7 +153,8 @@ public final class ShardedConnection {
 
         @Override
         public void onFailed(ErrorCodeAndText reason) {
-            if (links.contains(this)) {
+            // The entry link can fail before the constructor has got it.
+            if (connection != null && links.contains(this)) {
                 // A rejected login or certificate would otherwise seem to be the fault of the broker in the URI.
                 boolean isClear = this == entry || reason.code() == ErrorCode.WRONG_SHARD;
                 abort(isClear ? reason : new ErrorCodeAndText(reason.code(), reason.text() + " shard=" + shard));
@@ -327,7 +328,7 @@ public final class ShardedConnection {
         Link link = new Link();
         link.shard = shard;
         link.address = address;
-        link.connection = ResumableConnection.unconnected(target.at(address), resources, link, onFailure);
+        link.connection = entry.connection.newSibling(target.at(address), link);
         return link;
     }
 

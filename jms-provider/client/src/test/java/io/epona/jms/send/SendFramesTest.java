@@ -24,6 +24,7 @@ import io.epona.protocol.MessageBatch;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.loop.ClientEventLoop;
 import io.epona.protocol.loop.EventLoops;
+import io.epona.protocol.loop.FailureScope;
 import io.epona.protocol.wire.SendDecoder;
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSException;
@@ -43,8 +44,9 @@ class SendFramesTest {
     private static final long CREDIT = 1L << 40;
 
     private final ClientEventLoop loop = EventLoops.newClientLoop("test-sends");
-    private final FrameWriter writer = new FrameWriter(loop);
-    private final SessionLock lock = new SessionLock(loop, ClientPlatform.SYSTEM);
+    private final FailureScope scope = loop.failures().newScope();
+    private final FrameWriter writer = new FrameWriter(loop, scope);
+    private final SessionLock lock = new SessionLock(loop, scope, ClientPlatform.SYSTEM);
     private final SessionLink link = new SessionLink(lock, 0, new NeverSilent());
     private final SendFlowControlWindow sends = new SendFlowControlWindow(
             1, EponaUri.parse("epona://localhost?transactionReplayBytes=100000"), writer, link);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.loop.ClientEventLoop;
 import io.epona.protocol.loop.EventLoops;
+import io.epona.protocol.loop.FailureScope;
 import io.epona.protocol.transport.FrameLink;
 import io.epona.shaded.io.netty.buffer.ByteBuf;
 import io.epona.testing.Extended;
@@ -19,8 +20,9 @@ class FrameWriterTest implements FrameLink {
     private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(10);
 
     private final ClientEventLoop loop = EventLoops.newClientLoop("test-writer");
-    private final FrameWriter writer = new FrameWriter(loop);
-    private final SessionLock lock = new SessionLock(loop, new SystemClientPlatform());
+    private final FailureScope scope = loop.failures().newScope();
+    private final FrameWriter writer = new FrameWriter(loop, scope);
+    private final SessionLock lock = new SessionLock(loop, scope, new SystemClientPlatform());
 
     @AfterEach
     void stop() {

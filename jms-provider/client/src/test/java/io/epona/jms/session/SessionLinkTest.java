@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.loop.ClientEventLoop;
 import io.epona.protocol.loop.EventLoops;
+import io.epona.protocol.loop.FailureScope;
 import jakarta.jms.JMSException;
 import java.util.Arrays;
 import java.util.List;
@@ -39,7 +40,8 @@ class SessionLinkTest {
     private static final String BLOCKS = ErrorCode.INTERRUPTED.label();
 
     private final ClientEventLoop loop = EventLoops.newClientLoop("test-link");
-    private final SessionLock lock = new SessionLock(loop, new SystemClientPlatform());
+    private final FailureScope scope = loop.failures().newScope();
+    private final SessionLock lock = new SessionLock(loop, scope, new SystemClientPlatform());
 
     @AfterAll
     void stop() {

@@ -4,6 +4,7 @@ import io.epona.shaded.io.netty.channel.IoHandlerContext;
 import io.epona.shaded.io.netty.channel.SingleThreadIoEventLoop;
 import io.epona.shaded.io.netty.channel.nio.NioIoHandler;
 import io.epona.shaded.io.netty.util.concurrent.DefaultThreadFactory;
+import io.epona.shaded.io.netty.util.concurrent.ScheduledFuture;
 import java.nio.channels.spi.SelectorProvider;
 import java.util.List;
 import java.util.concurrent.ThreadFactory;
@@ -19,6 +20,9 @@ import java.util.concurrent.locks.LockSupport;
  *
  * <p>Between two such calls no thread runs the loop. Its own thread reclaims it as soon as another thread needs it, or
  * after a millisecond without a call.
+ *
+ * <p>Whatever escapes a task, a timer or Netty {@linkplain LoopFailures#failAll fails the loop}. Its thread lives on until {@link #end},
+ * so that the connections can report the failure and be closed.
  */
 public final class ClientEventLoop extends SingleThreadIoEventLoop implements ClientLoop {
     private static final long MAX_GAP_NS = TimeUnit.MILLISECONDS.toNanos(1);
@@ -26,6 +30,7 @@ public final class ClientEventLoop extends SingleThreadIoEventLoop implements Cl
     private static final long MAX_BORROW_NS = TimeUnit.MILLISECONDS.toNanos(5);
 
     private static final long MAX_HANDOVER_NS = TimeUnit.MICROSECONDS.toNanos(200);
+    private static final long FAILURE_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long END_TIMEOUT_MS = 2_000;
     /** The number of back-to-back calls after which the loop is lent. */
     private static final int CALLS_BEFORE_LENDING = 16;
@@ -49,6 +54,11 @@ public final class ClientEventLoop extends SingleThreadIoEventLoop implements Cl
     /** The number of back-to-back calls without other activity. Approximate, because threads update it concurrently. */
     private volatile int callCount;
 
+    private final LoopFailures failures = new LoopFailures(this::onFailure);
+    private final Runnable runPolledTask = this::runPolledTask;
+    /** Confined to the thread that runs the loop. */
+    private Runnable polledTask;
+
     private final OwnThread own;
     private final BusyPoll busyPoll;
     private final FrameBufferPool frameMemory = new FrameBufferPool();
@@ -61,6 +71,8 @@ public final class ClientEventLoop extends SingleThreadIoEventLoop implements Cl
         super(null, own, NioIoHandler.newFactory(SelectorProvider.provider(), () -> busyPoll));
         this.busyPoll = busyPoll;
         this.own = own;
+        // Resolves the class now: asking the class loader for it after a failure would need heap.
+        LockSupport.unpark(null);
     }
 
     /** Creates the loop's thread and remembers it. */
@@ -113,7 +125,13 @@ public final class ClientEventLoop extends SingleThreadIoEventLoop implements Cl
 
     @Override
     protected void addTask(Runnable task) {
-        super.addTask(task);
+        try {
+            super.addTask(task);
+        } catch (OutOfMemoryError e) {
+            // The caller may already have noted its task as scheduled.
+            failures.failAll(e);
+            throw e;
+        }
         if (!inEventLoop()) {
             reclaim();
         }
@@ -125,9 +143,62 @@ public final class ClientEventLoop extends SingleThreadIoEventLoop implements Cl
     }
 
     @Override
+    public LoopFailures failures() {
+        return failures;
+    }
+
+    private void onFailure(Throwable escaped) {
+        reclaim();
+        wakeUp();
+    }
+
+    @Override
+    protected boolean hasTasks() {
+        return super.hasTasks() || failures.isReportDue();
+    }
+
+    /** Netty runs each task before it polls the next, so one wrapper serves them all. */
+    @Override
+    protected Runnable pollTask() {
+        polledTask = super.pollTask();
+        return polledTask == null ? null : runPolledTask;
+    }
+
+    private void runPolledTask() {
+        Runnable task = polledTask;
+        polledTask = null;
+        failures.runGuarded(task);
+    }
+
+    @Override
+    public ScheduledFuture<?> schedule(Runnable task, long delay, TimeUnit unit) {
+        return super.schedule(() -> failures.runGuarded(task), delay, unit);
+    }
+
+    @Override
+    public ScheduledFuture<?> scheduleWithFixedDelay(Runnable task, long initialDelay, long delay, TimeUnit unit) {
+        return super.scheduleWithFixedDelay(() -> failures.runGuarded(task), initialDelay, delay, unit);
+    }
+
+    @Override
+    protected void run() {
+        do {
+            try {
+                super.run();
+            } catch (Throwable e) {
+                failures.failAll(e);
+                LockSupport.parkNanos(FAILURE_PAUSE_NS);
+            }
+        } while (!isShuttingDown());
+    }
+
+    @Override
     protected int runIo() {
         if (isLent) {
             parkWhileLent();
+        }
+        if (failures.isReportDue() && !failures.report()) {
+            LockSupport.parkNanos(FAILURE_PAUSE_NS);
         }
         return super.runIo();
     }
@@ -172,20 +243,30 @@ public final class ClientEventLoop extends SingleThreadIoEventLoop implements Cl
     @Override
     public void runBorrowed(long timeoutNs) {
         long startNs = System.nanoTime();
-        boolean isBare = NettyThreadLocalCleaner.areNone();
         borrower = Thread.currentThread();
         borrowerContext.maxWaitNs = Math.min(timeoutNs, MAX_BORROW_NS);
         try {
-            ioHandler().run(borrowerContext);
-            runAllTasks();
+            runBorrowedTurn();
+        } catch (Throwable e) {
+            failures.failAll(e);
         } finally {
-            NettyThreadLocalCleaner.clear(isBare);
             borrower = null;
             lastCallNs = System.nanoTime();
             isFree.set(true);
             if (!isLent || lastCallNs - startNs >= MAX_BORROW_NS || waitingCount.get() > 0) {
                 reclaim();
             }
+        }
+    }
+
+    private void runBorrowedTurn() {
+        boolean isBare = NettyThreadLocalCleaner.areNone();
+        try {
+            ioHandler().run(borrowerContext);
+            // The overload without a limit bypasses pollTask.
+            runAllTasks(MAX_BORROW_NS);
+        } finally {
+            NettyThreadLocalCleaner.clear(isBare);
         }
     }
 

@@ -12,6 +12,9 @@ public interface ClientLoop extends EventLoop {
     /** See {@link ClientEventLoop#frameMemory}. */
     FrameBufferPool frameMemory();
 
+    /** Takes what escapes the client's own code. */
+    LoopFailures failures();
+
     /** Like {@link #execute}, but the task may not run before {@link #wakeUp} is called. Any thread. */
     void lazyExecute(Runnable task);
 

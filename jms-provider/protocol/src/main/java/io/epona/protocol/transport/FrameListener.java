@@ -43,6 +43,9 @@ public interface FrameListener {
     /** {@link FrameLink#isWritable} or {@link FrameLink#isSessionBusy} has changed. */
     void onWritabilityChanged();
 
+    /** The socket is about to be closed, because its own code or a listener has thrown an unexpected exception. */
+    default void onSocketException(Throwable cause) {}
+
     /** The link is closed; called once, last. */
     void onClosed();
 }

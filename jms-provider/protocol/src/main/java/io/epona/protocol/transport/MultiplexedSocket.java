@@ -4,6 +4,7 @@ import io.epona.buffer.NioBuffer;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.loop.ClientLoop;
 import io.epona.protocol.loop.LoopClock;
 import io.epona.protocol.tls.CertificateSubjectNames;
 import io.epona.shaded.io.netty.buffer.ByteBuf;
@@ -394,13 +395,17 @@ final class MultiplexedSocket extends ChannelInboundHandlerAdapter
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        if (tls != null && (cause instanceof SSLException || cause.getCause() instanceof SSLException)) {
+        if (isClient && cause instanceof Error && context.channel().eventLoop() instanceof ClientLoop loop) {
+            // The buffer pools may be damaged, and a reconnect could meet the same shortage for ever.
+            loop.failures().failAll(cause);
+        } else if (tls != null && (cause instanceof SSLException || cause.getCause() instanceof SSLException)) {
             failTls(cause);
         } else if (!(cause instanceof IOException)) {
             LOGGER.error(
                     "socket closed after an exception in its listener: peer={}",
                     context.channel().remoteAddress(),
                     cause);
+            links.values().forEach(link -> link.onSocketException(cause));
         }
         // A reset or a broken pipe: the listeners learn of it as the end of their links.
         context.close();

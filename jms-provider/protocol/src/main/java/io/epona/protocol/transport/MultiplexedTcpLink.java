@@ -79,6 +79,10 @@ final class MultiplexedTcpLink implements FrameLink, FragmentSender.Link {
         }
     }
 
+    void onSocketException(Throwable cause) {
+        listener.onSocketException(cause);
+    }
+
     void onMalformed(ErrorCode code, String reason) {
         listener.onMalformed(code, reason);
     }

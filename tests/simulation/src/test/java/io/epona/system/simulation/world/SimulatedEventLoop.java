@@ -3,6 +3,7 @@ package io.epona.system.simulation.world;
 import io.epona.protocol.loop.BusyPoll;
 import io.epona.protocol.loop.ClientLoop;
 import io.epona.protocol.loop.FrameBufferPool;
+import io.epona.protocol.loop.LoopFailures;
 import io.epona.shaded.io.netty.channel.Channel;
 import io.epona.shaded.io.netty.channel.ChannelFuture;
 import io.epona.shaded.io.netty.channel.ChannelPromise;
@@ -33,6 +34,7 @@ final class SimulatedEventLoop extends AbstractScheduledEventExecutor implements
     private final Set<SimulatedChannel> channels = new LinkedHashSet<>();
     private final Set<SimulatedChannel> ready = new LinkedHashSet<>();
     private final FrameBufferPool frameMemory = new FrameBufferPool();
+    private final LoopFailures failures = new LoopFailures(this::onEscaped);
     private final Ticker ticker = new VirtualTicker();
     private Runnable beforeDiscard = tasks::clear;
     private long armedNs = NOT_ARMED;
@@ -62,6 +64,18 @@ final class SimulatedEventLoop extends AbstractScheduledEventExecutor implements
         @Override
         public void sleep(long delay, TimeUnit unit) {
             throw new UnsupportedOperationException("nothing sleeps");
+        }
+    }
+
+    @Override
+    public LoopFailures failures() {
+        return failures;
+    }
+
+    /** Nothing runs out of memory here, so whatever escapes the client's code is a bug. */
+    private void onEscaped(Throwable cause) {
+        if (process.isAlive()) {
+            scheduler.fail(cause);
         }
     }
 
