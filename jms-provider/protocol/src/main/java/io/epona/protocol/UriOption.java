@@ -76,6 +76,13 @@ public enum UriOption {
     /** Longest time to wait for the response of a connected broker. */
     REQUEST_TIMEOUT_MS(
             "requestTimeoutMs", 30_000, 0, Integer.MAX_VALUE, "timeout for a response from the broker; 0: none"),
+    /** Whether the resume timeout fails only the calls, and not the connection. */
+    RESUME_FOREVER(
+            "resumeForever",
+            0,
+            0,
+            1,
+            "1: after `resumeTimeoutMs` calls fail, but the client [keeps reconnecting](#replacing-failover)"),
     /** Longest time to reconnect. */
     RESUME_TIMEOUT_MS(
             "resumeTimeoutMs",

@@ -12,6 +12,8 @@ import io.epona.jms.migration.ForeignSyntaxCheck;
 import io.epona.jms.receive.ConsumerDestinationSpec;
 import io.epona.jms.receive.InboundDelivery;
 import io.epona.jms.receive.SubscriptionOptions;
+import io.epona.jms.session.CloseDeadline;
+import io.epona.jms.session.SessionLink;
 import io.epona.jms.session.SessionLock;
 import io.epona.jms.shard.ShardConsumer;
 import io.epona.jms.shard.ShardedConnection;
@@ -23,6 +25,7 @@ import jakarta.jms.JMSException;
 import jakarta.jms.Session;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The state behind a JMS session, shared by its producers and consumers: acknowledgement mode, listener dispatch,
@@ -30,6 +33,7 @@ import java.util.List;
  */
 final class JmsSessionState {
     private static final AsyncLogger LOG = AsyncLogger.of(JmsSessionState.class);
+    private static final long STOP_POLL_NS = TimeUnit.MILLISECONDS.toNanos(500);
     private final SessionOwnerConnection connection;
     private final ShardedSession protocolSession;
     private final SessionLock lock;
@@ -386,11 +390,25 @@ final class JmsSessionState {
         }
     }
 
-    /** Blocks until no message listener is running, as long as the connection is being stopped. */
+    /**
+     * Blocks until no message listener is running, as long as the connection is being stopped. Containers stop a connection before they
+     * close it, so a listener's call waits through an outage no longer than it would during a close.
+     */
     void awaitPause() throws JMSException {
-        if (!completions.isListenerThread()) {
-            // Skipped in a completion listener, because a message listener may be waiting for it.
-            dispatcher.awaitPause();
+        // Skipped in a completion listener, because a message listener may be waiting for it.
+        Thread listener = completions.isListenerThread() ? null : dispatcher.pollPause(0);
+        if (listener == null) {
+            return;
+        }
+        try {
+            while (listener != null) {
+                Thread running = listener;
+                CloseDeadline deadline = protocolSession.closeDeadline();
+                connection.link().forEachSessionLink(link -> link.releaseForStop(running, deadline));
+                listener = dispatcher.pollPause(STOP_POLL_NS);
+            }
+        } finally {
+            connection.link().forEachSessionLink(SessionLink::endStop);
         }
     }
 

@@ -70,7 +70,7 @@ final class ConnectionLifecycle implements FrameReader.Owner {
     private boolean hasBeenLost;
     private boolean isScopeFailureHandled;
     private volatile ErrorCodeAndText failure;
-    /** Why a shard has been unreachable for longer than the resume timeout; usually null. */
+    /** Why the broker has been unreachable for longer than the resume timeout; usually null. */
     private String outage;
 
     private volatile BrokerProfile broker = BrokerProfile.UNKNOWN;
@@ -491,8 +491,9 @@ final class ConnectionLifecycle implements FrameReader.Owner {
     }
 
     private void onResumeTimeout(String reason) {
-        if (shards.onOverdue()) {
-            outage = "shard=" + shards.shard() + " tried=" + reason;
+        if (shards.onOverdue() || uri.option(UriOption.RESUME_FOREVER) == 1) {
+            outage = (shards.map() == null ? "" : "shard=" + shards.shard() + " ") + "tried=" + reason;
+            LOG.warn("resume timeout has passed, calls fail until the client has reconnected: {}", outage);
             routingTable.sessions().forEach(session -> session.events().onOverdue(outage));
             return;
         }

@@ -116,7 +116,7 @@ public final class TransactionParticipant {
 
     /** Waits for a rollback that has yet to requeue deliveries, because its caller was interrupted or timed out. Lock held. */
     public void awaitRequeue() throws JMSException {
-        if (!transaction.isEmpty()) {
+        if (!transaction.isEmpty() && !link.isOverdue()) {
             awaitPendingRecovery();
         }
     }
@@ -182,8 +182,13 @@ public final class TransactionParticipant {
     /** Whether a rollback has anything to undo. Lock held. */
     public boolean needsRecovery() {
         return transaction.hasRejectedCommit()
-                || (link.isSkipped(LinkCall.SHARD_EXCHANGE) ? hasWork() : !transaction.isEmpty())
+                || (isRecoveryDeferred() ? hasWork() : !transaction.isEmpty())
                 || receiving.hasLoaded();
+    }
+
+    /** Whether a rollback returns without the broker, which gets it after the reconnect. */
+    private boolean isRecoveryDeferred() {
+        return link.isOverdue() || link.isSkipped(LinkCall.SHARD_EXCHANGE);
     }
 
     /**
@@ -204,9 +209,11 @@ public final class TransactionParticipant {
         awaitRecovery(beginRecovery());
     }
 
-    /** Blocks until the broker has requeued the messages, unless it is an unreachable shard, which gets the request later. Lock held. */
+    /** Blocks until the broker has requeued the messages, unless the request {@linkplain #isRecoveryDeferred is deferred}. Lock held. */
     public void awaitRecovery(RequestsAwaitingResponse.Request request) throws JMSException {
-        link.await(request::isComplete, link.requestWait(LinkCall.SHARD_EXCHANGE, "recover"));
+        link.await(
+                () -> request.isComplete() || isRecoveryDeferred(),
+                link.requestWait(LinkCall.SHARD_EXCHANGE, "recover"));
         request.throwIfRejected();
     }
 

@@ -191,13 +191,19 @@ public final class MessageListenerDispatcher {
         }
     }
 
-    /** Blocks until no message listener is running or the connection is started again. Throws if interrupted. */
-    public void awaitPause() throws JMSException {
+    /**
+     * Waits, up to the timeout, until no message listener is running or the connection is started again. Throws if interrupted.
+     *
+     * @return the thread of the listener after a timeout, else null
+     */
+    public Thread pollPause(long timeoutNs) throws JMSException {
         lock.lock();
         try {
-            while (isPaused && current() != null) {
-                lock.awaitArrival();
+            long remainingNs = timeoutNs;
+            while (isPaused && current() != null && remainingNs > 0) {
+                remainingNs = lock.awaitArrival(remainingNs);
             }
+            return isPaused ? current() : null;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw JmsExceptionFactory.of(ErrorCode.INTERRUPTED, "interrupted while waiting for message listeners", e);

@@ -4,7 +4,7 @@ package io.epona.jms.session;
 public enum LinkState {
     /** There is no link yet, or it was lost. The client is reconnecting. */
     DOWN,
-    /** A shard has been down for longer than the resume timeout. The client is still reconnecting. */
+    /** The link has been down for longer than the resume timeout, or than a stop waits. The client is still reconnecting. */
     OVERDUE,
     /** The session and its consumers are being opened, and some responses are pending. */
     OPENING,

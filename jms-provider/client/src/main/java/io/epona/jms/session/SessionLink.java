@@ -16,6 +16,9 @@ public final class SessionLink {
     /** How long an operation waits for a shard that does not respond, if it can do without that shard. */
     public static final int SILENCE_MS = 1_000;
 
+    private static final ErrorCodeAndText STOPPING =
+            new ErrorCodeAndText(ErrorCode.CONNECT_FAILED, "reason=connection is being stopped");
+
     private final SessionLock lock;
     private final int requestTimeoutMs;
     private final SilenceClock silence;
@@ -26,6 +29,9 @@ public final class SessionLink {
     private ErrorCodeAndText cause;
     /** The error for waits after the session was closed. The link goes on, since the broker has yet to learn of the close. */
     private ErrorCodeAndText closure;
+
+    /** The thread whose call has waited for a reconnect, until that call returns; usually null. */
+    private Thread outageWaiter;
 
     private boolean isSharded;
     private boolean isNeeded;
@@ -38,7 +44,7 @@ public final class SessionLink {
      * The timeout and error codes of a blocking call.
      *
      * @param timeoutMs 0 for no limit; time spent disconnected does not count, since the resume timeout bounds that
-     * @param onTimeout the error code for a timeout or an overdue shard
+     * @param onTimeout the error code for a timeout or an overdue link
      * @param onFailure the error code for a permanent connection failure; null to use the failure's own
      * @param what describes the operation in the exception text
      */
@@ -113,10 +119,29 @@ public final class SessionLink {
         }
     }
 
-    /** The shard has been unreachable for longer than the resume timeout. */
+    /** The broker has been unreachable for longer than the resume timeout. */
     public void setOverdue(String reason) {
         if (!state.isFinal()) {
             moveTo(LinkState.OVERDUE, new ErrorCodeAndText(ErrorCode.CONNECT_FAILED, reason));
+        }
+    }
+
+    /** Whether calls no longer wait for the reconnect, although the client keeps trying. */
+    public boolean isOverdue() {
+        return state == LinkState.OVERDUE;
+    }
+
+    /** Makes the link overdue until {@link #endStop}, if a listener waits for it and the outage has outlasted the deadline. */
+    public void releaseForStop(Thread listener, CloseDeadline deadline) {
+        if (state == LinkState.DOWN && outageWaiter == listener && isOutOfTime(deadline)) {
+            moveTo(LinkState.OVERDUE, STOPPING);
+        }
+    }
+
+    /** Lets calls wait for the reconnect again, unless the resume timeout has passed meanwhile. */
+    public void endStop() {
+        if (cause == STOPPING) {
+            moveTo(LinkState.DOWN);
         }
     }
 
@@ -230,6 +255,9 @@ public final class SessionLink {
                     return;
                 }
                 isClockRunning |= untilSilentNs != Long.MAX_VALUE;
+                if (state == LinkState.DOWN) {
+                    outageWaiter = Thread.currentThread();
+                }
                 try {
                     lock.awaitResponse(
                             Math.min(untilSilentNs, requireTime(startNs, wait)), wait.isSubjectToBackpressure());
@@ -247,6 +275,9 @@ public final class SessionLink {
                 silence.onResponse();
             }
         } finally {
+            if (outageWaiter == Thread.currentThread()) {
+                outageWaiter = null;
+            }
             if (wasInterrupted) {
                 Thread.currentThread().interrupt();
             }
@@ -262,7 +293,8 @@ public final class SessionLink {
     public JMSException failure(Wait wait) {
         String what = wait.what().get();
         if (isAlive()) {
-            return JmsExceptionFactory.of(wait.onTimeout(), "shard is unreachable: " + what + " " + cause.text());
+            String problem = isSharded ? "shard is unreachable: " : "broker is unreachable: ";
+            return JmsExceptionFactory.of(wait.onTimeout(), problem + what + " " + cause.text());
         } else if (wait.onFailure() == null) {
             return end().toException();
         }

@@ -169,10 +169,10 @@ public final class CommitCoordinator {
                 working = working();
             }
         } catch (JMSException e) {
-            if (shards.count() == 1) {
+            if (shards.count() == 1 && !shards.link().isOverdue()) {
                 throw e;
             }
-            // The session can go on with the other shards, but not with this transaction.
+            // The session can go on with the other shards or after the outage, but not with this transaction.
             checkUsable();
             hasShardFailure = true;
             abort(rejected(e.getMessage()));

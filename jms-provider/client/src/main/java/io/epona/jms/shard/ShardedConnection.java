@@ -7,6 +7,7 @@ import io.epona.jms.link.SharedClientResources;
 import io.epona.jms.link.TemporaryDestinationRegistry;
 import io.epona.jms.session.CloseDeadline;
 import io.epona.jms.session.ErrorCodeAndText;
+import io.epona.jms.session.SessionLink;
 import io.epona.jms.xa.ResourceManagerIds;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
@@ -30,7 +31,8 @@ import java.util.stream.Stream;
 
 /**
  * The links of one connection: first to the broker that the URI names, then to each shard in its map. One that is down does not hold up
- * the others. The connection fails when any link fails permanently, or all are overdue. Any thread; blocking methods are marked.
+ * the others. The connection fails when any link fails permanently, or all are overdue without {@link UriOption#RESUME_FOREVER}.
+ * Any thread; blocking methods are marked.
  */
 public final class ShardedConnection {
     private final BrokerUriAndCredentials target;
@@ -388,6 +390,18 @@ public final class ShardedConnection {
         } catch (JMSException e) {
             session.discard();
             throw e;
+        }
+    }
+
+    /** Runs an action for the link of each session to each shard, with the session's lock held. That includes sessions being opened. */
+    public void forEachSessionLink(Consumer<SessionLink> action) {
+        for (ShardedSession session : sessions.toArray(new ShardedSession[0])) {
+            session.lock().lock();
+            try {
+                session.shards().opened().forEach(part -> action.accept(part.link()));
+            } finally {
+                session.lock().unlock();
+            }
         }
     }
 

@@ -3,6 +3,7 @@ package io.epona.system.simulation;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.EponaRuntime;
 import io.epona.jms.EponaXAConnectionFactory;
+import io.epona.protocol.ErrorCode;
 import io.epona.system.simulation.world.Coroutine;
 import io.epona.system.simulation.world.SimulatedProcess;
 import io.epona.system.simulation.world.VirtualScheduler;
@@ -100,6 +101,9 @@ final class Application {
     private void runWorkers(SimulatedProcess process, ApplicationConnection connection) throws JMSException {
         ExceptionListener onFailure = e -> {
             workload.observer.onException("exception listener", name, e, false);
+            if (workload.scenario.has(Feature.RESUME_FOREVER) && Observer.codeOf(e) == ErrorCode.CONNECT_FAILED) {
+                workload.observer.fail("connection has stopped resuming: " + e.getMessage(), e);
+            }
             connection.onFailed();
         };
         connection.jms().setExceptionListener(onFailure);

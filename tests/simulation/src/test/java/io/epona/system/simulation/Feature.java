@@ -65,7 +65,9 @@ enum Feature {
     /** The producers' users have a send rate, and without shards another user stays at its other quotas. Only with logins. */
     QUOTAS,
     /** Each broker has a standby at a second site, which faults hit too. Only a run with faults switches over under load. */
-    STANDBY;
+    STANDBY,
+    /** The resume timeout fails only calls. No connection may then fail because of an outage. */
+    RESUME_FOREVER;
 
     /** Draws about half of the features. Those after {@link #LARGE_SENDERS} take no numbers from the run's generator. */
     static Set<Feature> draw(long seed, Random random) {

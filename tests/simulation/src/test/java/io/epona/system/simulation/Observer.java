@@ -36,6 +36,7 @@ final class Observer {
             "destination is full",
             "heap budget is exhausted",
             "disk is full",
+            "broker is unreachable",
             "not allowed:",
             "quota=sendBytesPerSecond");
 

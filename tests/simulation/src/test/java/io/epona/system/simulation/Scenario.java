@@ -110,13 +110,14 @@ record Scenario(
             faults.remove(Fault.REVOKE_PERMISSION);
         }
         boolean hasLongOutage = features.contains(Feature.LONG_OUTAGE);
+        int longOutageTimeoutMs = features.contains(Feature.RESUME_FOREVER) ? 4_000 : 0;
         return new Scenario(
                 features,
                 faults,
                 durability,
                 hasLongOutage ? 1_000 : oneOf(random, List.of(300, 1_000)),
                 oneOf(random, List.of(500, 5_000)),
-                hasLongOutage ? 0 : oneOf(random, List.of(0, 4_000, 20_000)));
+                hasLongOutage ? longOutageTimeoutMs : oneOf(random, List.of(0, 4_000, 20_000)));
     }
 
     private static void removeInapplicable(Set<Feature> features) {
@@ -254,6 +255,7 @@ record Scenario(
     /** The URI of a shard, with these options besides the scenario's own. */
     String uri(int shard, String options) {
         return address(shard) + "?heartbeatMs=" + heartbeatMs + "&resumeTimeoutMs=" + resumeTimeoutMs
+                + (has(Feature.RESUME_FOREVER) ? "&resumeForever=1" : "")
                 + (has(Feature.SHARED_SOCKETS) ? "" : "&connectionsPerSocket=1") + options;
     }
 
