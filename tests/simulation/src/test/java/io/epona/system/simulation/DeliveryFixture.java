@@ -130,9 +130,14 @@ public final class DeliveryFixture implements AutoCloseable {
     }
 
     public void restartBroker() {
-        broker().stop(SimulatedBroker.Stop.KILL);
+        restartBroker(500);
         pass(500);
-        scheduler.after(0, broker()::start);
+    }
+
+    /** Kills the broker, and returns at once. */
+    void restartBroker(long downMs) {
+        broker().stop(SimulatedBroker.Stop.KILL);
+        scheduler.after(VirtualScheduler.ms(downMs), broker()::start);
     }
 
     public void set(String queue, String key, Object value) throws JMSException {
@@ -165,7 +170,15 @@ public final class DeliveryFixture implements AutoCloseable {
 
     /** Returns a started connection. */
     public Connection connection(SimulatedProcess owner, String options) throws JMSException {
-        Connection connection = new EponaConnectionFactory(scenario.uri(0, options))
+        return connectTo(owner, scenario.uri(0, options));
+    }
+
+    public Connection connectTo(String uri) throws JMSException {
+        return connectTo(process, uri);
+    }
+
+    private Connection connectTo(SimulatedProcess owner, String uri) throws JMSException {
+        Connection connection = new EponaConnectionFactory(uri)
                 .with(SimulatedRuntimes.on(new SimulatedClientPlatform(owner, network, path)))
                 .createConnection();
         connection.start();

@@ -29,8 +29,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.jms.listener.DefaultMessageListenerContainer;
 import org.springframework.jms.listener.SessionAwareMessageListener;
+import org.springframework.jms.listener.SimpleMessageListenerContainer;
 
 /** Spring's listener container shuts down, whatever has become of the broker. */
 @Extended
@@ -126,6 +128,29 @@ class ListenerContainerShutdownTest extends JmsTest {
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
         }
         assertEquals(0, container.getActiveConsumerCount());
+    }
+
+    /** This container stops its connection first, which waits for the listener's commit. */
+    @Test
+    void shouldCloseAContextWhoseListenerWaitsForTheBroker() throws Exception {
+        CountDownLatch received = new CountDownLatch(1);
+        SimpleMessageListenerContainer simple = new SimpleMessageListenerContainer();
+        simple.setConnectionFactory(new EponaConnectionFactory(proxy.uri() + NO_TIMEOUTS));
+        simple.setDestinationName("in");
+        simple.setSessionTransacted(true);
+        simple.setMessageListener((SessionAwareMessageListener<Message>) (message, session) -> {
+            received.countDown();
+            thawed.join();
+        });
+        GenericApplicationContext context = new GenericApplicationContext();
+        context.registerBean(SimpleMessageListenerContainer.class, () -> simple);
+        context.refresh();
+        send(1);
+        assertTrue(received.await(TIMEOUT_MS, TimeUnit.MILLISECONDS));
+        inject(Fault.DOWN);
+        thawed.complete(null);
+
+        assertTimeoutPreemptively(HANG, context::close);
     }
 
     /** The graceful stop of an application context interrupts nobody, and commits after each empty receive. */
