@@ -54,9 +54,9 @@ public final class ConsumerLifecycle {
      */
     public ClientConsumer open(ConsumerDestinationSpec spec, boolean isDeferrable) throws JMSException {
         String what = "open consumer destination=" + spec.destination() + " subscription=" + spec.subscription();
-        lock.lock();
         ClientConsumer consumer = create(spec);
         LinkCall call = isDeferrable ? LinkCall.SHARD_EXCHANGE : LinkCall.EXCHANGE;
+        lock.lock();
         try {
             link.await(() -> link.allows(call), link.requestWait(call, what));
             // The close that has sealed the session fails this wait.
