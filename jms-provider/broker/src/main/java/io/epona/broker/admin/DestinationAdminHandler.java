@@ -191,6 +191,7 @@ public final class DestinationAdminHandler {
                 EffectsSchemaVersions.CONSUMER_LIMITS,
                 DestinationKey.DELIVERY_RATE,
                 DestinationKey.ACK_TIMEOUT_MS);
+        requireVersion(properties, EffectsSchemaVersions.STICKY_GROUPS, DestinationKey.STICKY_GROUPS);
         checkKind(kind == DestinationKind.TOPIC, name, properties);
         if (changes.keySet().stream().anyMatch(key -> Route.isKey(key) && changes.get(key) != null)) {
             request.check(() -> routes.check(request.authorizer(), name, kind == DestinationKind.TOPIC, properties));

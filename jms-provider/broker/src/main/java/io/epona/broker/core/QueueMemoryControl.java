@@ -21,6 +21,8 @@ final class QueueMemoryControl implements HeapBudget.Census {
 
     /** Deliveries get this share even if the heap budget is exhausted, since only they can free it. */
     private static final int DELIVERY_FLOOR = 5;
+    /** The share for sticky groups that have no message in flight. */
+    private static final int PIN_CEILING = 2;
 
     private static final int RETRY_MS = 100;
     private static final long WARNING_INTERVAL_NS = TimeUnit.MINUTES.toNanos(1);
@@ -42,6 +44,7 @@ final class QueueMemoryControl implements HeapBudget.Census {
         this.others = others;
         this.loop = loop;
         this.warnedNs = loop.nanoTime() - WARNING_INTERVAL_NS;
+        memory.pinBudget().setLimit(heap.limit() / SIXTEENTHS * PIN_CEILING);
     }
 
     @Override

@@ -276,6 +276,7 @@ public final class ConsumerRequestHandler {
                 .setExclusive(destinations
                         .properties(name.destination(), name.isTopic())
                         .isExclusive());
+        source.queue().setStickyGroups(destinations.policies().hasStickyGroups(name));
         BrokerConsumer consumer = new BrokerConsumer(
                 session,
                 connection,

@@ -187,6 +187,11 @@ public record DestinationProperties(SortedMap<String, String> values) {
                         Long.parseLong(get(DestinationKey.ACK_TIMEOUT_MS, limits.ackTimeoutMs())));
     }
 
+    /** Applies these properties over the message grouping of the matching rule. */
+    public MessageGrouping over(MessageGrouping grouping) {
+        return new MessageGrouping(Boolean.parseBoolean(get(DestinationKey.STICKY_GROUPS, grouping.isSticky())));
+    }
+
     /** The paused side: {@code senders}, {@code receivers}, {@code both}, or an empty string. */
     public String paused() {
         return get(DestinationKey.PAUSED);

@@ -27,7 +27,32 @@ public record DestinationSettings(boolean isAutoCreated, List<Rule> rules) {
             DuplicateDetection duplicateDetection,
             Addressing addressing,
             AutoDeletion autoDeletion,
-            ConsumerLimits consumerLimits) {
+            ConsumerLimits consumerLimits,
+            MessageGrouping grouping) {
+        /** Without sticky groups. */
+        public Rule(
+                NamePattern pattern,
+                DeliveryPolicy policy,
+                DestinationLimits limits,
+                Retention retention,
+                Tracking tracking,
+                DuplicateDetection duplicateDetection,
+                Addressing addressing,
+                AutoDeletion autoDeletion,
+                ConsumerLimits consumerLimits) {
+            this(
+                    pattern,
+                    policy,
+                    limits,
+                    retention,
+                    tracking,
+                    duplicateDetection,
+                    addressing,
+                    autoDeletion,
+                    consumerLimits,
+                    MessageGrouping.DEFAULT);
+        }
+
         /** Without consumer limits. */
         public Rule(
                 NamePattern pattern,
@@ -80,7 +105,8 @@ public record DestinationSettings(boolean isAutoCreated, List<Rule> rules) {
                     duplicateDetection,
                     newAddressing,
                     autoDeletion,
-                    consumerLimits);
+                    consumerLimits,
+                    grouping);
         }
 
         /** Returns a copy with this auto-deletion. */
@@ -94,7 +120,8 @@ public record DestinationSettings(boolean isAutoCreated, List<Rule> rules) {
                     duplicateDetection,
                     addressing,
                     newDeletion,
-                    consumerLimits);
+                    consumerLimits,
+                    grouping);
         }
 
         /** Returns a copy with these consumer limits. */
@@ -108,7 +135,23 @@ public record DestinationSettings(boolean isAutoCreated, List<Rule> rules) {
                     duplicateDetection,
                     addressing,
                     autoDeletion,
-                    newLimits);
+                    newLimits,
+                    grouping);
+        }
+
+        /** Returns a copy with this assignment of message groups. */
+        public Rule with(MessageGrouping newGrouping) {
+            return new Rule(
+                    pattern,
+                    policy,
+                    limits,
+                    retention,
+                    tracking,
+                    duplicateDetection,
+                    addressing,
+                    autoDeletion,
+                    consumerLimits,
+                    newGrouping);
         }
 
         /** With default duplicate detection. */
@@ -254,6 +297,12 @@ public record DestinationSettings(boolean isAutoCreated, List<Rule> rules) {
     public ConsumerLimits consumerLimits(String destination) {
         Rule rule = rule(destination);
         return rule == null ? ConsumerLimits.NONE : rule.consumerLimits();
+    }
+
+    /** How a destination assigns message groups. */
+    public MessageGrouping grouping(String destination) {
+        Rule rule = rule(destination);
+        return rule == null ? MessageGrouping.DEFAULT : rule.grouping();
     }
 
     /** Returns the pattern of the rule that applies to a destination; empty if the defaults apply. */

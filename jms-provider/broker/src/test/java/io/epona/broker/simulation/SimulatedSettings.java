@@ -13,6 +13,7 @@ import io.epona.broker.settings.DestinationProperties;
 import io.epona.broker.settings.DestinationSettings;
 import io.epona.broker.settings.DuplicateDetection;
 import io.epona.broker.settings.Limits;
+import io.epona.broker.settings.MessageGrouping;
 import io.epona.broker.settings.NamePattern;
 import io.epona.broker.settings.Retention;
 import io.epona.broker.settings.Tracking;
@@ -169,6 +170,7 @@ record SimulatedSettings(CoreSettings core, JournalConfig journal, long diskLate
                         values.over(DuplicateDetection.DEFAULT),
                         values.over(Addressing.DEFAULT),
                         values.over(AutoDeletion.DEFAULT),
-                        values.over(ConsumerLimits.NONE)));
+                        values.over(ConsumerLimits.NONE),
+                        values.over(MessageGrouping.DEFAULT)));
     }
 }

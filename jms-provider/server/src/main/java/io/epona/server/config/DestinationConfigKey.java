@@ -8,6 +8,7 @@ import io.epona.broker.settings.DestinationLimits;
 import io.epona.broker.settings.DestinationProperties;
 import io.epona.broker.settings.DestinationSettings;
 import io.epona.broker.settings.DuplicateDetection;
+import io.epona.broker.settings.MessageGrouping;
 import io.epona.broker.settings.NamePattern;
 import io.epona.broker.settings.Retention;
 import io.epona.broker.settings.Tracking;
@@ -118,6 +119,7 @@ public record DestinationConfigKey(DestinationKey definition) implements Compara
                 properties.over(detection),
                 properties.over(Addressing.DEFAULT),
                 properties.over(AutoDeletion.DEFAULT),
-                properties.over(ConsumerLimits.NONE)));
+                properties.over(ConsumerLimits.NONE),
+                properties.over(MessageGrouping.DEFAULT)));
     }
 }

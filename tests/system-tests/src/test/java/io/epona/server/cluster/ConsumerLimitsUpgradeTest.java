@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.protocol.ErrorCode;
+import io.epona.testing.Extended;
 import jakarta.jms.JMSException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -14,7 +15,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The delivery rate and the acknowledgement timeout in a cluster whose nodes differ in release. */
+/** The delivery rate, the acknowledgement timeout and sticky groups in a cluster whose nodes differ in release. */
 class ConsumerLimitsUpgradeTest {
     private static final Map<String, String> LIMITS = Map.of("deliveryRate", "0.5", "ackTimeoutMs", "30000");
 
@@ -22,13 +23,24 @@ class ConsumerLimitsUpgradeTest {
 
     @Test
     void shouldAcceptThemOnceAllNodesAreUpgradedAndKeepThemOverAFailover(@TempDir Path directory) throws Exception {
-        cluster.advertise(EffectsSchemaVersions.CONSUMER_LIMITS - 1);
+        upgrade(directory, EffectsSchemaVersions.CONSUMER_LIMITS, LIMITS);
+    }
+
+    @Test
+    @Extended
+    void shouldAcceptStickyGroupsOnceAllNodesAreUpgraded(@TempDir Path directory) throws Exception {
+        upgrade(directory, EffectsSchemaVersions.STICKY_GROUPS, Map.of("stickyGroups", "true"));
+    }
+
+    private void upgrade(Path directory, int neededVersion, Map<String, String> properties) throws Exception {
+        cluster.advertise(neededVersion - 1);
         try (InMemoryNodes nodes = new InMemoryNodes(directory, cluster, builder -> builder)) {
             nodes.elect(0);
             try (EponaAdmin admin = EponaAdmin.connect(nodes.uri(), null, null)) {
-                for (String key : LIMITS.keySet()) {
-                    JMSException rejection = assertThrows(
-                            JMSException.class, () -> admin.setQueueProperties("q", true, Map.of(key, "1")));
+                for (String key : properties.keySet()) {
+                    Map<String, String> single = Map.of(key, properties.get(key));
+                    JMSException rejection =
+                            assertThrows(JMSException.class, () -> admin.setQueueProperties("q", true, single));
                     assertEquals(ErrorCode.NOT_SUPPORTED.label(), rejection.getErrorCode());
                 }
                 assertNull(admin.queue("q"));
@@ -36,10 +48,10 @@ class ConsumerLimitsUpgradeTest {
                 cluster.advertise(EffectsSchemaVersions.SUPPORTED);
                 InMemoryNodes.await(
                         () -> cluster.activeEffectsVersion(0) == EffectsSchemaVersions.SUPPORTED, "activation");
-                admin.setQueueProperties("q", true, LIMITS);
+                admin.setQueueProperties("q", true, properties);
                 nodes.elect(1);
 
-                assertEquals(LIMITS, admin.queue("q").properties());
+                assertEquals(properties, admin.queue("q").properties());
             }
         }
     }

@@ -182,6 +182,8 @@ public final class BrokerReferenceModel {
                     .filter(copy -> copy.isVolatile() || copy.isSuperseded)
                     .forEach(ModelMessageCopy::remove);
             source.owner = null;
+            source.pinnedGroups.clear();
+            consumers.updateStickiness(source);
             source.markedStep = source.hasHadConsumer ? topology.step : -1;
         }
         for (int client : lostClients) {

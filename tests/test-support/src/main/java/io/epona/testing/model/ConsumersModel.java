@@ -98,6 +98,7 @@ public final class ConsumersModel {
             topology.add(source);
         }
         updateExclusivity(source);
+        updateStickiness(source);
         ModelConsumer consumer = newConsumer(spec.in(session), source);
         source.consumers.add(consumer);
         source.hasHadConsumer = true;
@@ -112,6 +113,14 @@ public final class ConsumersModel {
                         : ModelQueue.Exclusivity.OFF;
         source.exclusivity =
                 source.isIdle() || source.exclusivity == wanted ? wanted : ModelQueue.Exclusivity.UNSETTLED;
+    }
+
+    void updateStickiness(ModelQueue source) {
+        ModelDestinationPolicy policy = topology.policy(source.modelDestinationName);
+        source.hasStickyGroups = "true".equals(policy.text("stickyGroups")) && !"true".equals(policy.text("exclusive"));
+        if (!source.hasStickyGroups) {
+            source.pinnedGroups.clear();
+        }
     }
 
     /** A subscription that is not durable ends with its last consumer. */

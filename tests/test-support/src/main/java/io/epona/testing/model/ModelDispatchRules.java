@@ -64,6 +64,11 @@ final class ModelDispatchRules {
         consumer.credit--;
         consumer.held.add(copy);
         consumer.source.owner = consumer;
+        String group = copy.message().properties().group();
+        consumer.source.groupOwners.put(group, consumer);
+        if (consumer.source.hasStickyGroups) {
+            consumer.source.pinnedGroups.add(group);
+        }
         copy.state = ModelMessageCopy.State.DELIVERED;
         copy.holder = consumer;
         copy.delivery = delivery;
@@ -176,13 +181,27 @@ final class ModelDispatchRules {
         return holder != null && !holder.session().equals(consumer.session());
     }
 
+    private static Verdict byStickiness(ModelConsumer consumer, String group) {
+        ModelQueue source = consumer.source;
+        ModelConsumer owner = source.groupOwners.get(group);
+        if (!source.hasStickyGroups || owner == null) {
+            return Verdict.MUST;
+        } else if (source.pinnedGroups.contains(group) && !owner.isClosed) {
+            return owner == consumer ? Verdict.MUST : Verdict.NEVER;
+        }
+        // The owner may have kept the group over a restart, or another consumer of its session may have inherited it.
+        boolean mayBeElsewhere =
+                source.consumers.stream().anyMatch(other -> other != consumer && !isInOtherSession(owner, other));
+        return mayBeElsewhere ? Verdict.MAY : Verdict.MUST;
+    }
+
     private Verdict byGroup(ModelConsumer consumer, ModelMessageCopy copy) {
-        Verdict verdict = Verdict.MUST;
-        if (copy.message().properties().group() == null) {
+        String group = copy.message().properties().group();
+        Verdict verdict = group == null ? Verdict.MUST : byStickiness(consumer, group);
+        if (group == null || verdict == Verdict.NEVER) {
             return verdict;
         }
-        for (ModelMessageCopy other :
-                indexOf(consumer).unsettled(copy.message().properties().group())) {
+        for (ModelMessageCopy other : indexOf(consumer).unsettled(group)) {
             boolean isLapsing = other.isWaiting() && other.isExpired(other.dueMs);
             boolean isAhead = ModelMessageCopy.DELIVERY_ORDER.compare(other, copy) < 0 && !isLapsing;
             boolean isAtOpenConsumer = other.holder != null && other.holder != consumer && !other.holder.isClosed;
@@ -190,7 +209,8 @@ final class ModelDispatchRules {
                 return Verdict.NEVER;
             }
             // A group is held back for rebalancing only if another consumer could take it.
-            verdict = other.holder == consumer && isUncontested(consumer) ? verdict : Verdict.MAY;
+            boolean isStaying = isUncontested(consumer) || consumer.source.pinnedGroups.contains(group);
+            verdict = other.holder == consumer && isStaying ? verdict : Verdict.MAY;
         }
         return verdict;
     }

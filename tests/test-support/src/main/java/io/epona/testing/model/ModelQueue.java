@@ -5,8 +5,10 @@ import io.epona.testing.driver.ModelDestinationName;
 import io.epona.testing.driver.ModelMessage;
 import io.epona.testing.driver.ModelSessionId;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /** A queue or subscription in the model, from which consumers receive. */
@@ -35,6 +37,12 @@ public final class ModelQueue {
     Exclusivity exclusivity = Exclusivity.OFF;
     /** The consumer that an exclusive source has chosen; null if that is open. */
     ModelConsumer owner;
+
+    boolean hasStickyGroups;
+    /** The consumer that last received a message of each group. */
+    final Map<String, ModelConsumer> groupOwners = new HashMap<>();
+    /** The groups that are known to stay with that consumer while it is open. */
+    final Set<String> pinnedGroups = new LinkedHashSet<>();
 
     /** The property holds from the next consumer on, so a change leaves it unsettled until all consumers have gone. */
     enum Exclusivity {

@@ -15,6 +15,7 @@ import java.util.TreeMap;
 final class CompoundSteps {
     private static final ModelDestinationName ARCHIVE = ModelDestinationName.topic("archive");
     private static final ModelDestinationName EXCLUSIVE = ModelDestinationName.queue("exclusive");
+    private static final ModelDestinationName STICKY = ModelDestinationName.queue("sticky");
     private static final int MAX_STANDBYS = 3;
     private static final int MAX_SOURCES = 30;
     private static final int MAX_ARCHIVED = 100;
@@ -61,27 +62,29 @@ final class CompoundSteps {
         }
     }
 
-    /** Opens any consumer or, at times, the standby of an exclusive queue. */
+    /** Opens any consumer or, at times, one of an exclusive queue or of a queue with sticky groups. */
     static void openConsumer(RunContext run) {
         if (run.has(ModelTestFeature.GROUPS) && run.has(ModelTestFeature.EXCLUSIVE_CONSUMERS) && run.oneIn(5)) {
-            joinAsStandby(run);
+            joinGroupOwner(run, EXCLUSIVE, "exclusive");
+        } else if (run.has(ModelTestFeature.GROUPS) && run.oneIn(5)) {
+            joinGroupOwner(run, STICKY, "stickyGroups");
         } else {
             ConsumerSteps.open(run);
         }
     }
 
-    /** A standby joins an exclusive queue while the active consumer has messages of groups, and more of them follow. */
-    private static void joinAsStandby(RunContext run) {
-        if (consumersOf(run, EXCLUSIVE).size() > MAX_STANDBYS) {
+    /** A consumer joins a queue with this property while another has messages of groups, and more of them follow. */
+    private static void joinGroupOwner(RunContext run, ModelDestinationName name, String property) {
+        if (consumersOf(run, name).size() > MAX_STANDBYS) {
             return;
         }
-        setProperties(run, EXCLUSIVE, Map.of("exclusive", "true"));
+        setProperties(run, name, Map.of(property, "true"));
         for (int round = 0; round < 2; round++) {
-            ModelQueue queue = run.topology.sourcesOf(EXCLUSIVE).get(0);
+            ModelQueue queue = run.topology.sourcesOf(name).get(0);
             ConsumerSteps.open(run, ConsumerSteps.rejoin(run, queue, run.pick(run.sessions())));
             run.verify();
-            sendTo(run, EXCLUSIVE);
-            consumersOf(run, EXCLUSIVE).forEach(consumer -> ConsumerSteps.receive(run, consumer, 8));
+            sendTo(run, name);
+            consumersOf(run, name).forEach(consumer -> ConsumerSteps.receive(run, consumer, 8));
         }
     }
 

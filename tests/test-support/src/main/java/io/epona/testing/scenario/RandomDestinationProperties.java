@@ -64,23 +64,25 @@ final class RandomDestinationProperties {
     Map<String, String> changes() {
         List<Supplier<Map<String, String>>> choices =
                 new ArrayList<>(byFeature().values());
-        choices.add(() -> Map.of(
-                "indexedProperties",
-                ModelMessageProperties.COLOR,
-                "trace",
-                oneOf(
-                        "on", "sampled",
-                        "off"), // No run reaches this rate: a delivery between two operations would be unpredictable.
-                "deliveryRate",
-                "1000000",
-                "ackTimeoutMs",
-                "0"));
+        choices.add(this::otherProperties);
         Map<String, String> changes =
                 new TreeMap<>(choices.get(random.nextInt(choices.size())).get());
         if (random.nextInt(changes.containsKey("paused") ? 2 : 5) == 0) {
             changes.replaceAll((key, value) -> null);
         }
         return changes;
+    }
+
+    /** The properties that need no feature. */
+    private Map<String, String> otherProperties() {
+        String trace = oneOf("on", "sampled", "off");
+        return Map.ofEntries(
+                Map.entry("indexedProperties", ModelMessageProperties.COLOR),
+                Map.entry("trace", trace),
+                Map.entry("stickyGroups", Boolean.toString(!"off".equals(trace))),
+                // No run reaches this rate: a delivery between two operations would be unpredictable.
+                Map.entry("deliveryRate", "1000000"),
+                Map.entry("ackTimeoutMs", "0"));
     }
 
     /** Several limits at once, and perhaps a last-value key. */

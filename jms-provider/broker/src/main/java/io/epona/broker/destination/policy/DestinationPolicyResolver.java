@@ -224,6 +224,12 @@ public final class DestinationPolicyResolver {
         return own == null ? settings.consumerLimits(queue.destination()) : own.consumerLimits();
     }
 
+    /** Whether a queue pins its groups. An exclusive queue does not, since all its groups follow the active consumer. */
+    public boolean hasStickyGroups(QueueName queue) {
+        DestinationProperties own = properties(queue.destination(), queue.isTopic());
+        return own.over(settings.grouping(queue.destination())).isSticky() && !own.isExclusive();
+    }
+
     /** The shortest acknowledgement timeout of any rule or destination; 0 if there is none. */
     public long shortestAckTimeoutMs() {
         if (consumerLimitCount == 0) {

@@ -47,6 +47,7 @@ final class ConsumerDispatcher {
     private boolean hasPriorities;
 
     private final List<QueueConsumer> attached = new ArrayList<>(0);
+    private boolean hasStickyGroups;
     private boolean isExclusive;
     /** The active consumer of an exclusive queue, or null if there is none. */
     private QueueConsumer exclusiveConsumer;
@@ -66,7 +67,22 @@ final class ConsumerDispatcher {
     }
 
     void setGroups(MessageGroupAssignments newGroups) {
+        if (groups != null) {
+            groups.discard();
+        }
         groups = newGroups;
+    }
+
+    void setStickyGroups(boolean isSticky) {
+        boolean wasSticky = hasStickyGroups;
+        hasStickyGroups = isSticky;
+        if (groups != null && isSticky != wasSticky) {
+            groups.onStickinessChanged();
+        }
+    }
+
+    boolean hasStickyGroups() {
+        return hasStickyGroups;
     }
 
     MessageGroupAssignments groups() {

@@ -2,8 +2,11 @@ package io.epona.broker.message.queue;
 
 import io.epona.broker.message.collections.LongRowHashTable;
 import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
+import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.function.IntPredicate;
 
 /**
  * Assigns the message groups of one queue to consumers. A group belongs to one consumer while that consumer has
@@ -13,6 +16,9 @@ import java.util.List;
  *
  * <p>The table has a row for each group with in-flight or blocking messages. Rows of other groups are kept while there
  * is room, so that a group usually returns to its previous consumer.
+ *
+ * <p>With sticky groups, a group is also <i>pinned</i> to its consumer between messages, until the group or the consumer
+ * is closed, the consumer is suspended, or the {@link GroupPinBudget} has no room for the row.
  */
 final class MessageGroupAssignments implements MessageGroupEntryListener {
     private static final int WIDTH = 3;
@@ -28,12 +34,15 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
     /** The table keeps this capacity even if no group is active. */
     private static final int SPARE_CAPACITY = 4096;
 
+    private static final int STICKY_DELIVERIES_PER_EPOCH = 256;
+
     private static final int NOBODY = 0;
     /** The next message starts the group again, whichever consumer receives it. */
     private static final int CLOSED = 0;
 
     private final QueuePriorityLane[] lanes;
     private final ConsumerDispatcher dispatcher;
+    private final GroupPinBudget.Share pins;
     private final Runnable onWork;
     private final LongRowHashTable table = new LongRowHashTable(WIDTH);
     /** Open consumers that have received grouped messages, by their owner numbers. */
@@ -42,9 +51,13 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
     private final List<QueueConsumer> closedOwners = new ArrayList<>(0);
 
     private int lastOwner = NOBODY;
-    /** Incremented whenever a consumer attaches. Groups assigned in an earlier epoch are rebalanced. */
+    /**
+     * Advances whenever a consumer attaches. Groups assigned in an earlier epoch are rebalanced, unless they are sticky.
+     * In that case it also advances with deliveries, and a group has the epoch of its last delivery.
+     */
     private int epoch = 1;
 
+    private int stickyDeliveryCount;
     private int activeCount;
     private int offerCount;
     private boolean hasNewWork;
@@ -52,15 +65,18 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
     private QueueEntryChunk ownChunk;
     private int ownIndex;
 
-    private MessageGroupAssignments(QueuePriorityLane[] lanes, ConsumerDispatcher dispatcher, Runnable onWork) {
+    private MessageGroupAssignments(
+            QueuePriorityLane[] lanes, ConsumerDispatcher dispatcher, GroupPinBudget budget, Runnable onWork) {
         this.lanes = lanes;
         this.dispatcher = dispatcher;
+        this.pins = budget.newShare();
         this.onWork = onWork;
     }
 
     /** Enables message groups for these lanes. */
-    static MessageGroupAssignments enable(QueuePriorityLane[] lanes, ConsumerDispatcher dispatcher, Runnable onWork) {
-        MessageGroupAssignments groups = new MessageGroupAssignments(lanes, dispatcher, onWork);
+    static MessageGroupAssignments enable(
+            QueuePriorityLane[] lanes, ConsumerDispatcher dispatcher, GroupPinBudget budget, Runnable onWork) {
+        MessageGroupAssignments groups = new MessageGroupAssignments(lanes, dispatcher, budget, onWork);
         dispatcher.setGroups(groups);
         for (QueuePriorityLane lane : lanes) {
             if (lane != null) {
@@ -70,9 +86,25 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
         return groups;
     }
 
+    /** Called when the queue drops these assignments. */
+    void discard() {
+        pins.resize(0);
+    }
+
+    /** Whether a group stays with its consumer even if its messages are requeued. */
+    boolean isSticky() {
+        return dispatcher.hasStickyGroups();
+    }
+
+    void onStickinessChanged() {
+        offerAll(row -> true);
+        rebuild();
+    }
+
     /** Heap size of the rows that are kept even if no group is active. */
     long spareBytes() {
-        return (long) Math.min(table.capacity(), 2 * SPARE_CAPACITY) * WIDTH * Long.BYTES;
+        int capacity = isSticky() ? table.capacity() : Math.min(table.capacity(), 2 * SPARE_CAPACITY);
+        return (long) capacity * WIDTH * Long.BYTES;
     }
 
     /** Estimated heap size of the rows of active groups. */
@@ -104,10 +136,71 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
             return row;
         }
         if (table.isFull()) {
-            boolean hasRoom = table.capacity() < SPARE_CAPACITY;
-            table.rebuild(hasRoom ? 0 : SPARE_CAPACITY, each -> hasRoom || table.get(each, COUNTS) != 0);
+            rebuild();
         }
         return table.add(key);
+    }
+
+    /** Makes room for more rows. A table that has reached its spare capacity keeps only active and pinned groups. */
+    private void rebuild() {
+        if (table.capacity() < SPARE_CAPACITY) {
+            table.rebuild(0, row -> true);
+        } else {
+            limitPins();
+            table.rebuild(SPARE_CAPACITY, row -> table.get(row, COUNTS) != 0 || pinnedOwner(row) != null);
+        }
+    }
+
+    /** Unpins the least recently used of the inactive groups, as far as the budget requires. */
+    private void limitPins() {
+        LongArrayList agesAndRows = new LongArrayList();
+        table.forEachRow(row -> {
+            if (pinnedOwner(row) != null && table.get(row, COUNTS) == 0) {
+                long age = (epoch - Math.abs(assignedEpoch(row))) & Integer.MAX_VALUE;
+                agesAndRows.addLong(age << Integer.SIZE | row);
+            }
+        });
+        int keptCount = pins.resize(agesAndRows.size());
+        if (keptCount < agesAndRows.size()) {
+            long[] newestFirst = agesAndRows.toLongArray();
+            Arrays.sort(newestFirst);
+            pins.warnOnce(pinnedOwner((int) newestFirst[0]).queue().name());
+            for (int i = keptCount; i < newestFirst.length; i++) {
+                unpin((int) newestFirst[i]);
+            }
+        }
+    }
+
+    /** The only consumer that may receive the group once it is inactive, or null if any may. */
+    private QueueConsumer pinnedOwner(int row) {
+        boolean isPinned = isSticky() && row != LongRowHashTable.NOT_FOUND && assignedEpoch(row) != CLOSED;
+        return isPinned ? owners.get(owner(row)) : null;
+    }
+
+    private void unpin(int row) {
+        setOwner(row, owner(row), CLOSED);
+        offerAndWake(table.get(row, KEY));
+    }
+
+    /** Passes on the sticky groups of a suspended consumer, each as soon as it has no message in flight. */
+    void unpinAll(QueueConsumer consumer) {
+        table.forEachRow(row -> {
+            if (pinnedOwner(row) == consumer) {
+                unpin(row);
+            }
+        });
+    }
+
+    /** Undoes the closing of a sticky group, because its last message was not consumed. */
+    private void reopen(int row) {
+        QueueConsumer owner = owners.get(owner(row));
+        if (assignedEpoch(row) == CLOSED && owner != null && !owner.isSuspended()) {
+            setOwner(row, owner(row), -epoch);
+        }
+    }
+
+    private void advanceEpoch() {
+        epoch = epoch % Integer.MAX_VALUE + 1;
     }
 
     private int numberOf(QueueConsumer consumer) {
@@ -138,7 +231,9 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
         QueueConsumer owner = owners.get(owner(row));
         boolean isReady = owner == next
                 || owner != null && !owner.isSelective() && owner.canAccept() && !dispatcher.isStandby(owner);
-        if (table.get(row, COUNTS) == 0) {
+        if (table.get(row, COUNTS) == 0 && pinnedOwner(row) != null) {
+            return isReady ? owner : null;
+        } else if (table.get(row, COUNTS) == 0) {
             boolean isStill = isReady && Math.abs(assignedEpoch(row)) == epoch && owner.priority() >= next.priority();
             return isStill ? owner : next;
         }
@@ -148,7 +243,11 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
     /** Whether a selective consumer may receive a message of this group. */
     boolean admits(QueueConsumer consumer, long key) {
         int row = table.find(key);
-        return row == LongRowHashTable.NOT_FOUND || table.get(row, COUNTS) == 0 || mayContinue(row, consumer);
+        if (row != LongRowHashTable.NOT_FOUND && table.get(row, COUNTS) != 0) {
+            return mayContinue(row, consumer);
+        }
+        QueueConsumer pinned = pinnedOwner(row);
+        return pinned == null || pinned == consumer;
     }
 
     /**
@@ -161,7 +260,7 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
                 && owner(row) == consumer.groupOwner()
                 && owner(row) != NOBODY
                 && !consumer.takesGroupsSingly();
-        boolean isCurrent = assignedEpoch(row) == CLOSED || Math.abs(assignedEpoch(row)) == epoch;
+        boolean isCurrent = isSticky() || assignedEpoch(row) == CLOSED || Math.abs(assignedEpoch(row)) == epoch;
         return isIts && (isCurrent || !consumer.maySettleFirst() || !dispatcher.hasCompetingConsumers());
     }
 
@@ -176,7 +275,10 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
         int number = numberOf(consumer);
         boolean isFree = table.get(row, COUNTS) == 0 || assignedEpoch(row) == CLOSED;
         boolean isFirst = owner(row) != number || assignedEpoch(row) <= 0;
-        int since = isFree ? epoch : Math.abs(assignedEpoch(row));
+        if (isSticky() && ++stickyDeliveryCount % STICKY_DELIVERIES_PER_EPOCH == 0) {
+            advanceEpoch();
+        }
+        int since = isFree || isSticky() ? epoch : Math.abs(assignedEpoch(row));
         setOwner(row, number, MessageGroupKey.isClosing(group) ? CLOSED : since);
         chunk.setGroup(index, MessageGroupKey.withFirst(group, isFirst));
         chunk.lane().removeSkipped(key, chunk.number(index));
@@ -239,6 +341,10 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
         } else if (row != LongRowHashTable.NOT_FOUND && counts == 0 && chunk.state(index) == QueueEntryState.READY) {
             setOwner(row, owner(row), -Math.abs(assignedEpoch(row)));
         }
+        boolean isRequeued = row != LongRowHashTable.NOT_FOUND && chunk.state(index) == QueueEntryState.READY;
+        if (isRequeued && isSticky() && MessageGroupKey.isClosing(chunk.group(index))) {
+            reopen(row);
+        }
         if (offer(key) && chunk.state(index) != QueueEntryState.LOCKED) {
             hasNewWork = true;
             onWork.run();
@@ -246,8 +352,8 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
         if (activeCount == 0) {
             closedOwners.clear();
         }
-        if (table.capacity() > 2 * SPARE_CAPACITY && activeCount < table.capacity() / 8) {
-            table.rebuild(SPARE_CAPACITY, each -> table.get(each, COUNTS) != 0);
+        if (table.capacity() > 2 * SPARE_CAPACITY && activeCount + pins.count() < table.capacity() / 8) {
+            rebuild();
         }
     }
 
@@ -294,7 +400,7 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
         int row = table.find(key);
         long counts = row == LongRowHashTable.NOT_FOUND ? 0 : table.get(row, COUNTS);
         boolean isOffered = false;
-        if (counts == 0) {
+        if (counts == 0 && pinnedOwner(row) == null) {
             for (QueuePriorityLane lane : lanes) {
                 isOffered |= lane != null && lane.offerSkipped(key);
             }
@@ -394,7 +500,7 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
 
     /** A new consumer inherits the groups of closed consumers of its session, because they share one transaction. */
     void attach(QueueConsumer consumer) {
-        epoch++;
+        advanceEpoch();
         closedOwners.removeIf(former -> former.inFlightCount() == 0);
         for (QueueConsumer former : closedOwners) {
             if (former.session() == consumer.session()) {
@@ -426,8 +532,15 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
 
     void detach(QueueConsumer consumer) {
         dropOffers(consumer);
-        if (owners.remove(consumer.groupOwner()) != null && consumer.inFlightCount() > 0) {
+        boolean wasOwner = owners.remove(consumer.groupOwner()) != null;
+        if (wasOwner && consumer.inFlightCount() > 0) {
             closedOwners.add(consumer);
+        }
+        if (wasOwner && isSticky() && hasSkipped()) {
+            offerAll(row -> owner(row) == consumer.groupOwner());
+        }
+        if (owners.isEmpty() && pins.count() > 0) {
+            rebuild();
         }
     }
 
@@ -449,16 +562,21 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
         } else if (consumer.inFlightCount() < table.capacity()) {
             consumer.forEachInFlight((chunk, index) -> offerAndWake(MessageGroupKey.key(chunk.group(index))));
         } else {
-            table.forEachRow(row -> {
-                if (table.get(row, COUNTS) != 0 && owner(row) == consumer.groupOwner()) {
-                    offerAndWake(table.get(row, KEY));
-                }
-            });
+            offerAll(row -> table.get(row, COUNTS) != 0 && owner(row) == consumer.groupOwner());
         }
+    }
+
+    private void offerAll(IntPredicate isSelected) {
+        table.forEachRow(row -> {
+            if (isSelected.test(row)) {
+                offerAndWake(table.get(row, KEY));
+            }
+        });
     }
 
     private void offerAndWake(long key) {
         if (key != MessageGroupKey.NONE && offer(key)) {
+            hasNewWork = true;
             onWork.run();
         }
     }

@@ -348,7 +348,7 @@ public final class MessageQueue implements DeliveryBudget.Waiter {
 
     void requireGroups() {
         if (dispatcher.groups() == null) {
-            MessageGroupAssignments.enable(lanes, dispatcher, this::wake);
+            MessageGroupAssignments.enable(lanes, dispatcher, memory.pinBudget(), this::wake);
         }
     }
 
@@ -412,6 +412,11 @@ public final class MessageQueue implements DeliveryBudget.Waiter {
     /** An exclusive queue delivers to one consumer only, until that consumer closes and has settled its messages. */
     public void setExclusive(boolean isExclusive) {
         dispatcher.setExclusive(isExclusive);
+    }
+
+    /** Sets whether a message group stays with its consumer until that closes. Not for an exclusive queue. */
+    public void setStickyGroups(boolean isSticky) {
+        dispatcher.setStickyGroups(isSticky);
     }
 
     /** Restricts all consumers to the messages that a filter accepts; null for no restriction. */

@@ -198,7 +198,7 @@ public final class QueueConsumer {
     }
 
     /**
-     * Revokes all credit and the ownership of an exclusive queue, until the next grant.
+     * Revokes all credit and the ownership of an exclusive queue, until the next grant. Its sticky groups are passed on.
      *
      * @param deliveryId the lowest id for later deliveries
      */
@@ -207,6 +207,9 @@ public final class QueueConsumer {
         nextDeliveryId = Math.max(nextDeliveryId, deliveryId);
         isSuspended = true;
         queue.dispatcher().dropExclusive(this);
+        if (queue.dispatcher().groups() != null) {
+            queue.dispatcher().groups().unpinAll(this);
+        }
     }
 
     /** Like {@link #suspend}, for a consumer that answers a recall. It keeps what it owns. */

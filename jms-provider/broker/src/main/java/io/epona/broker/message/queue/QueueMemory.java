@@ -7,6 +7,7 @@ public final class QueueMemory {
     private final SparseChunkCompactor compactor;
     private final QueuePager pager;
     private final DeliveryBudget deliveryBudget = new DeliveryBudget();
+    private final GroupPinBudget pinBudget = new GroupPinBudget();
 
     public QueueMemory(QueueMemorySettings settings) {
         compactor = new SparseChunkCompactor(settings.chunkCapacity());
@@ -33,5 +34,9 @@ public final class QueueMemory {
     /** Unlimited unless {@link #isPaged}. */
     public DeliveryBudget deliveryBudget() {
         return deliveryBudget;
+    }
+
+    public GroupPinBudget pinBudget() {
+        return pinBudget;
     }
 }

@@ -198,8 +198,8 @@ public final class QueueRecovery {
             }
         }
         if (isGrouped && queue.messageCount > 0) {
-            MessageGroupAssignments groups =
-                    MessageGroupAssignments.enable(queue.lanes, queue.dispatcher(), queue::wake);
+            MessageGroupAssignments groups = MessageGroupAssignments.enable(
+                    queue.lanes, queue.dispatcher(), queue.memory.pinBudget(), queue::wake);
             queue.forEachChunk(chunk -> {
                 // Only a message that awaits redelivery blocks its group.
                 if (!chunk.isPagedOut() || chunk.page().summary().deadlines().hasRedelivery()) {

@@ -144,6 +144,13 @@ public enum DestinationKey {
             "0",
             AllowedValues.duration(),
             "how long a consumer may leave a message unacknowledged before it is redelivered; 0: unlimited"),
+    STICKY_GROUPS(
+            "stickyGroups",
+            Scope.CONFIGURABLE,
+            "false",
+            AllowedValues.oneOf("true", "false"),
+            "whether a message group [stays with its consumer](../guide/message-groups.md#sticky-groups) until that"
+                    + " closes"),
     EXCLUSIVE(
             "exclusive",
             Scope.PROPERTY_ONLY,

@@ -56,6 +56,9 @@ public final class EffectsSchemaVersions implements JournaledState {
     /** The first version with the creator of a destination or durable subscription. */
     public static final int CREATORS = 20;
 
+    /** The first version with the property for sticky message groups. */
+    public static final int STICKY_GROUPS = 22;
+
     private int active = BASELINE;
     private long recordedAt;
 

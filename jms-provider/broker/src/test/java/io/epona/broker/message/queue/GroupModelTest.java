@@ -1,6 +1,7 @@
 package io.epona.broker.message.queue;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.epona.broker.message.collections.DeadlineHeap;
 import io.epona.broker.message.page.SimulatedScratchFile;
@@ -23,7 +24,12 @@ class GroupModelTest {
 
     @TestFactory
     Stream<DynamicTest> shouldKeepEachGroupExclusiveAndInOrder() {
-        return SeedTests.of(Seeds.series(10, RUNS), seed -> new Run(seed).run());
+        return SeedTests.of(Seeds.series(10, RUNS), seed -> new Run(seed, false).run());
+    }
+
+    @TestFactory
+    Stream<DynamicTest> shouldKeepAStickyGroupWithItsConsumer() {
+        return SeedTests.of(Seeds.series(3, RUNS / 3), seed -> new Run(seed, true).run());
     }
 
     /** A message's state: READY, DELAYED after a requeue, or LOCKED by a reader (null for a branch). */
@@ -41,12 +47,15 @@ class GroupModelTest {
         private final TreeMap<Long, ModelEntry> entries = new TreeMap<>();
         private final List<Reader> readers = new ArrayList<>();
         private final List<Runnable> branch = new ArrayList<>();
+        private final Map<Integer, Reader> pins = new HashMap<>();
+        private final boolean isSticky;
         private final int groupCount;
         private long lastNumber;
         /** Starts late enough that no due time is {@link QueueEntryDeadlines#DEAD_LETTER_DUE_MS}. */
         private long nowMs = 1_000;
 
-        Run(long seed) {
+        Run(long seed, boolean isSticky) {
+            this.isSticky = isSticky;
             random = new Random(seed);
             groupCount = 1 + random.nextInt(20);
             int chunkCapacity = random.nextBoolean() ? QueueEntryChunk.CAPACITY : 4 << random.nextInt(3);
@@ -54,6 +63,7 @@ class GroupModelTest {
                     new QueueMemorySettings(chunkCapacity, 0, seed % 8 == 0 ? SimulatedScratchFile::new : null));
             compactor = memory.compactor();
             queue = new MessageQueue(1, QueueName.ofQueue("orders"), true, work -> {}, deadlines, memory);
+            queue.setStickyGroups(isSticky);
         }
 
         private final class Reader implements EntryByEntrySender {
@@ -81,6 +91,9 @@ class GroupModelTest {
                 assertEquals(QueueEntryState.READY, entry.state(), "number=" + number);
                 if (entry.group() != 0) {
                     check(number, entry);
+                    boolean isClosing = MessageGroupKey.isClosing(chunk.group(index));
+                    Reader pinned = pins.put(entry.group(), isClosing ? null : this);
+                    assertFalse(isSticky && pinned != this && readers.contains(pinned), "moved: number=" + number);
                 }
                 held.put(deliveryId, number);
                 entries.put(number, entry.now(QueueEntryState.LOCKED, this));
@@ -180,9 +193,7 @@ class GroupModelTest {
                 readers.add(opened);
                 opened.open();
             } else if (action < 44) {
-                queue.detach(reader.consumer);
-                reader.putBack();
-                readers.remove(reader);
+                close(reader);
             } else if (action < 60) {
                 reader.consumer.addCredit(random.nextInt(10), 1 << 20);
             } else if (action < 80) {
@@ -196,6 +207,10 @@ class GroupModelTest {
                 branch.clear();
             } else if (action < 92) {
                 removeAnyReady();
+            } else if (action < 93 && isSticky) {
+                reader.consumer.suspend(0);
+                reader.putBack();
+                pins.values().removeIf(reader::equals);
             } else {
                 nowMs += random.nextInt(10);
             }
@@ -203,6 +218,12 @@ class GroupModelTest {
             if (random.nextInt(3) > 0) {
                 dispatch();
             }
+        }
+
+        private void close(Reader reader) {
+            queue.detach(reader.consumer);
+            reader.putBack();
+            readers.remove(reader);
         }
 
         /** As an administrator or expiry would. */
@@ -217,6 +238,12 @@ class GroupModelTest {
         void run() {
             for (int i = 0; i < STEPS; i++) {
                 step();
+            }
+            for (Reader reader : List.copyOf(readers)) {
+                // It would keep the messages of its groups that it does not select.
+                if (isSticky && reader.isSelective) {
+                    close(reader);
+                }
             }
             Reader last = new Reader();
             while (last.isSelective) {

@@ -9,6 +9,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Messages that belong to groups. */
 class GroupedQueueTest {
@@ -345,6 +348,94 @@ class GroupedQueueTest {
         odd.acknowledge(2);
         dispatch(0);
         assertEquals(List.of(2L, 4L), even.numbers());
+    }
+
+    /** Returns a consumer without credit that has received one message of the sticky group 1. */
+    private Reader stickyOwner(boolean isClosing) {
+        queue.setStickyGroups(true);
+        Reader owner = new Reader(1);
+        add(1, isClosing);
+        dispatch(0);
+        return owner;
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"close", "timeout", "setting"})
+    void shouldKeepAStickyGroupFromOtherConsumersUntilItIsPassedOn(String cause) {
+        Reader owner = stickyOwner(false);
+        owner.acknowledge(1);
+        Reader other = new Reader(10);
+        add(1, 2, 1);
+        dispatch(0);
+        assertEquals(List.of(3L), other.numbers());
+
+        switch (cause) {
+            case "close" -> queue.detach(owner.consumer);
+            case "timeout" -> owner.consumer.suspend(0);
+            default -> queue.setStickyGroups(false);
+        }
+        dispatch(0);
+
+        assertEquals(List.of(3L, 2L, 4L), other.numbers());
+        assertEquals(List.of(3L, 2L), other.firsts);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 0", "true, 0", "false, 100", "true, 100"})
+    void shouldRedeliverAStickyGroupToItsConsumer(boolean isClosing, long dueMs) {
+        Reader owner = stickyOwner(isClosing);
+        new Reader(10);
+
+        owner.putBack(dueMs);
+        dispatch(dueMs);
+        owner.consumer.addCredit(1, 1 << 20);
+        dispatch(dueMs);
+
+        assertEquals(List.of(1L), owner.numbers());
+    }
+
+    @Test
+    void shouldPassOnTheLastMessageOfAStickyGroupAtATimeout() {
+        Reader owner = stickyOwner(LAST);
+        Reader other = new Reader(10);
+
+        owner.consumer.suspend(0);
+        owner.putBack(0);
+        dispatch(0);
+
+        assertEquals(List.of(1L), other.numbers());
+    }
+
+    @Test
+    void shouldAssignAStickyGroupAgainOnceItsLastMessageIsConsumed() {
+        stickyOwner(LAST).acknowledge(1);
+        Reader other = new Reader(10);
+
+        add(1);
+        dispatch(0);
+
+        assertEquals(List.of(2L), other.numbers());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldUnpinTheLeastRecentlyUsedGroupsOnlyBeyondTheBudget(boolean hasRoom) {
+        queue.memory.pinBudget().setLimit(hasRoom ? 1 << 20 : 0);
+        stickyOwner(false).acknowledge(1);
+        add(1);
+        Reader other = new Reader(0);
+        int newGroups = 5 * GroupPinBudget.GUARANTEED_COUNT;
+
+        for (int i = 1; i <= newGroups; i++) {
+            other.consumer.addCredit(3, 1 << 20);
+            add(2, 2 + i * 1_000_003);
+            dispatch(0);
+            other.acknowledge(other.held.size());
+        }
+
+        assertEquals(hasRoom ? 1 : 0, queue.messageCount(), "messages that wait for the first consumer");
+        assertEquals(newGroups + (hasRoom ? 1 : 2), other.firsts.size(), "group 2 is assigned only once");
+        assertEquals(hasRoom, queue.dispatcher().groups().spareBytes() > 100_000);
     }
 
     @Test

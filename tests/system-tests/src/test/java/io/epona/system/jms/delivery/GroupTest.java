@@ -9,6 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.epona.broker.BrokerBuilder;
 import io.epona.broker.settings.DeliveryPolicy;
 import io.epona.broker.settings.DestinationSettings;
+import io.epona.broker.settings.MessageGrouping;
+import io.epona.broker.settings.NamePattern;
 import io.epona.system.jms.JmsTest;
 import io.epona.system.jms.TestServerSessionPool;
 import jakarta.jms.Connection;
@@ -36,7 +38,10 @@ class GroupTest extends JmsTest {
     @Override
     protected BrokerBuilder store(BrokerBuilder builder) {
         DeliveryPolicy slow = new DeliveryPolicy(2, 1_000, 1, 1_000, 0, "DLQ.*", "");
-        return super.store(builder).destinations(DestinationSettings.DEFAULT.with("slow.#", slow));
+        DestinationSettings.Rule sticky = new DestinationSettings.Rule(NamePattern.of("sticky"), DeliveryPolicy.DEFAULT)
+                .with(new MessageGrouping(true));
+        return super.store(builder)
+                .destinations(DestinationSettings.DEFAULT.with("slow.#", slow).with(sticky));
     }
 
     /** Each text begins with its group, or with a dash for none. */
@@ -80,6 +85,29 @@ class GroupTest extends JmsTest {
 
             assertEquals(List.of("a1", "a2", "a3"), receive(second, 3));
             two.commit();
+        }
+    }
+
+    @Test
+    void shouldKeepAStickyGroupWithItsConsumerUntilThatCloses() throws Exception {
+        try (Connection connection = connect();
+                Session sending = connection.createSession();
+                Session one = connection.createSession(Session.SESSION_TRANSACTED);
+                Session two = connection.createSession()) {
+            Queue queue = sending.createQueue("sticky");
+            MessageConsumer first = one.createConsumer(queue);
+            send(sending, sending.createProducer(queue), "a1", "a2");
+            assertEquals(List.of("a1"), receive(first, 1));
+            MessageConsumer second = two.createConsumer(queue);
+
+            one.rollback();
+            assertEquals(List.of("a1", "a2"), receive(first, 2));
+            one.commit();
+            send(sending, sending.createProducer(queue), "a3");
+            assertNull(second.receiveNoWait());
+            first.close();
+
+            assertEquals(List.of("a3"), receive(second, 1));
         }
     }
 
