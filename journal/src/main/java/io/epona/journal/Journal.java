@@ -207,7 +207,7 @@ public interface Journal extends JournalSegment.SegmentReferences, AutoCloseable
     boolean hasRoomFor(long length);
 
     /**
-     * Whether compaction should copy nothing for now, because the disk is full and a replica has to catch up first. That ends
+     * Whether compaction should copy nothing for now, because disk space is short and a replica has to catch up first. That ends
      * without a notification, also if the replica never does.
      */
     default boolean shouldDeferCopies() {
@@ -222,6 +222,11 @@ public interface Journal extends JournalSegment.SegmentReferences, AutoCloseable
     /** The highest possible {@link #logLength}, the reserve included, once dropped segments have been removed. */
     default long capacity() {
         return Long.MAX_VALUE;
+    }
+
+    /** How much the log can grow before the disk {@linkplain #isFull is full}, once dropped segments have been removed. */
+    default long roomUntilFull() {
+        return capacity() - logLength() - reserveLength() - segmentLength();
     }
 
     /** Enlarges the reserve by this much instead of the former amount, for what compaction may write besides its copies. */

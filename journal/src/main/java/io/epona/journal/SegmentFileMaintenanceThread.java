@@ -370,6 +370,7 @@ final class SegmentFileMaintenanceThread {
             return true;
         });
         updateKeptFiles();
+        recycler.setNearlyFull(capacity.isNearlyFull());
         long againNs = recycler.step(synced, capacity.isFull() || state == State.CLOSING);
         hasWaiting = !waiting.isEmpty() || recycler.isWaiting();
         if (hasWaiting && synced != syncedGroupsPosition) {

@@ -77,10 +77,10 @@ public final class NodeDiskSpaceMonitor {
 
     /**
      * Whether compaction may write more without purging the part of the Raft log that a member still needs, or has
-     * waited long enough for that member.
+     * waited long enough for that member. Its copies must not use up the allowance for sends either.
      */
     public boolean hasLogRoomForCopies() {
-        return compaction.permits(proposed.get(), System.nanoTime());
+        return compaction.permits(proposed.get(), System.nanoTime()) && allowance.permitsCopies(proposed.get());
     }
 
     /** See {@link NodeDisk#usage}. */

@@ -18,6 +18,9 @@ import java.util.stream.Stream;
 record SendAllowance(long proposedLimit, long journalRoom, long journalCapacity, String shortage) {
     static final SendAllowance UNLIMITED = new SendAllowance(Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE, "");
 
+    /** The part of the allowance that compaction leaves to sends until the next report. */
+    private static final long KEPT_FOR_SENDS = 16L << 20;
+
     /**
      * @param absent full nodes that may only be restarting
      * @param proposed the total of proposed bytes before the oldest report was measured
@@ -48,6 +51,11 @@ record SendAllowance(long proposedLimit, long journalRoom, long journalCapacity,
 
     boolean isFull() {
         return proposedLimit == 0;
+    }
+
+    /** Whether compaction may go on after this total of proposed bytes, without causing sends to be rejected. */
+    boolean permitsCopies(long proposed) {
+        return isFull() || proposed < proposedLimit - KEPT_FOR_SENDS;
     }
 
     /** Why a send is rejected after this total of proposed bytes; empty if it is not. */

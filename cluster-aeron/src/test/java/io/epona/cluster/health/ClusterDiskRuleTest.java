@@ -105,6 +105,8 @@ class ClusterDiskRuleTest {
         assertEquals("", allowance.shortageAt(1_000 + 42 * MIB - 1));
         assertTrue(allowance.shortageAt(1_000 + 42 * MIB).contains("host2"));
         assertEquals(20 * MIB, allowance.journalRoom());
+        assertTrue(allowance.permitsCopies(allowance.proposedLimit() - 16 * MIB - 1));
+        assertFalse(allowance.permitsCopies(allowance.proposedLimit() - 16 * MIB));
     }
 
     @Test

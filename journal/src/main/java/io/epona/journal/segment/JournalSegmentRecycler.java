@@ -46,6 +46,7 @@ public final class JournalSegmentRecycler {
     private boolean isRenamed;
 
     private boolean isShortOfRoom;
+    private boolean isNearlyFull;
     private String spareName;
     private long warnedBase = -1;
     private long logStart;
@@ -84,6 +85,11 @@ public final class JournalSegmentRecycler {
     /** Suspends the removal of the segments that were dropped when the log ended after this position. */
     public void keepDroppedAfter(long position) {
         keptPosition = position;
+    }
+
+    /** On a nearly full disk, removals are not delayed: the waiting segments could make it full. Pins still hold. */
+    public void setNearlyFull(boolean isNowNearlyFull) {
+        isNearlyFull = isNowNearlyFull;
     }
 
     /** Whether a segment waits for its removal, and that is not {@linkplain #keepDroppedAfter suspended}. */
@@ -172,7 +178,7 @@ public final class JournalSegmentRecycler {
 
     /** How much longer the oldest segment may wait. */
     private long remainingDelayNs() {
-        return waiting.peek().droppedAtNs + DELAY_NS - threading.nanoTime();
+        return isNearlyFull ? 0 : waiting.peek().droppedAtNs + DELAY_NS - threading.nanoTime();
     }
 
     /** Logs once per segment, however often it is retried. */

@@ -24,9 +24,17 @@ final class ClusterJournalSpace {
     }
 
     boolean isFull() {
+        return journal.isFull() || !consensus.shortage().isEmpty() || commonRoom() < 0;
+    }
+
+    long roomUntilFull() {
+        return Math.min(journal.roomUntilFull(), commonRoom());
+    }
+
+    private long commonRoom() {
         // The nodes' reserves allow for a journal reserve of two segments.
         long addedReserve = journal.reserveLength() - 2L * journal.segmentLength();
-        return journal.isFull() || !consensus.shortage().isEmpty() || consensus.journalRoom() < addedReserve;
+        return consensus.journalRoom() - addedReserve;
     }
 
     boolean hasRoomFor(long length) {
@@ -34,7 +42,8 @@ final class ClusterJournalSpace {
     }
 
     boolean shouldDeferCopies() {
-        return isFull() && !consensus.hasLogRoomForCopies();
+        boolean isRaftLogShort = isFull() || commonRoom() < consensus.wantedFreeSpace(journal.segmentLength());
+        return isRaftLogShort && !consensus.hasLogRoomForCopies();
     }
 
     long freeLength() {

@@ -446,6 +446,11 @@ final class ReplicatingLeaderJournal implements Journal {
     }
 
     @Override
+    public long roomUntilFull() {
+        return space.roomUntilFull();
+    }
+
+    @Override
     public boolean shouldDeferCopies() {
         return space.shouldDeferCopies();
     }

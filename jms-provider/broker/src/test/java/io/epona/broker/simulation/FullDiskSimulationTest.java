@@ -14,6 +14,7 @@ import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -68,6 +69,71 @@ class FullDiskSimulationTest {
 
         disk.assertAcceptsSends();
         disk.assertLedgerBalances();
+    }
+
+    @Test
+    @Extended
+    void shouldAcceptEverySendOnAHalfFullDisk() {
+        flowBesideBacklog(false, 5_000, 20, 4);
+    }
+
+    @ParameterizedTest(name = "small follower {0}, messages of {1} bytes in {2} segments")
+    @CsvSource({"true, 5000, 20, 4", "false, 5000, 28, 13", "true, 5000, 28, 13", "false, 100, 20, 5"})
+    @Extended
+    void shouldCompactBeforeTheDiskIsFullButNotForEver(boolean isFollowerSmall, int length, int segments, int copies) {
+        flowBesideBacklog(isFollowerSmall, length, segments, copies);
+    }
+
+    /** @param maxCopies how many bytes compaction may copy per byte sent: twice the backlog over the room, plus a margin */
+    private static void flowBesideBacklog(boolean isFollowerSmall, int length, int backlogSegments, int maxCopies) {
+        FullDiskScenario disk = new FullDiskScenario(Seeds.any(), 40, isFollowerSmall);
+        disk.store(List.of(KEPT), length, (long) backlogSegments * SEGMENT_LENGTH);
+        disk.settle();
+        assertEquals(0, disk.journal().oldestPosition(), "a backlog without garbage is not copied");
+        long start = disk.journal().appendPosition();
+
+        flow(disk, 40);
+        disk.settle();
+
+        long written = (disk.journal().appendPosition() - start) / SEGMENT_LENGTH;
+        assertTrue(written <= 40L * (1 + maxCopies), () -> "segments=" + written);
+        disk.assertLedgerBalances();
+    }
+
+    private static void flow(FullDiskScenario disk, int segments) {
+        for (int i = 0; i < 8 * segments; i++) {
+            assertTrue(disk.send(List.of(FORGOTTEN), 2, SEGMENT_LENGTH / 16), disk.journal()::describeSpace);
+            disk.drain(FORGOTTEN, 2);
+        }
+    }
+
+    @Test
+    @Extended
+    void shouldNotFillTheDiskWithEarlyCopiesWhileABackupKeepsDroppedSegments() {
+        FullDiskScenario disk = new FullDiskScenario(Seeds.any(), 60);
+        disk.store(List.of(KEPT), 5_000, 30L * SEGMENT_LENGTH);
+        disk.delayRemovals();
+
+        flow(disk, 14);
+        disk.settle();
+
+        long dropped = disk.journal().oldestPosition() / SEGMENT_LENGTH;
+        assertTrue(dropped > 0 && dropped < 10, () -> "segments=" + dropped);
+    }
+
+    @Test
+    @Extended
+    void shouldDeferAnEarlyPassUntilAMemberHasCaughtUp() {
+        FullDiskScenario disk = new FullDiskScenario(Seeds.any(), 40, true);
+        disk.store(List.of(KEPT), 5_000, 20L * SEGMENT_LENGTH);
+        disk.setMemberBehind(true);
+
+        flow(disk, 10);
+        assertEquals(0, disk.journal().oldestPosition());
+        disk.setMemberBehind(false);
+        disk.settle();
+
+        assertTrue(disk.journal().oldestPosition() > 20L * SEGMENT_LENGTH);
     }
 
     @Test

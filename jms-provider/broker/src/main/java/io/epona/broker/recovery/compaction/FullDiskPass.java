@@ -4,8 +4,11 @@ import io.epona.broker.storage.reserve.DiskReserve;
 import io.epona.journal.Journal;
 
 /**
- * Decides when a full disk is worth compacting the whole log, however much of it is live. Segments are dropped only in
+ * Decides when a lack of space is worth compacting the whole log, however much of it is live. Segments are dropped only in
  * order, so garbage is freed only by copying all that precedes it. Event loop only.
+ *
+ * <p>An <i>early</i> pass starts once the garbage exceeds the room that is left, so that sends have that room while it
+ * copies. It ends when the room is ample again, and gives way to an ordinary pass if the disk becomes full.
  *
  * <p>The size of the live data is an estimate. A pass starts on the most hopeful one, and learns its error, so that a
  * pass that gains nothing is not repeated.
@@ -24,11 +27,23 @@ final class FullDiskPass {
     /** Some copies are larger than their originals, as those of rescheduled messages. That may cost this fraction of a segment in total. */
     private static final int LOSS_DIVISOR = 4;
 
+    /** An early pass copies at most this multiple of the garbage that it expects to free. */
+    private static final int MAX_EARLY_COPY_FACTOR = 16;
+
+    /** An early pass itself needs room for the segment that it copies, and for a dropped one that awaits removal. */
+    private static final int WORKING_SEGMENTS = 2;
+
+    /** The share of its initial room that an early pass releases only as it advances. */
+    private static final double PACED_SHARE = 0.75;
+
     private final Journal journal;
     private final DiskReserve reserve;
+    private final JournalRetention retention;
 
     private long start;
     private long end = NONE;
+    private boolean isEarly;
+    /** The space that clients get in step with the pass: a part of the reserve or, if it is early, of the room. */
     private long pacedLength;
     /** The estimate at the start of the pass, less what it has freed. */
     private long unfoundLength;
@@ -45,22 +60,48 @@ final class FullDiskPass {
     /** Whether only compaction has changed the log since the last pass began. */
     private boolean isUndisturbed;
 
-    FullDiskPass(Journal journal, DiskReserve reserve) {
+    FullDiskPass(Journal journal, DiskReserve reserve, JournalRetention retention) {
         this.journal = journal;
         this.reserve = reserve;
+        this.retention = retention;
     }
 
-    /** Whether {@link #needsOldest} can be true. */
-    boolean isPossible() {
-        return end != NONE || journal.isFull();
+    /** Whether clients may have to wait for a pass. */
+    boolean pacesReserve() {
+        return end != NONE && !isEarly || journal.isFull();
+    }
+
+    /** Whether an early pass is under way. */
+    boolean isEarly() {
+        return end != NONE && isEarly && !journal.isFull();
+    }
+
+    /** Whether clients use up the room faster than an early pass advances. */
+    boolean isBehind() {
+        return isEarly() && room() < pacedLength * remainingShare(journal.oldestPosition());
+    }
+
+    /** Whether dropped segments take half of the room on this disk, as they may while a backup keeps them. */
+    boolean awaitsRemovals() {
+        long unremoved = journal.capacity() - journal.logLength() - journal.freeLength();
+        return unremoved > Math.max(0, journal.freeLength() - journal.reserveLength() - journal.segmentLength());
+    }
+
+    private long room() {
+        return journal.roomUntilFull() - (long) WORKING_SEGMENTS * journal.segmentLength();
+    }
+
+    private double remainingShare(long position) {
+        return (double) (end - position) / (end - start);
     }
 
     /**
      * Starts or ends a pass, and returns whether one is to compact the oldest segment.
      *
      * @param keptLength the size of all that compaction keeps, besides queued messages
+     * @param pinnedLength the size of the end of the log that cannot be compacted for now
      */
-    boolean needsOldest(long keptLength) {
+    boolean needsOldest(long keptLength, long pinnedLength) {
         long estimate = journal.logLength() - journal.liveLength() - keptLength;
         if (journal.oldestPosition() >= errorEnd) {
             error = -Math.min(journal.liveLength(), OVERESTIMATE_PER_ENTRY * journal.totalReferenceCount());
@@ -73,12 +114,19 @@ final class FullDiskPass {
         int segmentLength = journal.segmentLength();
         long minimum = segmentLength / MIN_GARBAGE_DIVISOR;
         long worthwhile = Math.min(segmentLength / MAX_GARBAGE_DIVISOR, reserve.roomForRequests() / 2);
+        boolean isFull = journal.isFull();
+        if (end != NONE && isEarly && (isFull || garbage < room() / 2)) {
+            end = NONE;
+            // The pass has left garbage behind, which must not be taken for an error of the estimate.
+            isUndisturbed = false;
+        }
         if (garbage < minimum) {
             end = NONE;
-        } else if (end == NONE && journal.isFull() && garbage >= worthwhile) {
+        } else if (end == NONE && (isFull ? garbage >= worthwhile : isWorthStartingEarly(garbage - pinnedLength))) {
+            isEarly = !isFull;
             start = journal.oldestPosition();
             end = journal.appendPosition();
-            pacedLength = reserve.pacedLength();
+            pacedLength = isFull ? reserve.pacedLength() : (long) (PACED_SHARE * Math.max(0, room()));
             unfoundLength = estimate;
             isUndisturbed = true;
         }
@@ -86,7 +134,14 @@ final class FullDiskPass {
         // Tolerate copies that outgrow their originals up to a limit, or once clients have used up their share of the
         // reserve: waiting would only let them use the rest of it.
         boolean mayLose = lostLength <= segmentLength / LOSS_DIVISOR || reserve.roomForRequests() < 0;
-        return end != NONE && (isSureToFit || mayLose || !journal.isFull());
+        return end != NONE && (isSureToFit || mayLose || !isFull);
+    }
+
+    private boolean isWorthStartingEarly(long garbage) {
+        return garbage >= room()
+                && garbage >= journal.segmentLength()
+                && garbage >= (journal.logLength() - garbage) / MAX_EARLY_COPY_FACTOR
+                && garbage >= retention.minGarbageToCopy();
     }
 
     /**
@@ -94,7 +149,7 @@ final class FullDiskPass {
      * since this one does not free what they write.
      */
     long withheldLength(long position) {
-        return end <= position ? 0 : (long) (pacedLength * (1 + (double) (end - position) / (end - start)) / 2);
+        return isEarly || end <= position ? 0 : (long) (pacedLength * (1 + remainingShare(position)) / 2);
     }
 
     /** Notes that something other than compaction has written a record or released a message. */

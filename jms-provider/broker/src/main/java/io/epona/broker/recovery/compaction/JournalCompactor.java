@@ -33,7 +33,7 @@ import org.agrona.concurrent.EpochClock;
 
 /**
  * Compacts the log. Drops the oldest segment when nothing in it is live or, if the log is large compared with its live
- * data or {@linkplain FullDiskPass the disk is full}, after copying the live data to the end. Works in short steps between frames.
+ * data or {@linkplain FullDiskPass the disk is filling up}, after copying the live data to the end. Works in short steps between frames.
  *
  * <p>The remaining log must suffice to recover without a checkpoint. So besides copying the segment's messages,
  * compaction rewrites the other state recorded there: destinations, subscriptions, producer sequences, and the
@@ -70,6 +70,11 @@ public final class JournalCompactor {
 
     /** Compaction pauses while more than this many bytes are not yet durable. */
     private static final int BACKLOG_LIMIT = 4 * MAX_STEP_LENGTH;
+
+    /** How many steps a duty cycle may take while a pass is behind. That slows clients down instead of rejecting them. */
+    private static final int CATCH_UP_STEPS = 16;
+
+    private static final int CATCH_UP_BACKLOG_LIMIT = BACKLOG_LIMIT + CATCH_UP_STEPS * MAX_STEP_LENGTH;
 
     private static final long REPORT_PAUSE_NS = TimeUnit.SECONDS.toNanos(1);
 
@@ -122,6 +127,8 @@ public final class JournalCompactor {
     private long reportedNs;
     /** Whether the last step found no disk space for its copies. */
     private boolean isOutOfRoom;
+    /** Whether only an early pass needs the oldest segment compacted. */
+    private boolean isOnlyForEarlyPass;
 
     /**
      * Created after recovery.
@@ -149,7 +156,7 @@ public final class JournalCompactor {
         logStart = state.logStart();
         site = state.site();
         reserve = effects.reserve();
-        pass = new FullDiskPass(journal, reserve);
+        pass = new FullDiskPass(journal, reserve, retention);
         relocator = new MessageRelocator(router.lookup(), state.effects(), state.references(), state.origins(), clock);
         bodies = state.bodies();
         bodyCompactor = new ExternalBodyCompactor(journal, state, retention, clock);
@@ -169,11 +176,14 @@ public final class JournalCompactor {
             pass.onOtherChange();
         }
         boolean isMoreDue = compact();
+        for (int i = 1; i < CATCH_UP_STEPS && isMoreDue && pass.isBehind(); i++) {
+            isMoreDue = compact();
+        }
         writtenAfterStep = effects.writtenLength();
         liveAfterStep = journal.liveLength();
         reserveRoomForState();
         long copied = cursor == null ? 0 : Math.min(copiedLength, segmentEnd - journal.oldestPosition());
-        boolean isPaced = pass.isPossible() && !isSuspended && (cursor != null || isNeeded());
+        boolean isPaced = pass.pacesReserve() && !isSuspended && (cursor != null || isNeeded());
         reserve.onCompactionStep(copied, isPaced ? pass.withheldLength(journal.oldestPosition() + copied) : 0);
         return isMoreDue;
     }
@@ -204,14 +214,15 @@ public final class JournalCompactor {
     private boolean compact() {
         history.segments().markNewSegment(effects);
         isOutOfRoom = false;
-        if (isSuspended || journal.appendPosition() - journal.durablePosition() > BACKLOG_LIMIT) {
+        long backlogLimit = pass.isBehind() ? CATCH_UP_BACKLOG_LIMIT : BACKLOG_LIMIT;
+        if (isSuspended || journal.appendPosition() - journal.durablePosition() > backlogLimit) {
             return false;
         }
         int limit = stepLength();
         // A reader may have pinned the segment since its compaction began.
         if (cursor == null ? !begin() : retention.start() < segmentEnd) {
             return false;
-        } else if (awaitsReplica()) {
+        } else if (defersCopies()) {
             isOutOfRoom = true;
             return false;
         }
@@ -243,13 +254,14 @@ public final class JournalCompactor {
     }
 
     /**
-     * Whether copying waits for a lagging replica. It does not while clients are paused: they get occasional turns
-     * anyway, and would use up the reserve.
+     * Whether copying waits for a lagging replica or, in an early pass, for the removal of dropped segments. It does not
+     * while clients are paused: they get occasional turns anyway, and would use up the reserve.
      */
-    private boolean awaitsReplica() {
-        return journal.shouldDeferCopies()
-                && !reserve.hasPaused()
-                && (journal.isOldestRetained() || bodyCompactor.isOldestNeeded());
+    private boolean defersCopies() {
+        boolean isWaiting = journal.isFull()
+                ? journal.shouldDeferCopies()
+                : isOnlyForEarlyPass && (journal.shouldDeferCopies() || pass.awaitsRemovals());
+        return isWaiting && !reserve.hasPaused() && (journal.isOldestRetained() || bodyCompactor.isOldestNeeded());
     }
 
     /** Whether the disk has space for a copy of this size. */
@@ -269,7 +281,7 @@ public final class JournalCompactor {
         long freed = Math.max(0, seenLive + incoming - journal.liveLength());
         seenAppended = journal.appendPosition();
         seenLive = journal.liveLength();
-        long wanted = journal.isFull() ? MAX_STEP_LENGTH : RATE_FACTOR * (incoming + freed);
+        long wanted = journal.isFull() || pass.isBehind() ? MAX_STEP_LENGTH : RATE_FACTOR * (incoming + freed);
         return (int) Math.max(MIN_STEP_LENGTH, Math.min(MAX_STEP_LENGTH, wanted));
     }
 
@@ -290,12 +302,14 @@ public final class JournalCompactor {
         long spareLength = (isStateLarge ? 1L + LARGE_STATE_EXTRA_SEGMENTS : 1L) * journal.segmentLength();
         long keptLength = bodies.pinnedLength() + retention.length() + stateLength;
         long lengthLimit = LENGTH_FACTOR * (journal.liveLength() + keptLength) + spareLength;
-        boolean isInPass = pass.isPossible() && pass.needsOldest(keptLength);
+        boolean isInPass = pass.needsOldest(keptLength, journal.appendPosition() - retainedStart);
         boolean isFree = (!isStateLarge || logStart.isDropped(journal.oldestEndPosition()))
                 && !journal.isOldestRetained()
                 && !retention.isInOldest()
                 && !bodyCompactor.isOldestNeeded();
-        return isFree || isInPass || retainedStart - journal.oldestPosition() > lengthLimit;
+        boolean isDue = isFree || retainedStart - journal.oldestPosition() > lengthLimit;
+        isOnlyForEarlyPass = !isDue && pass.isEarly();
+        return isDue || isInPass;
     }
 
     /** An estimate of the bytes that it takes to rewrite all state other than messages. */

@@ -113,6 +113,14 @@ public final class JournalRetention {
         return isArchiving() && !isOldestAbandoned() ? archiver.retainedLength() : 0;
     }
 
+    /**
+     * The least garbage for which the retained messages are worth copying before the disk is full. With less, the oldest
+     * of them give way instead.
+     */
+    long minGarbageToCopy() {
+        return isCutShort ? Long.MAX_VALUE : length() / 2;
+    }
+
     /** Whether the oldest segment has some of them. */
     boolean isInOldest() {
         return isArchiving() && !isOldestAbandoned() && archiver.isOldestRetained();
