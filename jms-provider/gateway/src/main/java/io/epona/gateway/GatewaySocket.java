@@ -62,6 +62,7 @@ public final class GatewaySocket {
     private boolean hasInputEnded;
     private boolean isOutputOpen = true;
     private boolean isClosing;
+    private boolean hasLoggedReset;
     /** The error to report once the close is complete; null for none. */
     private CoreError closeError;
 
@@ -235,6 +236,22 @@ public final class GatewaySocket {
                 error.text());
     }
 
+    /** A reset discards what the client's kernel has not sent yet, which is much if backpressure has held it up. */
+    private void onReset() {
+        if (hasLoggedReset || hasInputEnded || core.hasEnded()) {
+            return;
+        }
+        if (core.isThrottled() || core.isCongested() || core.isBlocked() && core.queuedBytes() > 0) {
+            hasLoggedReset = true;
+            LOGGER.warn(
+                    "client reset its socket under backpressure, its last unconfirmed sends may be lost:"
+                            + " protocol={} peer={} throttled={}",
+                    protocol,
+                    address,
+                    core.isThrottled());
+        }
+    }
+
     /** Like {@link #fail}, but frees the socket and its buffers at once. */
     void evict(CoreError error) {
         if (error.code() == ErrorCode.BROKER_CLOSING) {
@@ -380,6 +397,7 @@ public final class GatewaySocket {
             if (event instanceof ChannelOutputShutdownEvent) {
                 isOutputOpen = false;
                 // A paused socket shows its end only by a failed write.
+                onReset();
                 core.onClientGone();
                 requestFlush();
             }
@@ -400,7 +418,7 @@ public final class GatewaySocket {
             if (reason instanceof SSLException) {
                 endInput(new CoreError(ErrorCode.TLS_FAILED, "TLS failed: cause=" + reason.getMessage()));
             } else if (reason instanceof IOException) {
-                // The client has reset its socket.
+                onReset();
                 context.close();
             } else if (!core.hasEnded()) {
                 core.onFailure(cause);

@@ -2,15 +2,24 @@ package io.epona.stomp;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
 import io.epona.broker.EponaBroker;
+import io.epona.gateway.GatewaySocket;
 import io.epona.protocol.ErrorCode;
 import io.epona.testing.production.ProductionConditions;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.LoggerFactory;
 
 /** Quotas as a STOMP client meets them. */
 class QuotaTest {
@@ -68,6 +77,35 @@ class QuotaTest {
             }
 
             consumer.messages(bodies);
+        }
+    }
+
+    @Test
+    void shouldLogThatAThrottledClientHasResetItsSocket() throws Exception {
+        CountDownLatch logged = new CountDownLatch(1);
+        AppenderBase<ILoggingEvent> appender = new AppenderBase<>() {
+            @Override
+            protected void append(ILoggingEvent event) {
+                if (event.getFormattedMessage().contains("last unconfirmed sends may be lost")) {
+                    logged.countDown();
+                }
+            }
+        };
+        appender.start();
+        Logger logger = (Logger) LoggerFactory.getLogger(GatewaySocket.class);
+        logger.addAppender(appender);
+        try (EponaBroker broker = start("* sendBytesPerSecond=100")) {
+            Socket socket = new Socket(InetAddress.getLoopbackAddress(), broker.stompPort());
+            socket.setSoLinger(true, 0);
+            try (RawClient producer = new RawClient(socket).connect(TestBroker.LOGIN)) {
+                producer.write(RawClient.frame("SEND", "x".repeat(10_000), "destination:/queue/q", "receipt:1")
+                                + RawClient.frame("SEND", "waits", "destination:/queue/q"))
+                        .expect("RECEIPT");
+            }
+
+            assertTrue(logged.await(30, TimeUnit.SECONDS));
+        } finally {
+            logger.detachAppender(appender);
         }
     }
 

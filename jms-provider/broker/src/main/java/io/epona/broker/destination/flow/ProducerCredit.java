@@ -73,6 +73,7 @@ public final class ProducerCredit implements ProducerThrottle.Waiter {
         // A resumed session keeps its unspent credit, so that the resend of what was lost in transit does not wait for
         // a quota.
         credit = Math.min(fullWindow, Math.max(rate.allowedCredit(), Math.min(credit, rate.maxCredit())));
+        rate.onGranted(credit);
         window = fullWindow;
         processing = 0;
         // Only a session with less than the full window could be granted credit before its first send.
@@ -176,6 +177,7 @@ public final class ProducerCredit implements ProducerThrottle.Waiter {
         } else if (allowed > credit) {
             long bytes = Math.min(window - processing, allowed) - credit;
             credit += bytes;
+            rate.onGranted(Math.min(bytes, credit));
             grants.accept(bytes);
         }
     }

@@ -13,12 +13,21 @@ import java.util.concurrent.TimeUnit;
  * <p>A message is charged when it arrives, and not when its credit is granted, so idle sessions take nothing from busy ones. Any credit
  * admits a message of any size, which may put the bucket in debt. No session gets credit until that is repaid; those that have waited
  * then share the tokens equally.
+ *
+ * <p>All sessions may spend their credit at once, so together they hold at most a second's worth that is <em>unpaid</em>. A busy
+ * session that needs more pays for it when it is granted.
  */
 final class SendRateLimiter {
     private static final long SECOND_NS = TimeUnit.SECONDS.toNanos(1);
 
-    /** A session's credit is at most the rate divided by this, which bounds the debt that many sessions can cause together. */
+    /** A session's credit is at most the rate divided by this. */
     private static final int CREDITS_PER_SECOND = 10;
+
+    /** A session gets one part in this many of the unpaid credit that the others have left. */
+    private static final int UNPAID_PARTS = 8;
+
+    /** What is sent ahead stops the user for at most this long. The rest is deferred, and repaid with half of the rate. */
+    private static final int MAX_STALL_SECONDS = 10;
 
     /** Sessions wait at least this long, so that a flood causes few grants. */
     private static final long MIN_WAIT_MS = 5;
@@ -33,6 +42,12 @@ final class SendRateLimiter {
     private long rate;
 
     private TokenBucket bucket;
+
+    /** Like the bucket, but with the deferred debt too. */
+    private TokenBucket balance;
+
+    private long unpaidCredit;
+    private int rateChanges;
     private BrokerEventLoop.Timer timer;
     private long waitingSinceNs;
     private long waitedNs;
@@ -57,11 +72,33 @@ final class SendRateLimiter {
         if (bytesPerSecond != rate) {
             rate = bytesPerSecond;
             bucket = rate == 0 ? null : new TokenBucket(rate, rate, loop.nanoTime());
+            balance = rate == 0 ? null : new TokenBucket(rate, rate, loop.nanoTime());
+            unpaidCredit = 0;
+            rateChanges++;
             if (timer != null) {
                 timer.cancel();
                 timer = loop.schedule(0, this::onTimer);
             }
         }
+    }
+
+    /** Identifies the present rate. Credit that was granted under another is not accounted for. */
+    int rateChanges() {
+        return rateChanges;
+    }
+
+    long nanoTime() {
+        return loop.nanoTime();
+    }
+
+    /** The most unpaid credit for a session that holds this much of it. */
+    long maxUnpaidCredit(long held) {
+        return (rate - unpaidCredit + held) / UNPAID_PARTS;
+    }
+
+    void addUnpaidCredit(long bytes) {
+        unpaidCredit += bytes;
+        assert unpaidCredit >= 0;
     }
 
     long maxCredit() {
@@ -75,13 +112,29 @@ final class SendRateLimiter {
 
     /** Whether a client that resumes or has gone may send without waiting for its turn. */
     boolean allowsSendingAhead() {
-        return bucket.available(loop.nanoTime()) > -MAX_DEBT_AHEAD;
+        return balance.available(loop.nanoTime()) > -MAX_DEBT_AHEAD;
     }
 
-    void charge(long bytes) {
+    /** Takes tokens for these bytes, and as many again for a deferred debt. */
+    void charge(long bytes, boolean isAhead) {
         long nowNs = loop.nanoTime();
-        bucket.take(bytes, nowNs);
-        advanceSecond(nowNs);
+        long available = bucket.available(nowNs);
+        long deferred = Math.max(0, available - balance.available(nowNs));
+        long affordable = (long) (available + (double) MAX_STALL_SECONDS * rate);
+        long due = Math.min(affordable, bytes + Math.min(bytes, deferred));
+        bucket.take(Math.max(isAhead ? 0 : bytes, due), nowNs);
+        balance.take(bytes, nowNs);
+    }
+
+    void refund(long bytes) {
+        long nowNs = loop.nanoTime();
+        bucket.refund(bytes, nowNs);
+        balance.refund(bytes, nowNs);
+    }
+
+    /** Counts a message towards the {@link #usage}. */
+    void onSent(long bytes) {
+        advanceSecond(loop.nanoTime());
         secondBytes += bytes;
     }
 
@@ -134,7 +187,7 @@ final class SendRateLimiter {
     }
 
     /**
-     * The bytes charged in the last complete second. A user who waits, or is in debt, uses the whole rate even if no message has arrived
+     * The bytes sent in the last complete second. A user who waits, or is in debt, uses the whole rate even if no message has arrived
      * in that second.
      */
     long usage() {
@@ -155,6 +208,6 @@ final class SendRateLimiter {
     }
 
     boolean isIdle() {
-        return timer == null && (bucket == null || bucket.isFull(loop.nanoTime()));
+        return timer == null && (balance == null || balance.isFull(loop.nanoTime()));
     }
 }

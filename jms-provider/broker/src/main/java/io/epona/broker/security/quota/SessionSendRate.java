@@ -23,6 +23,9 @@ public final class SessionSendRate {
 
     private long announcedRate;
 
+    /** Null until it is needed. */
+    private SessionCreditLedger ledger;
+
     /** Tells the session's client about the limit. */
     @FunctionalInterface
     public interface Listener {
@@ -40,10 +43,25 @@ public final class SessionSendRate {
         this.client = client;
     }
 
-    /** The most credit that the session may ever hold under the present limit. */
+    /** The most credit that the session may be granted, even if its user has no debt. */
     public long maxCredit() {
         SendRateLimiter limiter = quotas.sendRate();
-        return limiter == null ? Long.MAX_VALUE : Math.max(quotas.minCredit(), limiter.maxCredit());
+        if (limiter == null) {
+            return Long.MAX_VALUE;
+        }
+        long limit = ledger(limiter).limit();
+        return Math.max(quotas.minCredit(), Math.min(limiter.maxCredit(), limit));
+    }
+
+    private SessionCreditLedger ledger(SendRateLimiter limiter) {
+        if (ledger == null || !ledger.isCurrent()) {
+            ledger = new SessionCreditLedger(limiter, quotas.minCredit());
+        }
+        return ledger;
+    }
+
+    private boolean isAhead(SendRateLimiter limiter) {
+        return maySendAhead.getAsBoolean() && limiter.allowsSendingAhead();
     }
 
     /** The most credit that the session may hold now; 0 if it must {@link #await} its turn. */
@@ -56,10 +74,10 @@ public final class SessionSendRate {
         }
         if (limiter == null) {
             return Long.MAX_VALUE;
-        } else if (maySendAhead.getAsBoolean() && limiter.allowsSendingAhead()) {
+        } else if (isAhead(limiter)) {
             return maxCredit();
         }
-        long allowed = share > 0 ? Math.min(share, limiter.maxCredit()) : limiter.allowedCredit();
+        long allowed = Math.min(maxCredit(), share > 0 ? share : limiter.allowedCredit());
         return allowed == 0 ? 0 : Math.max(quotas.minCredit(), allowed);
     }
 
@@ -94,21 +112,32 @@ public final class SessionSendRate {
         share = 0;
     }
 
+    /** Accounts for new credit, without the part that makes up for a message which exceeded the old. */
+    public void onGranted(long bytes) {
+        SendRateLimiter limiter = quotas.sendRate();
+        if (limiter != null && bytes > 0) {
+            ledger(limiter).onGranted(bytes, isAhead(limiter));
+        }
+    }
+
     /**
-     * Charges a message. Credit above {@link #maxCredit} was granted before the limit was set or lowered, and is free: a whole window of
-     * debt would stall the user.
+     * Charges a message.
      *
      * @param credit the session's credit before the message
      */
     public void charge(long bytes, long credit) {
         SendRateLimiter limiter = quotas.sendRate();
         if (limiter != null) {
-            limiter.charge(Math.max(0, bytes - Math.max(0, credit - maxCredit())));
+            ledger(limiter).onSent(bytes, credit, isAhead(limiter));
         }
     }
 
-    /** Stops waiting, because the session is closed or reopened. */
+    /** Stops waiting and returns the credit, because the session is closed or reopened. */
     public void release() {
+        if (ledger != null) {
+            ledger.close();
+            ledger = null;
+        }
         announcedRate = announcedRate == 0 ? 0 : UNKNOWN_RATE;
         cancelEndOfThrottling();
         if (awaited != null) {

@@ -41,6 +41,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Sessions that send whenever they have credit, on a virtual clock. */
 class SendRateQuotaTest implements BrokerEventLoop, DurabilityListener {
@@ -161,6 +162,65 @@ class SendRateQuotaTest implements BrokerEventLoop, DurabilityListener {
         long share = 20L * RATE / sessionCount;
         senders.forEach(
                 sender -> assertBetween(share - length - share / 100, share + length + share / 100, sender.sentBytes));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"idle", "busy in turn", "resumed"})
+    void shouldBoundTheDebtOfAPoolOfSessions(String history) {
+        List<Sender> pool =
+                IntStream.range(0, 100).mapToObj(i -> new Sender("alice")).toList();
+        for (Sender sender : pool) {
+            if (history.equals("busy in turn")) {
+                run(10, () -> sender.trySend(1_000));
+                run(300, () -> {});
+            } else if (history.equals("resumed")) {
+                sender.isResuming = true;
+                sender.open();
+                sender.isResuming = false;
+            }
+        }
+        flood(1, 1_000, pool);
+
+        // A second for the unpaid credit, and one for a message of each session.
+        run(2_010, () -> {});
+
+        pool.forEach(sender -> assertTrue(sender.credit > 0));
+    }
+
+    @Test
+    void shouldGiveABusySessionItsFullCreditBesideIdleOnes() {
+        IntStream.range(0, 100).forEach(i -> new Sender("alice"));
+        Sender sender = new Sender("alice");
+
+        run(200, () -> sender.trySend(RATE / 1_000));
+
+        assertBetween(RATE / 15, RATE / 10, sender.credit);
+    }
+
+    @Test
+    void shouldRefundThePrepaidCreditOfAClosedSession() {
+        IntStream.range(0, 100).forEach(i -> new Sender("alice"));
+
+        run(5_000, () -> {
+            Sender sender = new Sender("alice");
+            assertTrue(sender.trySend(RATE / 1_000));
+            sender.session.release();
+        });
+    }
+
+    @Test
+    void shouldRepayALargeResendWithHalfOfTheRateAfterTenSeconds() {
+        Sender sender = new Sender("alice");
+        sender.isResuming = true;
+        sender.trySend(21 * RATE);
+        sender.isResuming = false;
+        sender.sentBytes = 0;
+
+        flood(20_000, 100, List.of(sender));
+        assertBetween(5 * RATE - RATE / 5, 5 * RATE + RATE / 5, sender.sentBytes);
+
+        flood(20_000, 100, List.of(sender));
+        assertBetween(20 * RATE - RATE / 5, 20 * RATE + RATE / 5, sender.sentBytes);
     }
 
     private long reportedUsage() {
