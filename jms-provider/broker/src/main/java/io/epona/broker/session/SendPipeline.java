@@ -315,12 +315,8 @@ public final class SendPipeline {
             confirmer.reject(sequence, reason.code(), reason.getMessage());
         } else if (mode == SendMode.UNCONFIRMED) {
             router.logRejection(sender.name(), reason);
-            if (reason.code() == ErrorCode.NOT_AUTHORIZED) {
-                confirmer.reportDenied(reason.getMessage());
-            } else if (reason.code() == ErrorCode.QUOTA_EXCEEDED || reason.code() == ErrorCode.RESOURCES_EXHAUSTED) {
-                // If the destination was deleted after the client's first send to it, a quota would drop the
-                // next send too. An older client gets the second code for that.
-                confirmer.requireConfirmations();
+            if (!isLateReply) {
+                confirmer.reportDropped(reason.code(), reason.getMessage());
             }
         } else if (isLateReply) {
             router.logRejection(sender.name(), reason);
@@ -369,6 +365,7 @@ public final class SendPipeline {
                             + " checksum=" + Integer.toHexString(checksum));
         }
         credit.use(length);
+        confirmer.reportDropped(ErrorCode.DAMAGED_IN_TRANSIT, "sent message failed its checksum: length=" + length);
         credit.replenish(length);
         LOGGER.warn(
                 "non-persistent message failed its checksum and was dropped: client={} length={}",

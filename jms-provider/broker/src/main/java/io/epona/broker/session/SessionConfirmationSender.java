@@ -259,9 +259,10 @@ final class SessionConfirmationSender implements ResponsesAwaitingDurability.Lis
         socket.write(clientSocket -> frames.sendRejected(clientSocket, number, 0, ErrorCode.RESOURCES_EXHAUSTED, ""));
     }
 
-    /** Like {@link #requireConfirmations}, and says that a send which awaited no outcome was denied. */
-    void reportDenied(String text) {
-        socket.write(clientSocket -> frames.sendRejected(clientSocket, number, 0, ErrorCode.NOT_AUTHORIZED, text));
+    /** Like {@link #requireConfirmations}, and reports why a send which awaited no outcome was dropped. */
+    void reportDropped(ErrorCode code, String text) {
+        assert !text.isEmpty() : "only its text distinguishes a drop from a warning";
+        socket.write(clientSocket -> frames.sendRejected(clientSocket, number, 0, code, text));
     }
 
     /** Rejects a send or commit that has waited too long for a full or paused destination. */

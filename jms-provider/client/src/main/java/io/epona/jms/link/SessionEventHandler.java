@@ -8,6 +8,7 @@ import io.epona.jms.session.OutgoingFrame;
 import io.epona.jms.session.RequestsAwaitingResponse;
 import io.epona.jms.session.SessionLink;
 import io.epona.jms.session.SessionLock;
+import io.epona.logging.AsyncLogger;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.UriOption;
@@ -16,6 +17,8 @@ import java.util.function.Consumer;
 
 /** Applies connection events and broker responses to a session. Event loop; takes the session lock. */
 final class SessionEventHandler {
+    private static final AsyncLogger LOG = AsyncLogger.of(SessionEventHandler.class);
+
     /** One part in this many of the request timeout is reserved for the response. */
     private static final int RESPONSE_MARGIN_DIVISOR = 8;
 
@@ -101,16 +104,19 @@ final class SessionEventHandler {
 
     void onLinkLost(ErrorCodeAndText reason) {
         locked(() -> {
-            reportIfDenied(reason);
+            if (reason.code() == ErrorCode.NOT_AUTHORIZED) {
+                reportDropped(reason);
+            }
             opener.onLost();
         });
     }
 
     /** The calls that sent non-persistent messages have returned, so only the exception listener can tell the application. */
-    private void reportIfDenied(ErrorCodeAndText reason) {
-        if (reason.code() == ErrorCode.NOT_AUTHORIZED && sends.takeUnconfirmed()) {
-            exceptionListener.accept(new ErrorCodeAndText(
-                    reason.code(), "non-persistent messages in transit may have been dropped: " + reason.text()));
+    private void reportDropped(ErrorCodeAndText reason) {
+        if (sends.takeUnconfirmed()) {
+            String text = "non-persistent messages in transit may have been dropped: " + reason.text();
+            LOG.warn("{} code={}", text, reason.code().label());
+            exceptionListener.accept(new ErrorCodeAndText(reason.code(), text));
         }
     }
 
@@ -159,8 +165,9 @@ final class SessionEventHandler {
 
     void onSendRejected(long sequence, ErrorCodeAndText reason) {
         locked(() -> {
-            if (sequence == 0) {
-                reportIfDenied(reason);
+            // Without a text, it only warns that the next send may be rejected.
+            if (sequence == 0 && !reason.text().isEmpty()) {
+                reportDropped(reason);
             }
             sends.reject(sequence, reason);
             signal();

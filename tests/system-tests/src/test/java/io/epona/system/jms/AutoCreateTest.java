@@ -7,8 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.BrokerBuilder;
 import io.epona.broker.settings.DestinationSettings;
+import io.epona.jms.admin.EponaAdmin;
 import jakarta.jms.Connection;
+import jakarta.jms.DeliveryMode;
+import jakarta.jms.Destination;
 import jakarta.jms.InvalidDestinationException;
+import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Queue;
 import jakarta.jms.Session;
@@ -16,6 +20,8 @@ import jakarta.jms.TemporaryQueue;
 import jakarta.jms.Topic;
 import jakarta.jms.TransactionRolledBackException;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
@@ -43,6 +49,8 @@ class AutoCreateTest extends JmsTest {
             List<Executable> calls = List.of(
                     () -> session.createProducer(queue).send(session.createMessage()),
                     () -> session.createProducer(topic).send(session.createMessage()),
+                    () -> sendNonPersistent(session, queue),
+                    () -> sendNonPersistent(session, topic),
                     () -> session.createConsumer(queue),
                     () -> session.createConsumer(topic),
                     () -> session.createSharedConsumer(topic, "s"),
@@ -57,6 +65,32 @@ class AutoCreateTest extends JmsTest {
             Session transacted = connection.createSession(true, Session.SESSION_TRANSACTED);
             transacted.createProducer(queue).send(transacted.createMessage());
             assertThrows(TransactionRolledBackException.class, transacted::commit);
+        }
+    }
+
+    private static void sendNonPersistent(Session session, Destination destination) throws JMSException {
+        session.createProducer(destination).send(session.createMessage(), DeliveryMode.NON_PERSISTENT, 4, 0);
+    }
+
+    @Test
+    void shouldReportANonPersistentSendToAQueueThatWasDeletedMeanwhile() throws Exception {
+        turnOff();
+        try (Connection connection = connect();
+                EponaAdmin admin = EponaAdmin.connect(uri())) {
+            CompletableFuture<JMSException> reported = new CompletableFuture<>();
+            connection.setExceptionListener(reported::complete);
+            Session session = connection.createSession();
+            Queue queue = session.createQueue("q");
+            admin.createQueue("q");
+            sendNonPersistent(session, queue);
+            admin.deleteQueue("q", true);
+
+            // It returns, since it does not wait for the broker.
+            sendNonPersistent(session, queue);
+
+            JMSException drop = reported.get(TIMEOUT_MS, TimeUnit.MILLISECONDS);
+            assertEquals("EPONA-2001", drop.getErrorCode());
+            assertThrows(InvalidDestinationException.class, () -> sendNonPersistent(session, queue));
         }
     }
 

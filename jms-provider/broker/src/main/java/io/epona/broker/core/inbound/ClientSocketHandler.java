@@ -332,6 +332,7 @@ public final class ClientSocketHandler {
                 || access.users().verifiesSenders()
                 || access.users().hasQuotas()
                 || sendDestinations.mayReject()
+                || !settings.destinations().isAutoCreated()
                 || shards.isMissing()
                 || shards.isRestored()
                 || !isRouting && shards.map() != null;
