@@ -106,7 +106,7 @@ final class FrameReader implements FrameListener, FragmentedFrame.Listener {
         if (scope.hasFailed()) {
             return;
         }
-        OutgoingFrameBuffer frames = new OutgoingFrameBuffer();
+        OutgoingFrameBuffer frames = OutgoingFrameBuffer.onHeap();
         MutableDirectBuffer buffer = frames.begin(frame.maxLength());
         frames.end(frame.encoding().encode(buffer, frames.offset(), new MessageHeaderEncoder()));
         frames.writeTo(link);

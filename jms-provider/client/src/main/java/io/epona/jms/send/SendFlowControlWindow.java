@@ -49,6 +49,7 @@ public final class SendFlowControlWindow {
     private final SessionLock lock;
     private final int sendTimeoutMs;
     private final UnconfirmedSendLog log;
+    private final UnsentFrameLimit unsent;
     private final UnloggedSends unlogged = new UnloggedSends();
     private final Set<EponaDestination> knownDestinations = new HashSet<>();
 
@@ -60,6 +61,9 @@ public final class SendFlowControlWindow {
 
     /** The first sequence after the last message that was sent without confirmation on this link; 0 if there is none. */
     private long sequenceAfterUnconfirmed;
+
+    /** Its value when a drop was last reported on this link. */
+    private long reportedSequence;
 
     private ArrayDeque<UnconfirmedSendOrCommit> toReplay = new ArrayDeque<>();
     private long creditBytes;
@@ -86,6 +90,7 @@ public final class SendFlowControlWindow {
         this.writer = writer;
         this.link = link;
         this.lock = link.lock();
+        this.unsent = new UnsentFrameLimit(writer, lock);
         this.log = new UnconfirmedSendLog(
                 uri.option(UriOption.TRANSACTION_REPLAY_BYTES), new UnsettledSendClock(lock::nowNs));
         this.sendTimeoutMs = uri.option(UriOption.SEND_TIMEOUT_MS);
@@ -95,13 +100,13 @@ public final class SendFlowControlWindow {
         return log;
     }
 
-    /** Whether the session is connected and has credit. */
+    /** Whether the session is connected, has credit, and need not wait for its socket. */
     public boolean hasRoom() {
-        return creditBytes > 0 && link.allows(LinkCall.SEND);
+        return creditBytes > 0 && !unsent.isReached() && link.allows(LinkCall.SEND);
     }
 
     /**
-     * Blocks until there is credit or, while disconnected, buffer space.
+     * Blocks until the session {@linkplain #hasRoom has room} or, while disconnected, buffer space.
      *
      * @param hasRoomHere whether the message may be buffered until the reconnect
      */
@@ -114,6 +119,7 @@ public final class SendFlowControlWindow {
 
     private String describeSend(String destination) {
         return "send destination=" + destination
+                + (unsent.isReached() ? " waitsFor=socket" : "")
                 + (throttledTo == 0 ? "" : " quota=sendBytesPerSecond limit=" + throttledTo);
     }
 
@@ -134,7 +140,7 @@ public final class SendFlowControlWindow {
      * That is the first one to a destination on this link, or after a warning or rejection. If a permission is revoked
      * later, the broker closes the link.
      *
-     * @param checksSends whether the broker has permissions or limits
+     * @param checksSends whether the broker has permissions or limits, or creates no destinations
      */
     public boolean needsConfirmation(EponaDestination destination, boolean checksSends) {
         if (!checksSends && !isRejectionAnnounced || destination.name().startsWith(Protocol.TEMPORARY_PREFIX)) {
@@ -169,11 +175,11 @@ public final class SendFlowControlWindow {
 
     /**
      * Whether the broker could have dropped a message unnoticed. It processes a session's sends in order, so the outcome of a later
-     * one rules that out. True only once for the same messages.
+     * one rules that out. True only once between two confirmed sends.
      */
     public boolean takeUnconfirmed() {
-        boolean isInTransit = sequenceAfterUnconfirmed != 0 && !log.isSettled(sequenceAfterUnconfirmed);
-        sequenceAfterUnconfirmed = 0;
+        boolean isInTransit = sequenceAfterUnconfirmed != reportedSequence && !log.isSettled(sequenceAfterUnconfirmed);
+        reportedSequence = sequenceAfterUnconfirmed;
         return isInTransit;
     }
 
@@ -230,7 +236,12 @@ public final class SendFlowControlWindow {
 
     /** @param started the batch that the message starts; null if it has joined one that the writer already has */
     private void write(SendBatch started, EncodedMessageSlice message, boolean isAwaited) {
-        creditBytes -= started == null ? message.length() : writer.send(sessionNumber, started, isAwaited, lock);
+        if (started == null) {
+            unsent.onAppended(message.length());
+            creditBytes -= message.length();
+        } else {
+            creditBytes -= unsent.send(sessionNumber, started, isAwaited);
+        }
         if (creditBytes <= 0) {
             // Transacted sends may still be buffered, and the broker grants credit only for what it has received.
             writer.flushDeferred();
@@ -305,9 +316,11 @@ public final class SendFlowControlWindow {
     /** Called when the link is lost. */
     public void onLost() {
         creditBytes = 0;
+        unsent.reset();
         throttledTo = 0;
         isRejectionAnnounced = false;
         sequenceAfterUnconfirmed = 0;
+        reportedSequence = 0;
         knownDestinations.clear();
         offlineBufferBytes = windowBytes - log.unconfirmedBytes();
     }

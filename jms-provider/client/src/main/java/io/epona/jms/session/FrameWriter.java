@@ -5,6 +5,7 @@ import io.epona.protocol.MessageChecksum;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.loop.ClientLoop;
 import io.epona.protocol.loop.FailureScope;
+import io.epona.protocol.loop.EventLoops;
 import io.epona.protocol.message.OmittedMessage;
 import io.epona.protocol.transport.FrameLink;
 import io.epona.protocol.transport.OutgoingFrameBuffer;
@@ -131,6 +132,11 @@ public final class FrameWriter {
     public boolean isWithinLimit(EncodedMessageSlice message, int length) {
         int excess = length - messageLimit;
         return excess <= 0 || allowsImportedStamps && excess <= message.importAllowance();
+    }
+
+    /** Whether the unsent frames of the whole process exceed their budget. */
+    public boolean isOverBudget() {
+        return loop.frameMemory().isOverBudget();
     }
 
     public long lastFlushNs() {
@@ -281,6 +287,11 @@ public final class FrameWriter {
      * @return the length that the broker charges to the session's credit for that message
      */
     public int send(int session, SendBatch batch, boolean isAwaited, SessionLock held) {
+        return send(session, batch, isAwaited, held, null);
+    }
+
+    /** @param onSent unless null, runs on the event loop once the frame has left, if the link lasts until then */
+    public int send(int session, SendBatch batch, boolean isAwaited, SessionLock held, Runnable onSent) {
         EncodedMessageSlice message = batch.first();
         int checksum = MessageChecksum.of(message.array(), message.offset(), message.length());
         lock.lock();
@@ -296,15 +307,18 @@ public final class FrameWriter {
             int frameLength = SendFrameEncoder.OVERHEAD + written.length();
             long gatherRoom = GATHERED_LENGTH - filling.length() - frameLength;
             // Transacted sends need not arrive before the commit, whose flush includes them.
-            boolean mayWait = batch.isTransacted() && gatherRoom > 0;
+            boolean mayWait = batch.isTransacted() && gatherRoom > 0 && onSent == null;
             // Asynchronously confirmed sends are batched, so that they share an fsync.
             boolean isAtOnce = mayFlushHere() && (isAwaited || batch.firstSequence() == 0 && isQuiet());
             int room = (int) Math.min(MessageBatch.MAX_LENGTH - frameLength, mayWait ? gatherRoom : Long.MAX_VALUE);
-            boolean mayGrow = acceptsBatches && written == message && !isAtOnce;
+            boolean mayGrow = acceptsBatches && written == message && !isAtOnce && onSent == null;
             if (mayGrow && batch.open(room, messageLimit, acceptsCompression, closeBatch)) {
                 sends.hold(session, batch, checksum);
             } else {
                 sends.encode(filling, session, batch, written, checksum);
+            }
+            if (onSent != null) {
+                filling.afterLastFrame(() -> EventLoops.execute(loop, onSent));
             }
             if (!mayWait && !(isAtOnce && flushHere())) {
                 scheduleFlush(held);

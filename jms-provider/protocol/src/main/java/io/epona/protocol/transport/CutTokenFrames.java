@@ -15,7 +15,7 @@ public final class CutTokenFrames {
 
     /** Writes ahead of the frames that the caller has buffered. The link's event loop only. */
     public static void write(long token, FrameLink link) {
-        OutgoingFrameBuffer frames = new OutgoingFrameBuffer();
+        OutgoingFrameBuffer frames = OutgoingFrameBuffer.onHeap();
         MutableDirectBuffer buffer = frames.begin(LENGTH);
         new CutTokenEncoder()
                 .wrapAndApplyHeader(buffer, frames.offset(), new MessageHeaderEncoder())

@@ -8,9 +8,11 @@ import io.epona.protocol.loop.NettyThreadLocalCleaner;
 import io.epona.protocol.wire.MessageHeaderEncoder;
 import io.epona.shaded.io.netty.buffer.ByteBuf;
 import io.epona.shaded.io.netty.buffer.PooledByteBufAllocator;
+import io.epona.shaded.io.netty.buffer.Unpooled;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayDeque;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
@@ -25,8 +27,7 @@ public final class OutgoingFrameBuffer {
 
     private static final int CHUNK_LENGTH = 64 * 1024;
 
-    /** Null to use Netty's pool. */
-    private final FrameBufferPool pool;
+    private final IntFunction<ByteBuf> allocator;
 
     /** Null for none. */
     private final OutboundFrameMemoryBudget budget;
@@ -44,31 +45,37 @@ public final class OutgoingFrameBuffer {
 
     /** For an event loop. */
     public OutgoingFrameBuffer() {
-        this(null, null);
+        this(OutgoingFrameBuffer::allocatePooled, null);
     }
 
     /** @param pool for a buffer that any thread may fill */
     public OutgoingFrameBuffer(FrameBufferPool pool) {
-        this(pool, null);
+        this(pool::take, null);
     }
 
-    private OutgoingFrameBuffer(FrameBufferPool pool, OutboundFrameMemoryBudget budget) {
-        this.pool = pool;
+    private OutgoingFrameBuffer(IntFunction<ByteBuf> allocator, OutboundFrameMemoryBudget budget) {
+        this.allocator = allocator;
         this.budget = budget;
     }
 
     /** For an event loop; charges all that it allocates to a budget. */
     public static OutgoingFrameBuffer charging(OutboundFrameMemoryBudget budget) {
-        return new OutgoingFrameBuffer(null, budget);
+        return new OutgoingFrameBuffer(OutgoingFrameBuffer::allocatePooled, budget);
+    }
+
+    /** For an occasional short frame, which then needs no direct memory. */
+    public static OutgoingFrameBuffer onHeap() {
+        return new OutgoingFrameBuffer(Unpooled::buffer, null);
     }
 
     private ByteBuf allocate(int chunkLength) {
         if (budget != null) {
             budget.charge(chunkLength);
         }
-        if (pool != null && chunkLength <= FrameBufferPool.MAX_LENGTH) {
-            return pool.take(chunkLength);
-        }
+        return allocator.apply(chunkLength);
+    }
+
+    private static ByteBuf allocatePooled(int chunkLength) {
         boolean isBare = NettyThreadLocalCleaner.areNone();
         try {
             return PooledByteBufAllocator.DEFAULT.directBuffer(chunkLength);
@@ -116,6 +123,18 @@ public final class OutgoingFrameBuffer {
             full.add(current);
             current = null;
         }
+    }
+
+    /**
+     * Runs a task once the frame that was just ended has been sent or dropped; see {@link FrameBufferPool.Chunk}. Needs a pool.
+     * No later frame shares its buffer, because one of another session could wait behind a large frame.
+     */
+    public void afterLastFrame(Runnable task) {
+        if (current != null) {
+            full.add(current);
+            current = null;
+        }
+        ((FrameBufferPool.Chunk) full.getLast()).onRelease(task);
     }
 
     /**

@@ -15,10 +15,14 @@ import java.util.ArrayDeque;
  */
 final class SocketWriteQueue {
     private static final int BATCH_LENGTH = 64 * 1024;
+    private static final int MAX_ENCRYPTED_LENGTH = 256 * 1024;
 
     private final Channel channel;
     private final Listener listener;
     private final ArrayDeque<Write> waiting = new ArrayDeque<>();
+
+    /** A client's budget counts a frame until its buffer is released, so a backlog must not be encrypted or copied. */
+    private final boolean isTlsClient;
 
     /** Whether a batch is being written, or is about to be. */
     private volatile boolean isPacing;
@@ -43,16 +47,17 @@ final class SocketWriteQueue {
     SocketWriteQueue(Channel channel, Listener listener) {
         this.channel = channel;
         this.listener = listener;
+        this.isTlsClient = channel instanceof ClientSocketChannel client && client.hasTls();
     }
 
     /** Takes ownership of the buffer. The caller flushes the channel. */
     void add(ByteBuf bytes, ChannelPromise promise) {
         boolean isLarge = OutgoingFrameBuffer.isLargeFrame(bytes);
-        if (!isPacing && !isCongested && !isLarge) {
+        if (!isPacing && !isCongested && !isLarge && !(isTlsClient && pendingBytes() >= MAX_ENCRYPTED_LENGTH)) {
             channel.write(bytes, promise);
             return;
         }
-        Write last = waiting.peekLast();
+        Write last = isTlsClient ? null : waiting.peekLast();
         if (last != null && promise.isVoid() && last.bytes().writableBytes() >= bytes.readableBytes()) {
             // Each short response would hold a buffer of its own.
             last.bytes().writeBytes(bytes);

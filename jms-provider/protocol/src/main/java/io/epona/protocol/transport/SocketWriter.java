@@ -141,7 +141,10 @@ final class SocketWriter {
 
     /** See {@link FrameLink#tryWriteDirectly}. Any thread. */
     boolean tryWriteDirectly(int link, ByteBuf frames) {
-        if (isBusy || !(channel instanceof DirectWriteSocketChannel socket) || !lock.tryLock()) {
+        if (isBusy
+                || !(channel instanceof ClientSocketChannel socket)
+                || !socket.allowsDirectWrite(frames)
+                || !lock.tryLock()) {
             return false;
         }
         try {
@@ -155,7 +158,7 @@ final class SocketWriter {
         }
     }
 
-    private void writeSome(DirectWriteSocketChannel socket, ByteBuf frames) {
+    private void writeSome(ClientSocketChannel socket, ByteBuf frames) {
         try {
             frames.skipBytes(socket.write(frames.internalNioBuffer(frames.readerIndex(), frames.readableBytes())));
         } catch (IOException e) {

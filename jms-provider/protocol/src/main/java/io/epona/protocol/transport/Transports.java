@@ -1,6 +1,7 @@
 package io.epona.protocol.transport;
 
 import io.epona.protocol.loop.BusyPoll;
+import io.epona.protocol.loop.ClientLoop;
 import io.epona.protocol.loop.NettyDefaults;
 import io.epona.protocol.loop.SharedDaemonThreadFactory;
 import io.epona.shaded.io.netty.bootstrap.Bootstrap;
@@ -148,8 +149,7 @@ public final class Transports {
      */
     public static Future<Void> connect(InetSocketAddress address, int timeoutMs, Endpoint endpoint) {
         ChannelInitializer<Channel> socket = new LinkInitializer(true, endpoint, null);
-        return connect(
-                address, timeoutMs, endpoint.loop(), () -> new DirectWriteSocketChannel(endpoint.loop()), socket);
+        return connect(address, timeoutMs, endpoint.loop(), false, socket);
     }
 
     /**
@@ -189,14 +189,12 @@ public final class Transports {
                                         outcome));
             }
         };
-        // No direct writes from other threads: they would bypass the encryption.
-        connect(address, timeoutMs, endpoint.loop(), NioSocketChannel::new, socket)
-                .addListener(connected -> {
-                    onTcpOutcome.accept(connected.isSuccess());
-                    if (!connected.isSuccess()) {
-                        outcome.tryFailure(connected.cause());
-                    }
-                });
+        connect(address, timeoutMs, endpoint.loop(), true, socket).addListener(connected -> {
+            onTcpOutcome.accept(connected.isSuccess());
+            if (!connected.isSuccess()) {
+                outcome.tryFailure(connected.cause());
+            }
+        });
         return outcome;
     }
 
@@ -204,11 +202,14 @@ public final class Transports {
             InetSocketAddress address,
             int timeoutMs,
             EventLoop loop,
-            ChannelFactory<Channel> channels,
+            boolean hasTls,
             ChannelInitializer<Channel> socket) {
         if (address.isUnresolved()) {
             return loop.newFailedFuture(new UnknownHostException(address.getHostString()));
         }
+        ChannelFactory<Channel> channels = loop instanceof ClientLoop own
+                ? () -> new ClientSocketChannel(own.frameMemory(), hasTls)
+                : NioSocketChannel::new;
         return new Bootstrap()
                 .group(loop)
                 .channelFactory(channels)
@@ -216,7 +217,6 @@ public final class Transports {
                 .disableResolver()
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, timeoutMs)
-                .option(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
                 .option(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
                 .handler(socket)
                 .connect(address);

@@ -96,7 +96,7 @@ class CheckedTransactionSystemTest {
             RECEIVED.create(database);
         }
         for (int step = 1; step <= 4; step++) {
-            try (CliProcess sample = CliProcess.startClass(
+            try (CliProcess sample = CliProcess.startClient(
                     CheckedOrderSample.class.getName(), broker.uri(), url, "order " + step, String.valueOf(step))) {
                 assertEquals(step, sample.exitCode(), () -> sample.err().toString());
             }

@@ -52,6 +52,13 @@ public final class CliProcess implements AutoCloseable {
         return startJvm(options, mainClass, arguments);
     }
 
+    /** An application without an embedded broker, with the direct memory of {@link ProductionConditions}. */
+    public static CliProcess startClient(String mainClass, String... arguments) throws IOException {
+        List<String> options = new ArrayList<>(QuickJvm.options());
+        options.addAll(List.of("-Xmx256m", ProductionConditions.CLIENT_DIRECT_MEMORY));
+        return startJvm(options, mainClass, arguments);
+    }
+
     /** With the small heap of {@link ProductionConditions}, on a small disk. */
     public static CliProcess startOn(SmallDisk disk, String... arguments) throws IOException {
         return startOn(disk, List.of("-Xmx" + ProductionConditions.HEAP_MIB + "m"), arguments);

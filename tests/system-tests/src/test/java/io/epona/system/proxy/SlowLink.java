@@ -114,13 +114,18 @@ public final class SlowLink implements AutoCloseable {
         return in.read(bytes, 0, (int) Math.min(bytes.length, bytesPerSecond / 100));
     }
 
+    /** Closes the present sockets, and keeps accepting new ones. */
+    public void dropSockets() throws IOException {
+        for (Socket socket : sockets) {
+            socket.close();
+        }
+    }
+
     @Override
     public void close() {
         try {
             server.close();
-            for (Socket socket : sockets) {
-                socket.close();
-            }
+            dropSockets();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -121,7 +121,7 @@ class SampleSystemTest {
     private void assertPrints(Class<?> program, String... lines) throws Exception {
         try (EponaBroker broker =
                         EponaBroker.builder().dataDirectory(directory).port(0).start();
-                CliProcess sample = CliProcess.startClass(program.getName(), broker.uri())) {
+                CliProcess sample = CliProcess.startClient(program.getName(), broker.uri())) {
             assertEquals(0, sample.exitCode(), () -> sample.err().toString());
             assertEquals(List.of(lines), sample.out());
             assertEquals(List.of(), sample.err());

@@ -94,7 +94,7 @@ class TransferCrashSystemTest {
     private void killSomething(Random random, Path workDirectory, String uri) throws Exception {
         boolean isBrokerDead;
         try (CliProcess mover =
-                CliProcess.startClass(TransferProcess.class.getName(), uri, workDirectory.toString(), "move")) {
+                CliProcess.startClient(TransferProcess.class.getName(), uri, workDirectory.toString(), "move")) {
             mover.awaitLine(TransferProcess.MOVED);
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(random.nextInt(MAX_KILL_DELAY_MS)));
             int victim = random.nextInt(3);
@@ -115,7 +115,7 @@ class TransferCrashSystemTest {
 
     private static void check(String uri, Path workDirectory, String seed) throws Exception {
         try (CliProcess recovery =
-                CliProcess.startClass(TransferProcess.class.getName(), uri, workDirectory.toString(), "recover")) {
+                CliProcess.startClient(TransferProcess.class.getName(), uri, workDirectory.toString(), "recover")) {
             assertEquals(0, recovery.exitCode(), () -> seed + " stderr=" + recovery.err());
             List<String> rows = recovery.out().stream()
                     .filter(line -> line.startsWith("row "))

@@ -83,7 +83,7 @@ final class TransferFixture implements AutoCloseable {
     }
 
     void startMover() throws IOException {
-        mover = CliProcess.startClass(TransferProcess.class.getName(), proxy.uri(), directory.toString(), "serve");
+        mover = CliProcess.startClient(TransferProcess.class.getName(), proxy.uri(), directory.toString(), "serve");
     }
 
     void killMover() {

@@ -18,6 +18,9 @@ public final class ProductionConditions {
     /** The heap budget of a broker in the test's JVM: what a process with {@link #HEAP_MIB} has. */
     public static final long HEAP_BUDGET = HEAP_MIB * 1024L * 1024 / 2;
 
+    /** The JVM option of an application's process, as in the images that Spring Boot builds. */
+    public static final String CLIENT_DIRECT_MEMORY = "-XX:MaxDirectMemorySize=10M";
+
     /** The size of a {@link SmallDisk}, for a broker with small segments. */
     public static final long DISK_SIZE = 64L * 1024 * 1024;
 

@@ -3,6 +3,7 @@ package io.epona.system.simulation.world;
 import io.epona.protocol.loop.BusyPoll;
 import io.epona.protocol.loop.ClientLoop;
 import io.epona.protocol.loop.FrameBufferPool;
+import io.epona.protocol.loop.FrameMemoryBudget;
 import io.epona.protocol.loop.LoopFailures;
 import io.epona.shaded.io.netty.channel.Channel;
 import io.epona.shaded.io.netty.channel.ChannelFuture;
@@ -33,8 +34,11 @@ final class SimulatedEventLoop extends AbstractScheduledEventExecutor implements
     private final Queue<Runnable> tasks = new ArrayDeque<>();
     private final Set<SimulatedChannel> channels = new LinkedHashSet<>();
     private final Set<SimulatedChannel> ready = new LinkedHashSet<>();
-    private final FrameBufferPool frameMemory = new FrameBufferPool();
     private final LoopFailures failures = new LoopFailures(this::onEscaped);
+
+    /** So small that a backlog moves to the heap, and makes its senders wait. */
+    private final FrameBufferPool frameMemory = new FrameBufferPool(new FrameMemoryBudget(128 * 1024, 64 * 1024));
+
     private final Ticker ticker = new VirtualTicker();
     private Runnable beforeDiscard = tasks::clear;
     private long armedNs = NOT_ARMED;
