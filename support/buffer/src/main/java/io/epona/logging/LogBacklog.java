@@ -1,6 +1,5 @@
 package io.epona.logging;
 
-import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.LinkedList;
 import java.util.Map;

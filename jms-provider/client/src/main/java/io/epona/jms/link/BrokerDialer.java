@@ -257,8 +257,7 @@ final class BrokerDialer {
 
     private void connectInVm(int current) {
         try {
-            Transports.connectInVm(uri.vmName(), endpoint(current))
-                    .addListener(outcomeListener(current));
+            Transports.connectInVm(uri.vmName(), endpoint(current)).addListener(outcomeListener(current));
         } catch (RejectedExecutionException e) {
             failed(current, unreachable("the broker's event loop has stopped"), false);
         }

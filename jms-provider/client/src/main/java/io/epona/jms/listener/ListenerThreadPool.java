@@ -2,7 +2,6 @@ package io.epona.jms.listener;
 
 import io.epona.jms.session.ClientPlatform;
 import io.epona.jms.session.Locks;
-import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.LinkedList;

@@ -173,6 +173,9 @@ class ClientBrokerSimulationTest {
 
     /** Any change of client or broker changes the runs, so a rare outcome may need a few more. */
     private boolean isNeeded(long seed) {
+        if (seed % SEED_COUNT == 1) {
+            LOGGER.warn("outcomes have not occurred yet: seed={} outcomes={}", seed, neverOccurred());
+        }
         return seed <= MAX_SEED_COUNT && !hasFailed && !neverOccurred().isEmpty();
     }
 

@@ -113,7 +113,7 @@ public final class DeliveryFixture implements AutoCloseable {
         return admin;
     }
 
-    String secondAddress() {
+    public String secondAddress() {
         return scenario.address(1);
     }
 
@@ -154,7 +154,7 @@ public final class DeliveryFixture implements AutoCloseable {
     }
 
     /** Returns a column of a destination's row. */
-    long count(String destination, String column) throws JMSException {
+    public long count(String destination, String column) throws JMSException {
         long[] value = {-1};
         admin.forEachRow("destinations", destination, row -> value[0] = (Long) row.get(column));
         return value[0];
@@ -203,7 +203,7 @@ public final class DeliveryFixture implements AutoCloseable {
         return recallCount;
     }
 
-    JMSContext context(int mode) {
+    public JMSContext context(int mode) {
         return new EponaConnectionFactory(scenario.uri(0, ""))
                 .with(SimulatedRuntimes.on(newPlatform()))
                 .createContext(mode);

@@ -520,7 +520,7 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
 
     /** Lets each group go to another consumer once it is free, as if one had attached. */
     void rebalance() {
-        epoch++;
+        advanceEpoch();
     }
 
     void dropOffers(QueueConsumer consumer) {

@@ -69,11 +69,14 @@ final class RecallScan implements InFlightDeliveries.Visitor {
     }
 
     /**
-     * A group can move only with its first delivery. The group of the oldest delivery is the consumer's present work, and moving that
+     * A group that is not sticky can move with its first delivery. The group of the oldest delivery is the consumer's present work, and moving that
      * would only change which of the two consumers waits.
      */
     private boolean isMovable(long deliveryId, long group) {
-        return group == MessageGroupKey.NONE || visitedGroups.add(group) && (isStalled || deliveryId != oldestId);
+        return group == MessageGroupKey.NONE
+                || !holder.queue().dispatcher().hasStickyGroups()
+                        && visitedGroups.add(group)
+                        && (isStalled || deliveryId != oldestId);
     }
 
     private boolean isWanted(QueueEntryChunk chunk, int index) {

@@ -17,6 +17,7 @@ import jakarta.jms.Session;
 import jakarta.jms.XASession;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
@@ -135,11 +136,12 @@ class PrefetchRecallTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"exclusive", "group", "priority", "selector", "pause"})
+    @ValueSource(strings = {"exclusive", "group", "sticky", "priority", "selector", "pause"})
     void shouldRecallNothingThatTheWaitingConsumerMayNotTake(String obstacle) {
         world.run(() -> {
             world.set(Jobs.NAME, "exclusive", obstacle.equals("exclusive"));
-            Jobs.send(world, 10, obstacle.equals("group") ? 1 : 0);
+            world.set(Jobs.NAME, "stickyGroups", obstacle.equals("sticky"));
+            Jobs.send(world, 10, Map.of("group", 1, "sticky", 5).getOrDefault(obstacle, 0));
             MessageConsumer holder = Jobs.open(world.session(
                     Session.CLIENT_ACKNOWLEDGE, obstacle.equals("priority") ? "&consumerPriority=1" : ""));
             holder.receive();

@@ -1,4 +1,4 @@
-package io.epona.system.simulation;
+package io.epona.system.simulation.delivery;
 
 import static io.epona.system.simulation.DeliveryFixture.LATEST_MS;
 import static io.epona.system.simulation.DeliveryFixture.QUEUE;
@@ -16,6 +16,8 @@ import ch.qos.logback.classic.Level;
 import io.epona.jms.EponaJms;
 import io.epona.jms.admin.MoveOptions;
 import io.epona.protocol.BranchXid;
+import io.epona.system.simulation.DeliveryFixture;
+import io.epona.system.simulation.SimulationLog;
 import io.epona.system.simulation.world.SimulatedSocket;
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
