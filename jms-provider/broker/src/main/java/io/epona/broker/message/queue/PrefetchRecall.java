@@ -38,12 +38,12 @@ public final class PrefetchRecall {
         if (!queue.hasCompetingConsumers()) {
             return false;
         }
-        boolean hasStale = false;
+        sample(nowMs);
+boolean hasStale = false;
         boolean isAging = false;
         for (QueueConsumer consumer : consumers) {
             PrefetchedDeliveries prefetched = consumer.prefetched();
             budget.chargeEntry();
-            prefetched.sample(nowMs);
             hasStale |= prefetched.hasStale();
             isAging |= prefetched.hasAny()
                     && (!prefetched.isStalled(nowMs) || prefetched.staleTo() < consumer.lastDeliveryId());
@@ -52,7 +52,18 @@ public final class PrefetchRecall {
         return hasStale && !recallStale(nowMs, budget) || isAging;
     }
 
-    /** A client that reports no demand may need more than its ration before it settles anything. Returns whether this is one. */
+    private void sample(long nowMs) {
+long highest = 0;
+long second = 0;
+for (QueueConsumer consumer : consumers) {
+long number = consumer.prefetched().latestNumber();
+second = Math.max(second, Math.min(highest, number));
+highest = Math.max(highest, number);
+}
+for (QueueConsumer consumer : consumers) { consumer.prefetched().sample(nowMs, consumer.prefetched().latestNumber() == highest ? second : highest); }
+}
+
+/** A client that reports no demand may need more than its ration before it settles anything. Returns whether this is one. */
     private static boolean renewIfStalled(QueueConsumer consumer, long nowMs) {
         boolean isOutOfRation =
                 !consumer.demand().isRecallable() && consumer.demand().allowance() == 0;

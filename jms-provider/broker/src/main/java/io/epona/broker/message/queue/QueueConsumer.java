@@ -4,7 +4,6 @@ import io.epona.broker.message.MessageNumbers;
 import io.epona.broker.message.collections.LongHeap;
 import io.epona.protocol.Protocol;
 import io.epona.shaded.org.agrona.collections.IntArrayList;
-import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.util.Arrays;
 import java.util.List;
 
@@ -214,6 +213,7 @@ public final class QueueConsumer {
 
     /** Like {@link #suspend}, for a consumer that answers a recall. It keeps what it owns. */
     public void onRecalled(long deliveryId) {
+prefetched.onReturned();
         clearCredit();
         nextDeliveryId = Math.max(nextDeliveryId, deliveryId);
         if (queue.recall() != null) {
@@ -301,9 +301,7 @@ public final class QueueConsumer {
 
     /** The number of the message of the oldest delivery in flight. There must be one. */
     public long oldestMessageNumber() {
-        LongArrayList numbers = new LongArrayList();
-        inFlight.forEach((chunk, index) -> numbers.addLong(chunk.number(index)));
-        return numbers.getLong(0);
+        return inFlight.firstNumber();
     }
 
     /** Whether one of this many oldest deliveries in flight has a higher priority than the first. */
@@ -420,7 +418,7 @@ public final class QueueConsumer {
             inFlight.add(firstId + i, chunk, from + i);
         }
         sender.deliver(firstId, chunk, from, count);
-        prefetched.onDelivered(nowMs);
+        prefetched.onDelivered(chunk.number(from), nowMs);
         demand.onDelivered(count);
     }
 

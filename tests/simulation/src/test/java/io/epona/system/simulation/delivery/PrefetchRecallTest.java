@@ -120,6 +120,16 @@ class PrefetchRecallTest {
     }
 
     @Test
+void shouldKeepTheOrderOfEachConsumerOverABriefPause() { world.run(() -> {
+Jobs.open(world, "").setMessageListener(Jobs.listener((number, job) -> pass(number < 20 ? 5 : 0)));
+Jobs.open(world, "").setMessageListener(job -> {});
+Jobs.send(world, 100, 0);
+Jobs.awaitEmpty(world);
+
+assertEquals(0, world.recallCount());
+}); }
+
+@Test
     void shouldRecallNothingFromConsumersThatKeepUp() {
         world.run(() -> {
             for (int i = 0; i < 4; i++) {
