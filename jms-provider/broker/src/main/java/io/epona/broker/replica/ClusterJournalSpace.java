@@ -12,6 +12,12 @@ final class ClusterJournalSpace {
      */
     private static final int DROP_ROOM_DIVISOR = 4;
 
+    /**
+     * This fraction of the wanted free space does not count as room. Copies pass through the Raft log, and followers drop
+     * their segments later, so a burst is rejected some time before a node is full.
+     */
+    private static final int REPLICATION_ROOM_DIVISOR = 4;
+
     private final Journal journal;
     private final Agreement consensus;
     private long spareCapacity;
@@ -28,7 +34,8 @@ final class ClusterJournalSpace {
     }
 
     long roomUntilFull() {
-        return Math.min(journal.roomUntilFull(), commonRoom());
+        long forReplication = consensus.wantedFreeSpace(journal.segmentLength()) / REPLICATION_ROOM_DIVISOR;
+        return Math.min(journal.roomUntilFull(), commonRoom() - forReplication);
     }
 
     private long commonRoom() {

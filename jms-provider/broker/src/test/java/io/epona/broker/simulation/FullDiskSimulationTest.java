@@ -78,7 +78,7 @@ class FullDiskSimulationTest {
     }
 
     @ParameterizedTest(name = "small follower {0}, messages of {1} bytes in {2} segments")
-    @CsvSource({"true, 5000, 20, 4", "false, 5000, 28, 13", "true, 5000, 28, 13", "false, 100, 20, 5"})
+    @CsvSource({"true, 5000, 20, 6", "false, 5000, 28, 13", "true, 5000, 24, 13", "false, 100, 20, 5"})
     @Extended
     void shouldCompactBeforeTheDiskIsFullButNotForEver(boolean isFollowerSmall, int length, int segments, int copies) {
         flowBesideBacklog(isFollowerSmall, length, segments, copies);
