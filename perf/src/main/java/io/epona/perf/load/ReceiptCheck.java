@@ -46,7 +46,7 @@ final class ReceiptCheck {
             log.delivered(producer, index, ReceivedMessages.UNORDERED);
             receivedWithOpen.lazySet(receivedWithOpen.get() + 1);
         } else {
-            log.consumed(producer, index, lane);
+            log.consumed(producer, index, plan.isOrdered() ? lane : ReceivedMessages.UNORDERED);
         }
     }
 

@@ -14,6 +14,7 @@ public final class MessagePlan {
     private final int groups;
     private final int hotPercent;
     private final boolean isOrderedByGroup;
+    private final boolean isOrdered;
     private final boolean hasDisconnects;
 
     /** The plan of a workload. */
@@ -23,7 +24,11 @@ public final class MessagePlan {
         parts = workload.partitions();
         groups = workload.messageSettings().groups();
         hotPercent = workload.messageSettings().hotPercent();
-        isOrderedByGroup = groups > 0 && workload.destinations().isPartitioned();
+        boolean areCompeting =
+                !workload.destinations().isTopic() && workload.consuming().consumers() > destinationCount * parts;
+        isOrderedByGroup =
+                groups > 0 && (areCompeting || workload.destinations().isPartitioned());
+        isOrdered = !areCompeting || isOrderedByGroup;
         hasDisconnects = workload.cutIntervalS() > 0;
     }
 
@@ -38,7 +43,12 @@ public final class MessagePlan {
         return destinationCount == 1 ? 0 : (int) (sequence % destinationCount);
     }
 
-    /** Order is guaranteed within a lane, but not across lanes: a priority and, on a partitioned destination, a group. */
+    /** False for competing consumers without groups, since a broker may pass one consumer's prefetched messages on to another. */
+    public boolean isOrdered() {
+        return isOrdered;
+    }
+
+    /** Order is guaranteed within a lane only: a priority and, with competing consumers or a partitioned destination, a group. */
     public int lane(long sequence) {
         return priorityIndex(sequence) + (isOrderedByGroup ? group(sequence) * priorities.size() : 0);
     }

@@ -16,6 +16,8 @@ import io.epona.perf.workload.Workloads;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class DeliveryVerifierTest {
     private static final Workloads TWO_CONSUMERS =
@@ -35,7 +37,7 @@ class DeliveryVerifierTest {
         verifier = new DeliveryVerifier(workload.build(), consumer -> consumer);
         sent = verifier.streams().get(0);
         first = verifier.receipts().get(0);
-        second = verifier.receipts().get(1);
+        second = verifier.receipts().get(verifier.receipts().size() - 1);
     }
 
     private void send(int count) {
@@ -105,6 +107,7 @@ class DeliveryVerifierTest {
 
     @Test
     void shouldFindReorderedMessages() {
+        use(Workloads.of(10));
         send(3);
         receive(first, 0, 2, 1);
 
@@ -114,7 +117,7 @@ class DeliveryVerifierTest {
 
     @Test
     void shouldAllowHigherPrioritiesToOvertake() {
-        use(TWO_CONSUMERS.with(new MessageSettings(MessageSizeDistribution.parse("100"), List.of(1, 8), 0)));
+        use(Workloads.of(10).with(new MessageSettings(MessageSizeDistribution.parse("100"), List.of(1, 8), 0)));
         send(4);
 
         receive(first, 1, 3, 0, 2);
@@ -122,9 +125,20 @@ class DeliveryVerifierTest {
         assertTrue(verify().isGood(), verify().text());
     }
 
+    @ParameterizedTest
+    @CsvSource({"0, 0", "2, 1"})
+    void shouldCheckTheOrderOfCompetingConsumersWithinGroupsOnly(int groups, int reordered) {
+        use(TWO_CONSUMERS.with(new MessageSettings(MessageSizeDistribution.parse("100"), List.of(4), groups)));
+        send(6);
+
+        receive(first, 1, 3, 5, 0, 4, 2);
+
+        assertEquals(reordered, verify().reordered());
+    }
+
     @Test
     void shouldCheckOrderWithinEachGroupOfAPartitionedQueue() {
-        use(TWO_CONSUMERS
+        use(Workloads.of(10)
                 .with(new MessageSettings(MessageSizeDistribution.parse("100"), List.of(4), 2))
                 .with(new BenchmarkDestinationSettings(false, 1, true)));
         send(6);

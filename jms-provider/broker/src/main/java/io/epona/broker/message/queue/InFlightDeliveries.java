@@ -88,9 +88,12 @@ final class InFlightDeliveries {
     }
 
     /** The number of the message of the oldest delivery. There must be one. */
-long firstNumber() { int at = at(head); return chunks[at].number(chunks[at].resolve(handles[at])); }
+    long firstNumber() {
+        int at = at(head);
+        return chunks[at].number(chunks[at].resolve(handles[at]));
+    }
 
-/** Removes and visits the deliveries in this inclusive range of ids. */
+    /** Removes and visits the deliveries in this inclusive range of ids. */
     void take(long from, long to, QueueEntryVisitor visitor) {
         for (long slot = firstNotBefore(from); slot < tail && deliveryIds[at(slot)] <= to; slot++) {
             int at = at(slot);

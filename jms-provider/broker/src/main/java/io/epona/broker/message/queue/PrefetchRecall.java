@@ -39,7 +39,7 @@ public final class PrefetchRecall {
             return false;
         }
         sample(nowMs);
-boolean hasStale = false;
+        boolean hasStale = false;
         boolean isAging = false;
         for (QueueConsumer consumer : consumers) {
             PrefetchedDeliveries prefetched = consumer.prefetched();
@@ -53,17 +53,19 @@ boolean hasStale = false;
     }
 
     private void sample(long nowMs) {
-long highest = 0;
-long second = 0;
-for (QueueConsumer consumer : consumers) {
-long number = consumer.prefetched().latestNumber();
-second = Math.max(second, Math.min(highest, number));
-highest = Math.max(highest, number);
-}
-for (QueueConsumer consumer : consumers) { consumer.prefetched().sample(nowMs, consumer.prefetched().latestNumber() == highest ? second : highest); }
-}
+        long highest = 0;
+        long second = 0;
+        for (QueueConsumer consumer : consumers) {
+            long number = consumer.prefetched().latestNumber();
+            second = Math.max(second, Math.min(highest, number));
+            highest = Math.max(highest, number);
+        }
+        for (QueueConsumer consumer : consumers) {
+            consumer.prefetched().sample(nowMs, consumer.prefetched().latestNumber() == highest ? second : highest);
+        }
+    }
 
-/** A client that reports no demand may need more than its ration before it settles anything. Returns whether this is one. */
+    /** A client that reports no demand may need more than its ration before it settles anything. Returns whether this is one. */
     private static boolean renewIfStalled(QueueConsumer consumer, long nowMs) {
         boolean isOutOfRation =
                 !consumer.demand().isRecallable() && consumer.demand().allowance() == 0;

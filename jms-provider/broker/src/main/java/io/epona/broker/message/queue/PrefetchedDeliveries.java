@@ -9,17 +9,17 @@ public final class PrefetchedDeliveries {
     public static final long STALE_MS = 10;
 
     /** A recall then changes the order that the competitor sees, which a brief pause of a fast consumer does not justify. */
-static final long OVERTAKEN_STALE_MS = 100;
+    static final long OVERTAKEN_STALE_MS = 100;
 
-static final long STALL_MS = 2_000;
+    static final long STALL_MS = 2_000;
 
     /** A poll waits for at most this long for the response to a recall. */
     private static final long RESPONSE_MS = 200;
 
     private final QueueConsumer consumer;
     private final ConsumerDeliverySender sender;
-private final Age young = new Age(STALE_MS);
-private final Age old = new Age(OVERTAKEN_STALE_MS);
+    private final Age young = new Age(STALE_MS);
+    private final Age old = new Age(OVERTAKEN_STALE_MS);
 
     /** The deliveries up to this id have been returned, or the application has received them. */
     private long recalledTo;
@@ -28,7 +28,7 @@ private final Age old = new Age(OVERTAKEN_STALE_MS);
     private long latestNumber;
     private long deliveredMs;
     private long oldestId;
-private long oldestNumber;
+    private long oldestNumber;
     private long oldestSinceMs;
     private boolean hasAdvanced;
     private int unansweredCount;
@@ -41,23 +41,35 @@ private long oldestNumber;
     private boolean isScanComplete;
 
     /** Finds the latest delivery that has at least an age. */
-private final class Age {
-private final long ageMs;
-private long reachedTo;
-private long sampledTo;
-private long sampledMs;
+    private final class Age {
+        private final long ageMs;
+        private long reachedTo;
+        private long sampledTo;
+        private long sampledMs;
 
-Age(long ageMs) { this.ageMs = ageMs; }
+        Age(long ageMs) {
+            this.ageMs = ageMs;
+        }
 
-void clear() { reachedTo = 0; sampledTo = 0; }
+        void clear() {
+            reachedTo = 0;
+            sampledTo = 0;
+        }
 
-/** Like all comparisons of times here, this allows for a clock that steps back. */
-void sample(long nowMs) {
-if (Math.abs(nowMs - sampledMs) >= ageMs) { reachedTo = Math.max(reachedTo, sampledTo); sampledTo = consumer.lastDeliveryId(); sampledMs = nowMs; }
-if (Math.abs(nowMs - deliveredMs) >= ageMs) { reachedTo = consumer.lastDeliveryId(); }
-}}
+        /** Like all comparisons of times here, this allows for a clock that steps back. */
+        void sample(long nowMs) {
+            if (Math.abs(nowMs - sampledMs) >= ageMs) {
+                reachedTo = Math.max(reachedTo, sampledTo);
+                sampledTo = consumer.lastDeliveryId();
+                sampledMs = nowMs;
+            }
+            if (Math.abs(nowMs - deliveredMs) >= ageMs) {
+                reachedTo = consumer.lastDeliveryId();
+            }
+        }
+    }
 
-PrefetchedDeliveries(QueueConsumer consumer, ConsumerDeliverySender sender) {
+    PrefetchedDeliveries(QueueConsumer consumer, ConsumerDeliverySender sender) {
         this.consumer = consumer;
         this.sender = sender;
     }
@@ -66,32 +78,39 @@ PrefetchedDeliveries(QueueConsumer consumer, ConsumerDeliverySender sender) {
     void onOpened() {
         recalledTo = 0;
         staleTo = 0;
-young.clear();
-old.clear();
+        young.clear();
+        old.clear();
         oldestId = 0;
         unmatchedTo = 0;
         unansweredCount = 0;
     }
 
-    void onDelivered(long messageNumber, long nowMs) { latestNumber = messageNumber; deliveredMs = nowMs; }
+    void onDelivered(long messageNumber, long nowMs) {
+        latestNumber = messageNumber;
+        deliveredMs = nowMs;
+    }
 
-void onReturned() { latestNumber = oldestNumber; }
+    void onReturned() {
+        latestNumber = oldestNumber;
+    }
 
-/** The number of the latest message that the consumer has received and kept. */
-long latestNumber() { return latestNumber; }
+    /** The number of the latest message that the consumer has received and kept. */
+    long latestNumber() {
+        return latestNumber;
+    }
 
-/** @param othersNumber the highest {@link #latestNumber} of its competitors */
-void sample(long nowMs, long othersNumber) {
-young.sample(nowMs);
-old.sample(nowMs);
-long oldest = consumer.inFlightCount() == 0 ? 0 : consumer.firstInFlight(Long.MIN_VALUE);
+    /** @param othersNumber the highest {@link #latestNumber} of its competitors */
+    void sample(long nowMs, long othersNumber) {
+        young.sample(nowMs);
+        old.sample(nowMs);
+        long oldest = consumer.inFlightCount() == 0 ? 0 : consumer.firstInFlight(Long.MIN_VALUE);
         hasAdvanced = oldestId != 0 && oldest > oldestId;
         if (oldest != oldestId || oldest == 0) {
             oldestId = oldest;
-oldestNumber = oldest == 0 ? 0 : consumer.oldestMessageNumber();
-oldestSinceMs = nowMs;
-}
-staleTo = othersNumber > oldestNumber ? old.reachedTo : young.reachedTo;
+            oldestNumber = oldest == 0 ? 0 : consumer.oldestMessageNumber();
+            oldestSinceMs = nowMs;
+        }
+        staleTo = othersNumber > oldestNumber ? old.reachedTo : young.reachedTo;
     }
 
     /** Whether the consumer has settled its oldest delivery between the last two samples, and has more. */

@@ -213,7 +213,7 @@ public final class QueueConsumer {
 
     /** Like {@link #suspend}, for a consumer that answers a recall. It keeps what it owns. */
     public void onRecalled(long deliveryId) {
-prefetched.onReturned();
+        prefetched.onReturned();
         clearCredit();
         nextDeliveryId = Math.max(nextDeliveryId, deliveryId);
         if (queue.recall() != null) {

@@ -19,6 +19,7 @@ class DeliveryRunTest {
     private static final int PRIORITY = 4;
     private static final int LENGTH = 100;
     private static final int RECORD_COUNT = 64;
+    private static final long NOW_MS = 1_000;
 
     private final MessageQueue queue = new MessageQueue(
             1,
@@ -30,7 +31,6 @@ class DeliveryRunTest {
     private final Verifier verifier = new Verifier();
     private final QueueDispatchTurn turn = new QueueDispatchTurn(verifier, LongUnaryOperator.identity());
     private long lastNumber;
-    private long nowMs = 1_000;
 
     private static final class Verifier implements RunVerifier {
         private long damagedNumber;
@@ -71,13 +71,6 @@ class DeliveryRunTest {
         public void deliver(long firstId, QueueEntryChunk chunk, int from, int count) {
             runs.add(count);
         }
-
-        void acknowledgeAll() {
-            int count = consumer.inFlightCount();
-            consumer.takeInFlight(0, Long.MAX_VALUE, queue::remove);
-            consumer.addCredit(count, (long) count * LENGTH);
-            runs.clear();
-        }
     }
 
     /** Adds the messages in records of {@value #RECORD_COUNT}. */
@@ -95,17 +88,13 @@ class DeliveryRunTest {
     private void dispatch() {
         DispatchStopReason reason;
         do {
-            reason = queue.dispatch(turn.begin(Long.MAX_VALUE, nowMs, 256, 1, queue::remove));
+            reason = queue.dispatch(turn.begin(Long.MAX_VALUE, NOW_MS, 256, 1, queue::remove));
         } while (reason == DispatchStopReason.LIMIT);
     }
 
-    /** Four workers that have together settled this many messages in the last 100 ms. */
-    private List<Worker> workersAfter(int settledCount) {
+    private List<Worker> fourWorkers(boolean areRecallable) {
         List<Worker> workers = Stream.generate(Worker::new).limit(4).toList();
-        add(settledCount);
-        dispatch();
-        workers.forEach(Worker::acknowledgeAll);
-        nowMs += 100;
+        workers.forEach(worker -> worker.consumer.onOpened(areRecallable));
         return workers;
     }
 
@@ -163,8 +152,8 @@ class DeliveryRunTest {
     }
 
     @Test
-    void shouldGiveSlowWorkersOneMessageAtATime() {
-        List<Worker> workers = workersAfter(400);
+    void shouldGiveWorkersThatCannotReturnMessagesOneAtATime() {
+        List<Worker> workers = fourWorkers(false);
         add(4_000);
 
         dispatch();
@@ -173,8 +162,8 @@ class DeliveryRunTest {
     }
 
     @Test
-    void shouldShareFewMessagesEvenlyAmongFastWorkers() {
-        List<Worker> workers = workersAfter(20_000);
+    void shouldShareFewMessagesEvenlyAmongRecallableWorkers() {
+        List<Worker> workers = fourWorkers(true);
         add(12);
 
         dispatch();
@@ -183,20 +172,8 @@ class DeliveryRunTest {
     }
 
     @Test
-    void shouldReturnToSingleMessagesAfterAPause() {
-        List<Worker> workers = workersAfter(20_000);
-        nowMs += 10_000;
-        add(400);
-
-        dispatch();
-
-        workers.forEach(worker -> assertEquals(Collections.nCopies(100, 1), worker.runs));
-    }
-
-    /** The quantum is 50, which does not divide a record. */
-    @Test
-    void shouldGiveFastWorkersEqualSharesOfABacklogInLongRuns() {
-        List<Worker> workers = workersAfter(20_000);
+    void shouldGiveRecallableWorkersEqualSharesOfABacklogInLongRuns() {
+        List<Worker> workers = fourWorkers(true);
         add(20_000);
 
         dispatch();
@@ -204,7 +181,7 @@ class DeliveryRunTest {
         for (Worker worker : workers) {
             int count = worker.consumer.inFlightCount();
             assertTrue(Math.abs(count - 5_000) <= 50, "count=" + count);
-            assertTrue(worker.runs.size() <= count / 20, "runs=" + worker.runs.size());
+            assertTrue(worker.runs.size() <= count / 16, "runs=" + worker.runs.size());
         }
     }
 }

@@ -120,16 +120,18 @@ class PrefetchRecallTest {
     }
 
     @Test
-void shouldKeepTheOrderOfEachConsumerOverABriefPause() { world.run(() -> {
-Jobs.open(world, "").setMessageListener(Jobs.listener((number, job) -> pass(number < 20 ? 5 : 0)));
-Jobs.open(world, "").setMessageListener(job -> {});
-Jobs.send(world, 100, 0);
-Jobs.awaitEmpty(world);
+    void shouldKeepTheOrderOfEachConsumerOverABriefPause() {
+        world.run(() -> {
+            Jobs.open(world, "").setMessageListener(Jobs.listener((number, job) -> pass(number < 20 ? 5 : 0)));
+            Jobs.open(world, "").setMessageListener(job -> {});
+            Jobs.send(world, 100, 0);
+            Jobs.awaitEmpty(world);
 
-assertEquals(0, world.recallCount());
-}); }
+            assertEquals(0, world.recallCount());
+        });
+    }
 
-@Test
+    @Test
     void shouldRecallNothingFromConsumersThatKeepUp() {
         world.run(() -> {
             for (int i = 0; i < 4; i++) {
