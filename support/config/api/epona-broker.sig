@@ -533,6 +533,7 @@ meth public io.epona.broker.settings.DeliveryPolicy over(io.epona.broker.setting
 meth public io.epona.broker.settings.DestinationLimits over(io.epona.broker.settings.DestinationLimits)
 meth public io.epona.broker.settings.DestinationProperties with(java.util.Map<java.lang.String,java.lang.String>)
 meth public io.epona.broker.settings.DuplicateDetection over(io.epona.broker.settings.DuplicateDetection)
+meth public io.epona.broker.settings.MessageGrouping over(io.epona.broker.settings.MessageGrouping)
 meth public io.epona.broker.settings.Retention over(io.epona.broker.settings.Retention)
 meth public io.epona.broker.settings.Tracking over(io.epona.broker.settings.Tracking)
 meth public java.lang.String lastValueKey()
@@ -567,6 +568,7 @@ meth public io.epona.broker.settings.DestinationSettings with(java.lang.String,i
 meth public io.epona.broker.settings.DestinationSettings with(java.lang.String,io.epona.broker.settings.DeliveryPolicy,io.epona.broker.settings.DestinationLimits,io.epona.broker.settings.Retention)
 meth public io.epona.broker.settings.DestinationSettings with(java.lang.String,io.epona.broker.settings.DeliveryPolicy,io.epona.broker.settings.DestinationLimits,io.epona.broker.settings.Retention,io.epona.broker.settings.Tracking)
 meth public io.epona.broker.settings.DuplicateDetection duplicateDetection(java.lang.String)
+meth public io.epona.broker.settings.MessageGrouping grouping(java.lang.String)
 meth public io.epona.broker.settings.Retention retention(java.lang.String)
 meth public io.epona.broker.settings.Tracking tracking(java.lang.String)
 meth public java.util.List<io.epona.broker.settings.DestinationSettings$Rule> rules()
@@ -581,6 +583,7 @@ cons public init(io.epona.broker.settings.NamePattern,io.epona.broker.settings.D
 cons public init(io.epona.broker.settings.NamePattern,io.epona.broker.settings.DeliveryPolicy,io.epona.broker.settings.DestinationLimits,io.epona.broker.settings.Retention,io.epona.broker.settings.Tracking,io.epona.broker.settings.DuplicateDetection)
 cons public init(io.epona.broker.settings.NamePattern,io.epona.broker.settings.DeliveryPolicy,io.epona.broker.settings.DestinationLimits,io.epona.broker.settings.Retention,io.epona.broker.settings.Tracking,io.epona.broker.settings.DuplicateDetection,io.epona.broker.settings.Addressing,io.epona.broker.settings.AutoDeletion)
 cons public init(io.epona.broker.settings.NamePattern,io.epona.broker.settings.DeliveryPolicy,io.epona.broker.settings.DestinationLimits,io.epona.broker.settings.Retention,io.epona.broker.settings.Tracking,io.epona.broker.settings.DuplicateDetection,io.epona.broker.settings.Addressing,io.epona.broker.settings.AutoDeletion,io.epona.broker.settings.ConsumerLimits)
+cons public init(io.epona.broker.settings.NamePattern,io.epona.broker.settings.DeliveryPolicy,io.epona.broker.settings.DestinationLimits,io.epona.broker.settings.Retention,io.epona.broker.settings.Tracking,io.epona.broker.settings.DuplicateDetection,io.epona.broker.settings.Addressing,io.epona.broker.settings.AutoDeletion,io.epona.broker.settings.ConsumerLimits,io.epona.broker.settings.MessageGrouping)
 meth public final boolean equals(java.lang.Object)
 meth public final int hashCode()
 meth public final java.lang.String toString()
@@ -592,7 +595,9 @@ meth public io.epona.broker.settings.DestinationLimits limits()
 meth public io.epona.broker.settings.DestinationSettings$Rule with(io.epona.broker.settings.Addressing)
 meth public io.epona.broker.settings.DestinationSettings$Rule with(io.epona.broker.settings.AutoDeletion)
 meth public io.epona.broker.settings.DestinationSettings$Rule with(io.epona.broker.settings.ConsumerLimits)
+meth public io.epona.broker.settings.DestinationSettings$Rule with(io.epona.broker.settings.MessageGrouping)
 meth public io.epona.broker.settings.DuplicateDetection duplicateDetection()
+meth public io.epona.broker.settings.MessageGrouping grouping()
 meth public io.epona.broker.settings.NamePattern pattern()
 meth public io.epona.broker.settings.Retention retention()
 meth public io.epona.broker.settings.Tracking tracking()
@@ -625,6 +630,15 @@ meth public long producerWindow()
 meth public long transaction()
 meth public long transactionMemory(boolean)
 meth public static io.epona.broker.settings.Limits defaults()
+supr java.lang.Record
+
+CLSS public final io.epona.broker.settings.MessageGrouping
+cons public init(boolean)
+fld public final static io.epona.broker.settings.MessageGrouping DEFAULT
+meth public boolean isSticky()
+meth public final boolean equals(java.lang.Object)
+meth public final int hashCode()
+meth public final java.lang.String toString()
 supr java.lang.Record
 
 CLSS public final io.epona.broker.settings.NamePattern
