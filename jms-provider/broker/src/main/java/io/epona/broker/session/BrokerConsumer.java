@@ -436,6 +436,7 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
      */
     void load(BrokerConsumer from, long id, long ownId) {
         from.takeInFlight(id, id, (chunk, index) -> consumer.hold(ownId, chunk, index));
+        consumer.onLoaded(from.consumer, id, ownId);
     }
 
     /**

@@ -89,6 +89,10 @@ public final class CrashSuspects {
         return isSuspect(chunk, index);
     }
 
+    IsolatedDelivery isolated() {
+        return isolated;
+    }
+
     boolean hasDeferred() {
         return !deferred.isEmpty();
     }

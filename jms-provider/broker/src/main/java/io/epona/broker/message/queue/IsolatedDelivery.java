@@ -16,6 +16,13 @@ public final class IsolatedDelivery {
         sinceMs = nowMs;
     }
 
+    void onMoved(QueueConsumer from, long id, QueueConsumer to, long newId) {
+        if (consumer == from && deliveryId == id) {
+            consumer = to;
+            deliveryId = newId;
+        }
+    }
+
     /** The consumer that has yet to settle it; null if there is none. */
     QueueConsumer holder() {
         if (consumer != null && !consumer.hasAnyInFlight(deliveryId, deliveryId)) {

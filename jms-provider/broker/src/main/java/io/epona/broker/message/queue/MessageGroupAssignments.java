@@ -335,13 +335,13 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
         long load = load(chunk, index);
         int row = load == 0 ? table.find(key) : findOrAdd(key);
         long counts = row == LongRowHashTable.NOT_FOUND ? 0 : table.get(row, COUNTS);
+        boolean isRequeued = row != LongRowHashTable.NOT_FOUND && chunk.state(index) == QueueEntryState.READY;
         if (load != 0) {
             countActive(chunk, counts == 0 ? 1 : 0);
             table.set(row, COUNTS, counts + load);
-        } else if (row != LongRowHashTable.NOT_FOUND && counts == 0 && chunk.state(index) == QueueEntryState.READY) {
+        } else if (isRequeued && (counts == 0 || MessageGroupKey.isFirst(chunk.group(index)))) {
             setOwner(row, owner(row), -Math.abs(assignedEpoch(row)));
         }
-        boolean isRequeued = row != LongRowHashTable.NOT_FOUND && chunk.state(index) == QueueEntryState.READY;
         if (isRequeued && isSticky() && MessageGroupKey.isClosing(chunk.group(index))) {
             reopen(row);
         }

@@ -227,13 +227,22 @@ public final class QueueConsumer {
 
     /** Makes the next delivery the only one until the application asks again. */
     void deliverNextSingly() {
-        lastSingleId = nextDeliveryId;
+        // The application receives a connection consumer's deliveries only after they have moved to another consumer.
+        lastSingleId = takesGroupsSingly ? 0 : nextDeliveryId;
         demand.allow(1);
     }
 
     /** The id of the latest delivery of a {@linkplain CrashSuspects suspect}, or 0. The application has received all before it. */
     public long lastSingleId() {
         return lastSingleId;
+    }
+
+    /** Continues the isolation of a delivery that has moved here from another consumer of the connection. */
+    public void onLoaded(QueueConsumer from, long id, long ownId) {
+        if (queue.suspects != null) {
+            queue.suspects.isolated().onMoved(from, id, this, ownId);
+            isolatedOnConnection().onMoved(from, id, this, ownId);
+        }
     }
 
     IsolatedDelivery isolatedOnConnection() {
