@@ -2,6 +2,7 @@ package io.epona.jms.errors;
 
 import io.epona.protocol.ErrorCode;
 import java.util.Arrays;
+import java.util.concurrent.atomic.AtomicLong;
 import javax.transaction.xa.XAException;
 
 /**
@@ -9,21 +10,29 @@ import javax.transaction.xa.XAException;
  * then no failed delivery. The thread is what connects the two, because a listener often sends on another session or connection.
  */
 public final class Backpressure {
-    private static final ThreadLocal<Boolean> HAS_FAILED_WORK = new ThreadLocal<>();
+    private static final AtomicLong FAILURE_COUNT = new AtomicLong();
+
+    /** The number of the thread's latest failure among those of the process. */
+    private static final ThreadLocal<Long> LAST_FAILURE = new ThreadLocal<>();
 
     private Backpressure() {}
+
+    /** Called when backpressure or an outage fails a call of the current thread. */
+    public static void onBlocked() {
+        LAST_FAILURE.set(FAILURE_COUNT.incrementAndGet());
+    }
 
     /** Called for each error that the current thread is given. */
     public static void onError(ErrorCode code) {
         if (code.isBackpressure()) {
-            HAS_FAILED_WORK.set(true);
+            onBlocked();
         }
     }
 
     /** Like {@link #onError(ErrorCode)}, for the broker's response to an XA request. */
     public static void onXaError(int code, String text) {
         if (code == XAException.XA_RBOTHER || code == XAException.XA_RBTRANSIENT) {
-            HAS_FAILED_WORK.set(true);
+            onBlocked();
         } else {
             onError(text);
         }
@@ -37,13 +46,20 @@ public final class Backpressure {
     }
 
     public static boolean hasFailedWork() {
-        return HAS_FAILED_WORK.get() != null;
+        return hasFailedSince(0);
     }
 
-    /** Called when the current thread receives the first message of a transaction or batch. */
-    public static void onNewWork() {
+    /** @param mark from {@link #onNewWork}, which another thread may have called */
+    public static boolean hasFailedSince(long mark) {
+        Long failure = LAST_FAILURE.get();
+        return failure != null && failure > mark;
+    }
+
+    /** Called when the current thread receives the first message of a transaction or batch. Returns a mark of that moment. */
+    public static long onNewWork() {
         if (hasFailedWork()) {
-            HAS_FAILED_WORK.remove();
+            LAST_FAILURE.remove();
         }
+        return FAILURE_COUNT.get();
     }
 }

@@ -45,6 +45,9 @@ final class EponaConnectionConsumer implements ConnectionConsumer {
     /** The shard from which the next load comes. */
     private ShardConsumer due;
 
+    /** Whether the messages were recalled while the last load waited for the pool, which therefore has an idle session now. */
+    private boolean wasRecalled;
+
     /** Blocks until the broker has accepted the consumer. */
     EponaConnectionConsumer(
             ConnectionConsumerSet owner,
@@ -132,6 +135,7 @@ final class EponaConnectionConsumer implements ConnectionConsumer {
     private boolean dispatch() {
         JmsSessionState target = null;
         boolean isLoaded = false;
+        due.setClaimed(wasRecalled);
         try {
             ServerSession server = pool.getServerSession();
             if (server == null) {
@@ -140,6 +144,9 @@ final class EponaConnectionConsumer implements ConnectionConsumer {
             }
             target = state(server.getSession());
             isLoaded = load(target, server);
+            wasRecalled = !isLoaded;
+            // A server may run the session on this thread.
+            due.setClaimed(false);
             server.start();
             return true;
         } catch (JMSException e) {
@@ -202,6 +209,7 @@ final class EponaConnectionConsumer implements ConnectionConsumer {
     private void failed(JMSException failure, JmsSessionState loaded) {
         // Only the pool's code, which runs on this thread, can have interrupted it.
         Thread.interrupted();
+        due.setClaimed(false);
         if (loaded != null && loaded.isOpen()) {
             try {
                 loaded.returnDeliveries();

@@ -190,9 +190,14 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ConsumerWit
         long remainingNs = timeoutNs;
         for (Received next = peekWithin(remainingNs); next != null; next = peekWithin(remainingNs)) {
             // Deserialization may load classes, which can be slow, so the session is not locked.
-            T body = body(next.message(), type);
-            if (takePeeked(next)) {
-                return body;
+            next.source().setClaimed(true);
+            try {
+                T body = body(next.message(), type);
+                if (takePeeked(next)) {
+                    return body;
+                }
+            } finally {
+                next.source().setClaimed(false);
             }
             // The message was requeued meanwhile, or the connection was stopped.
             remainingNs = timeoutNs - (lock.nowNs() - startNs);

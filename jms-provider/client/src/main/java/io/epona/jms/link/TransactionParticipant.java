@@ -226,8 +226,7 @@ public final class TransactionParticipant {
     public RequestsAwaitingResponse.Request beginRecovery() {
         boolean releasesAll = isTransacted || transaction.hasRejectedCommit();
         rollbackHandler.beginRecovery();
-        boolean isUncounted =
-                isNextRecoveryUncounted || Backpressure.hasFailedWork() || transaction.hasFailedInOutage();
+        boolean isUncounted = isNextRecoveryUncounted || lock.isWorkBlocked() || transaction.hasFailedInOutage();
         transaction.reset();
         isNextRecoveryUncounted = false;
         return requests.begin(

@@ -58,6 +58,8 @@ public final class ClientConsumer {
     private Suspension suspension = Suspension.NONE;
     private Demand unreported = Demand.NONE;
     private boolean isWorkingOnGroup;
+    private boolean isClaimed;
+    private boolean hasReportedDemand;
 
     /** Null until the broker first asks for a check on the current link. */
     private ConsumerStallTimer stallTimer;
@@ -182,6 +184,24 @@ public final class ClientConsumer {
 
     void setWorkingOnGroup(boolean isWorking) {
         isWorkingOnGroup = isWorking;
+    }
+
+    /** See {@link SessionReceiver#setClaimed}. */
+    boolean isClaimed() {
+        return isClaimed;
+    }
+
+    void setClaimed(boolean isNowClaimed) {
+        isClaimed = isNowClaimed;
+    }
+
+    /** Whether the broker has been told that the application wants a message, and the application has taken none since. */
+    boolean hasReportedDemand() {
+        return hasReportedDemand;
+    }
+
+    void setReportedDemand(boolean hasReported) {
+        hasReportedDemand = hasReported;
     }
 
     void setSuspension(Suspension next) {

@@ -26,7 +26,7 @@ final class PrefetchReturner {
     private final RequestsAwaitingResponse requests;
     private final AcknowledgementBatcher acknowledgements;
 
-    /** The recalls that wait for such work to end. */
+    /** The recalls that wait for such work, or for a claim, to end. */
     private final Map<ClientConsumer, Deferred> deferred = new HashMap<>();
 
     private record Deferred(long deliveryId, Future<?> timer) {}
@@ -54,8 +54,7 @@ final class PrefetchReturner {
             consumer.setUnreported(Demand.EMPTY);
             wake(consumer);
             return;
-        } else if (consumer.isWorkingOnGroup() && !consumer.hasUnacknowledged()) {
-            // The broker would give the group's next message to another consumer, as if this one had finished.
+        } else if (mustDefer(consumer)) {
             Deferred former = deferred.get(consumer);
             deferred.put(
                     consumer,
@@ -66,6 +65,17 @@ final class PrefetchReturner {
             returnIfPrefetched(consumer, deliveryId);
         }
         write(consumer, Demand.NONE);
+    }
+
+    /** During the work on a group, the broker would give its next message to another consumer, as if this one had finished. */
+    private static boolean mustDefer(ClientConsumer consumer) {
+        return consumer.isClaimed() || consumer.isWorkingOnGroup() && !consumer.hasUnacknowledged();
+    }
+
+    void runDeferredIfDue(ClientConsumer consumer) {
+        if (!mustDefer(consumer)) {
+            runDeferred(consumer);
+        }
     }
 
     /** Event loop, without the lock. */
@@ -130,7 +140,7 @@ final class PrefetchReturner {
     /** Ends a suspension, because the application asks for a message. */
     void onDemand(ClientConsumer consumer) {
         consumer.setWorkingOnGroup(false);
-        runDeferred(consumer);
+        runDeferredIfDue(consumer);
         if (consumer.isSuspended()) {
             consumer.setSuspension(ClientConsumer.Suspension.REFETCHING);
             flow.grant(consumer);
@@ -143,7 +153,20 @@ final class PrefetchReturner {
                 demand == Demand.POLLING || consumer.unreported() == Demand.EMPTY || consumer.unreported() == demand;
         if (isWanted && flow.mayDeliver(consumer) && !consumer.deliveries().hasPrefetched()) {
             consumer.setUnreported(demand == Demand.EMPTY ? Demand.WAITING : Demand.NONE);
+            consumer.setReportedDemand(true);
             write(consumer, demand);
+        }
+    }
+
+    /** See {@link SessionReceiver#withdrawDemand}. A suspect is delivered alone. */
+    void withdrawDemand(ClientConsumer consumer) {
+        if (consumer.hasReportedDemand()
+                && consumer.deliveries().prefetchedCount() <= 1
+                && mayWrite(consumer)
+                && !flow.isRecovering()
+                && !consumer.isSuspended()) {
+            consumer.setReportedDemand(false);
+            returnAll(consumer, ClientConsumer.Suspension.RECALLED);
         }
     }
 

@@ -1,6 +1,5 @@
 package io.epona.jms.receive;
 
-import io.epona.jms.errors.Backpressure;
 import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.session.CloseDeadline;
 import io.epona.jms.session.FrameWriter;
@@ -172,10 +171,35 @@ public final class SessionReceiver implements ConsumerFrameHandler {
         returner.report(consumer, Demand.WAITING);
     }
 
+    /**
+     * Takes back a reported demand, because the application has got a redelivery from another shard. If that crashes it, this shard
+     * would otherwise count the suspect that it has sent meanwhile. Lock held.
+     */
+    public void withdrawDemand(ClientConsumer consumer) {
+        returner.withdrawDemand(consumer);
+    }
+
+    /**
+     * Defers recalls while the application prepares to take the next delivery. Two consumers that are slow at that would otherwise
+     * take it from each other for ever. Takes the lock.
+     */
+    public void setClaimed(ClientConsumer consumer, boolean isClaimed) {
+        lock.lock();
+        try {
+            consumer.setClaimed(isClaimed);
+            returner.runDeferredIfDue(consumer);
+        } catch (Throwable e) {
+            lock.scope().failIfUnchecked(e);
+            throw e;
+        } finally {
+            lock.unlock();
+        }
+    }
+
     private void onReceiving(ClientConsumer consumer) {
         lock.onReceiving();
         if (!consumer.hasUnacknowledged()) {
-            Backpressure.onNewWork();
+            lock.onNewWork();
         }
     }
 
@@ -196,6 +220,7 @@ public final class SessionReceiver implements ConsumerFrameHandler {
         InboundDelivery delivery = consumer.deliveries().deliverNext();
         consumer.prefetch().use(delivery);
         consumer.prefetch().overdraft().onTaken();
+        consumer.setReportedDemand(false);
         consumer.setWorkingOnGroup(delivery.isInGroup());
         return delivery;
     }

@@ -1,5 +1,6 @@
 package io.epona.jms.session;
 
+import io.epona.jms.errors.Backpressure;
 import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.WaitTimeouts;
@@ -293,6 +294,7 @@ public final class SessionLink {
     public JMSException failure(Wait wait) {
         String what = wait.what().get();
         if (isAlive()) {
+            Backpressure.onBlocked();
             String problem = isSharded ? "shard is unreachable: " : "broker is unreachable: ";
             return JmsExceptionFactory.of(wait.onTimeout(), problem + what + " " + cause.text());
         } else if (wait.onFailure() == null) {

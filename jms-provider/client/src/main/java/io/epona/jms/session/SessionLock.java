@@ -1,5 +1,6 @@
 package io.epona.jms.session;
 
+import io.epona.jms.errors.Backpressure;
 import io.epona.protocol.loop.ClientLoop;
 import io.epona.protocol.loop.FailureScope;
 import java.util.concurrent.TimeUnit;
@@ -32,6 +33,8 @@ public final class SessionLock {
 
     /** Null until the session has delivered a message. */
     private BrokerWaits receiverWaits;
+
+    private volatile long workMark;
 
     /** A single timed wait, for either a response or an arrival. */
     interface TimedWait {
@@ -210,6 +213,19 @@ public final class SessionLock {
         if (waits != receiverWaits) {
             receiverWaits = waits;
         }
+    }
+
+    /** Notes that the current thread takes the first message of a transaction or batch. Lock held. */
+    public void onNewWork() {
+        long mark = Backpressure.onNewWork();
+        if (mark != workMark) {
+            workMark = mark;
+        }
+    }
+
+    /** Whether the current thread has met {@link Backpressure} since the session's present work began. Any thread. */
+    public boolean isWorkBlocked() {
+        return Backpressure.hasFailedSince(workMark);
     }
 
     /** The waits of the thread that has taken the session's latest message; null if there is none. Lock held. */

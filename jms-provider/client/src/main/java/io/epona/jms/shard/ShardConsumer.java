@@ -37,4 +37,9 @@ public record ShardConsumer(ClientSession session, ClientConsumer consumer) {
     public void expire(InboundDelivery delivery) {
         session.receiving().expire(consumer, delivery);
     }
+
+    /** See {@link SessionReceiver#setClaimed}. Takes the lock. */
+    public void setClaimed(boolean isClaimed) {
+        session.receiving().setClaimed(consumer, isClaimed);
+    }
 }

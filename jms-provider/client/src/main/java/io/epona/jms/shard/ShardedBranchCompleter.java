@@ -1,6 +1,5 @@
 package io.epona.jms.shard;
 
-import io.epona.jms.errors.Backpressure;
 import io.epona.jms.link.ClientSession;
 import io.epona.jms.link.SharedClientResources;
 import io.epona.jms.xa.BranchPlacements;
@@ -64,7 +63,7 @@ final class ShardedBranchCompleter {
 
     /** A rollback is no failed delivery under backpressure, or if a shard that the branch needs is or was unreachable. */
     void markIfUncounted(BranchPlacements.Placement placement) {
-        if (Backpressure.hasFailedWork()) {
+        if (shards.lock().isWorkBlocked()) {
             placement.markUncounted();
         } else if (shards.count() == 1) {
             return;

@@ -165,7 +165,7 @@ public final class ShardedConsumer {
             source = attached.get(turn % attached.size());
             InboundDelivery delivery = source.next(mayFetch);
             if (delivery != null) {
-                onTaken();
+                onTaken(delivery);
                 return delivery;
             }
             passTurn();
@@ -173,12 +173,15 @@ public final class ShardedConsumer {
         return null;
     }
 
-    private void onTaken() {
+    private void onTaken(InboundDelivery delivery) {
         runCount++;
         source.session().link().setNeeded();
         for (int i = 0; i < attached.size(); i++) {
             ShardConsumer other = attached.get(i);
             if (other != source) {
+                if (delivery.deliveryCount() > 1) {
+                    other.session().receiving().withdrawDemand(other.consumer());
+                }
                 other.session().receiving().surplus().returnSurplus(other.consumer());
             }
         }
@@ -200,7 +203,7 @@ public final class ShardedConsumer {
     /** Takes the delivery that {@link #peek} has just returned. */
     public InboundDelivery takePeeked() throws JMSException {
         InboundDelivery delivery = source.next(false);
-        onTaken();
+        onTaken(delivery);
         passTurn();
         return delivery;
     }
