@@ -113,6 +113,10 @@ public final class DeliveryFixture implements AutoCloseable {
         return admin;
     }
 
+    public void stopSecondBroker() {
+        brokers.get(1).stop(SimulatedBroker.Stop.KILL);
+    }
+
     public String secondAddress() {
         return scenario.address(1);
     }
@@ -204,7 +208,7 @@ public final class DeliveryFixture implements AutoCloseable {
     }
 
     public JMSContext context(int mode) {
-        return new EponaConnectionFactory(scenario.uri(0, ""))
+        return new EponaConnectionFactory(scenario.uri(0, "&objectClasses=io.epona.system.**"))
                 .with(SimulatedRuntimes.on(newPlatform()))
                 .createContext(mode);
     }

@@ -3,6 +3,7 @@ package io.epona.system.simulation.delivery;
 import static io.epona.system.simulation.DeliveryFixture.drain;
 import static io.epona.system.simulation.DeliveryFixture.pass;
 
+import io.epona.jms.admin.MoveOptions;
 import io.epona.system.simulation.DeliveryFixture;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
@@ -77,5 +78,10 @@ final class Jobs {
         while (world.admin().queue(NAME).messages() > 0) {
             pass(1_000);
         }
+    }
+
+    static void spreadOverShards(DeliveryFixture world) throws JMSException {
+        world.admin().shards().add(world.secondAddress(), MoveOptions.DEFAULT);
+        world.admin().shards().move("queue://" + NAME, List.of(0, 1), false, MoveOptions.DEFAULT);
     }
 }

@@ -81,6 +81,10 @@ class PoisonMessageSimulationTest {
         void check() throws JMSException {
             world.set(Jobs.NAME, "maxDeliveries", 4);
             world.set("out", "atLimit", "refuse");
+            // Shards isolate their suspects independently, so a worker may have one of each in work.
+            if (threadCount == 1 && !style.isBatch()) {
+                Jobs.spreadOverShards(world);
+            }
             Jobs.send(world, JOB_COUNT, random.nextBoolean() ? 0 : 7);
             while (world.admin().queue(Jobs.NAME).messages() > 0) {
                 world.set("out", "maxMessages", random.nextInt(4) == 0 ? 1 : 0);

@@ -10,11 +10,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.epona.jms.admin.Paused;
 import io.epona.protocol.BranchXid;
 import io.epona.system.simulation.DeliveryFixture;
+import io.epona.system.simulation.world.Coroutine;
 import io.epona.system.simulation.world.SimulatedSocket;
 import jakarta.jms.Connection;
+import jakarta.jms.JMSConsumer;
+import jakarta.jms.JMSContext;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
 import jakarta.jms.XASession;
+import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -232,6 +236,51 @@ class PrefetchRecallTest {
 
             long events = world.scheduler().eventCount() - before;
             assertTrue(events < 3_000, "events=" + events);
+        });
+    }
+
+    private record SlowBody() implements Serializable {
+        private Object readResolve() {
+            pass(500);
+            return this;
+        }
+    }
+
+    @Test
+    void shouldNotPassAMessageBackAndForthWhileItsBodyIsDeserialized() {
+        world.run(() -> {
+            List<SlowBody> bodies = new ArrayList<>();
+            for (int i = 0; i < 2; i++) {
+                JMSContext context = world.context(Session.AUTO_ACKNOWLEDGE);
+                JMSConsumer consumer = context.createConsumer(context.createQueue(Jobs.NAME));
+                Coroutine.start(world.process(), "worker" + i, () -> bodies.add(consumer.receiveBody(SlowBody.class)));
+            }
+            JMSContext sending = world.context(Session.AUTO_ACKNOWLEDGE);
+
+            sending.createProducer().send(sending.createQueue(Jobs.NAME), new SlowBody());
+            pass(10_000);
+
+            assertEquals(1, bodies.size(), "recalls=" + world.recallCount());
+        });
+    }
+
+    @Test
+    void shouldKeepTheFlagOfARecalledMessageThatStartsAClosedGroupAgain() {
+        world.run(() -> {
+            JMSContext sending = world.context(Session.AUTO_ACKNOWLEDGE);
+            for (int sequence : new int[] {-1, 1}) {
+                sending.createProducer()
+                        .setProperty("JMSXGroupID", "group")
+                        .setProperty("JMSXGroupSeq", sequence)
+                        .send(sending.createQueue(Jobs.NAME), "grouped");
+            }
+            Jobs.send(world, 1, 0);
+            MessageConsumer holder = Jobs.open(world.session(Session.CLIENT_ACKNOWLEDGE, ""));
+            holder.receive();
+
+            assertEquals("0#1", describe(Jobs.open(world, "").receive()));
+
+            assertTrue(holder.receive().propertyExists("JMS_Epona_FirstInGroup"));
         });
     }
 }

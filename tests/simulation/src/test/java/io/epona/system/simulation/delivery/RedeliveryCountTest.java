@@ -6,12 +6,14 @@ import static io.epona.system.simulation.DeliveryFixture.TIMEOUT_MS;
 import static io.epona.system.simulation.DeliveryFixture.describe;
 import static io.epona.system.simulation.DeliveryFixture.pass;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.protocol.BranchXid;
 import io.epona.system.simulation.DeliveryFixture;
 import io.epona.system.simulation.world.Coroutine;
 import io.epona.system.simulation.world.SimulatedSocket;
+import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.MessageProducer;
@@ -205,6 +207,45 @@ class RedeliveryCountTest {
                 }
                 xa.rollback(xid(count));
             }
+        });
+    }
+
+    @Test
+    void shouldNotCountWhileAnotherBrokerIsUnreachable() {
+        world.run(() -> {
+            world.set(Jobs.NAME, "maxDeliveries", 2);
+            Connection target = world.connectTo(world.secondAddress() + "?resumeForever=1&resumeTimeoutMs=1000");
+            Jobs.open(world, "").setMessageListener(Jobs.listener((number, job) -> {
+                try (Session session = target.createSession()) {
+                    session.createProducer(session.createQueue("out")).send(job);
+                }
+            }));
+            world.stopSecondBroker();
+
+            Jobs.send(world, 3, 0);
+            pass(60_000);
+
+            assertEquals(3, world.admin().queue(Jobs.NAME).messages());
+        });
+    }
+
+    @Test
+    void shouldForgetTheBackpressureOfAThreadThatRollsBackWhatAnotherReceives() {
+        world.run(() -> {
+            fillTarget();
+            world.fill("out", 1);
+            assertThrows(JMSException.class, () -> world.fill("out", 1));
+            Jobs.send(world, 1, 0);
+            Session session = world.session(Session.SESSION_TRANSACTED, "");
+            MessageConsumer consumer = Jobs.open(session);
+
+            for (int i = 0; i < 2; i++) {
+                Coroutine.start(world.process(), "receiver", consumer::receive);
+                pass(1_000);
+                session.rollback();
+            }
+
+            assertEquals(0, world.admin().queue(Jobs.NAME).messages());
         });
     }
 }
