@@ -450,6 +450,8 @@
         <field name="nextDeliveryId" id="3" type="int64" />
         <!-- 1: the response to a Recall, after which the consumer keeps an exclusive queue and its groups -->
         <field name="recalled" id="4" type="uint8" sinceVersion="28" />
+        <!-- 1: the application may still work on the last acknowledged message, whose group therefore waits for the next credit -->
+        <field name="working" id="5" type="uint8" sinceVersion="28" />
     </sbe:message>
 
     <!-- Asks for all prefetched deliveries if one up to this id is among them. With 0, it asks for the next demand instead -->

@@ -2,6 +2,7 @@ package io.epona.amqp;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -124,6 +125,22 @@ class QpidJmsTest {
             });
         }
         assertEquals("poison", epona.createConsumer(queue).receiveBody(String.class, WAIT_MS));
+    }
+
+    @Test
+    @Extended
+    void shouldNeitherDelayNorMarkWhatEachRollbackReleases() throws Exception {
+        epona.createProducer().send(queue, "failing");
+        epona.createProducer().setProperty("JMSXGroupID", "g").send(queue, "behind");
+        try (JMSContext amqp = amqp("", JMSContext.SESSION_TRANSACTED)) {
+            JMSConsumer consumer = amqp.createConsumer(queue);
+            for (int i = 0; i < 5; i++) {
+                assertEquals("failing", consumer.receiveBody(String.class, WAIT_MS));
+                amqp.rollback();
+            }
+            assertEquals("failing", consumer.receiveBody(String.class, WAIT_MS));
+            assertFalse(consumer.receive(WAIT_MS).getJMSRedelivered());
+        }
     }
 
     @Test

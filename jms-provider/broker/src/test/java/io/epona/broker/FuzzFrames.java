@@ -317,6 +317,7 @@ final class FuzzFrames {
                     .wrapAndApplyHeader(buffer, 0, header)
                     .consumer(consumer())
                     .recalled((short) values.random().nextInt(2))
+                    .working((short) values.random().nextInt(2))
                     .firstUnreceivedId(values.near(lastDelivery))
                     .nextDeliveryId(values.near(lastDelivery))
                     .encodedLength());

@@ -30,7 +30,12 @@ public final class AckTimeoutHandler {
 
     /** Stops delivery to a stalled or recalled consumer until its next grant of credit, and requeues what was on its way. */
     public void suspend(
-            BrokerConnection connection, int number, long firstUnreceivedId, long nextDeliveryId, boolean isRecalled) {
+            BrokerConnection connection,
+            int number,
+            long firstUnreceivedId,
+            long nextDeliveryId,
+            boolean isRecalled,
+            boolean isWorking) {
         if (nextDeliveryId > ConsumerRequestHandler.MAX_DELIVERY_ID) {
             throw new ProtocolViolationException(
                     ErrorCode.PROTOCOL_VIOLATION,
@@ -39,7 +44,7 @@ public final class AckTimeoutHandler {
         BrokerConsumer consumer = connection.consumers().find(number);
         if (consumer != null && !consumer.isClosed()) {
             if (isRecalled) {
-                consumer.queueConsumer().onRecalled(nextDeliveryId);
+                deliveries.onRecalled(consumer.queueConsumer(), nextDeliveryId, isWorking);
             } else {
                 consumer.queueConsumer().suspend(nextDeliveryId);
             }

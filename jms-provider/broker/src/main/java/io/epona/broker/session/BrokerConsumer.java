@@ -412,7 +412,7 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
         }
         deliveries.redelivery().requeue(consumer, from, to, cause);
         if (cause.isMarked()) {
-            if (isLoaded) {
+            if (connection.isGateway()) {
                 connection.consumers().onRolledBack(deliveries.nowMs());
             }
             progress.onSettled(before, consumer.inFlightCount(), to);

@@ -58,7 +58,7 @@ public final class ConsumerRegistry {
         return hadSeveralWithSuspects;
     }
 
-    /** Notes the rollback of a gateway's transaction. */
+    /** Notes that a gateway's client has failed a delivery, as it does in a rollback. */
     void onRolledBack(long nowMs) {
         rolledBackMs = nowMs;
     }

@@ -2,6 +2,7 @@ package io.epona.broker.session;
 
 import io.epona.broker.destination.delivery.MessageRemover;
 import io.epona.broker.destination.delivery.RedeliveryCause;
+import io.epona.broker.message.queue.MessageGroupKey;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.RecordGroup;
@@ -94,6 +95,7 @@ public final class SessionAcknowledger implements LocalTransactionCommitter.Unac
         try (RecordGroup group = effects.openGroup()) {
             consumer.takeInFlight(range.from(), range.to(), (chunk, index) -> {
                 nonPersistentCount += !isAlone && removal.isNonPersistent(chunk, index) ? 1 : 0;
+                consumer.queueConsumer().onAcknowledged(isAlone ? chunk.group(index) : MessageGroupKey.NONE);
                 removal.removeInGroup(queue, chunk, index, removed);
             });
             effects.messagesRemoved(queue.number(), removed);

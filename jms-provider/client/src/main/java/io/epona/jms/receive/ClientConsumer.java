@@ -59,6 +59,7 @@ public final class ClientConsumer {
     private Demand unreported = Demand.NONE;
     private boolean isWorkingOnGroup;
     private boolean isClaimed;
+    private long deferredRecallId;
     private boolean hasReportedDemand;
 
     /** Null until the broker first asks for a check on the current link. */
@@ -177,9 +178,9 @@ public final class ClientConsumer {
         return unreported != Demand.NONE;
     }
 
-    /** Whether the application's latest message has a group, and it has not asked for the next. */
+    /** Whether {@code receive} has acknowledged a message of a group, and the application has not asked for the next. */
     boolean isWorkingOnGroup() {
-        return isWorkingOnGroup;
+        return isWorkingOnGroup && onArrival == null && !hasUnacknowledged();
     }
 
     void setWorkingOnGroup(boolean isWorking) {
@@ -189,6 +190,15 @@ public final class ClientConsumer {
     /** See {@link SessionReceiver#setClaimed}. */
     boolean isClaimed() {
         return isClaimed;
+    }
+
+    /** The delivery that a recall has named during a claim; 0 for none. */
+    long deferredRecallId() {
+        return deferredRecallId;
+    }
+
+    void setDeferredRecallId(long deliveryId) {
+        deferredRecallId = deliveryId;
     }
 
     void setClaimed(boolean isNowClaimed) {

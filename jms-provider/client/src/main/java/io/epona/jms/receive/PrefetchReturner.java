@@ -5,9 +5,6 @@ import io.epona.jms.session.RequestsAwaitingResponse;
 import io.epona.jms.session.SessionLock;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.Demand;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.concurrent.Future;
 
 /**
  * Returns a consumer's prefetched deliveries to the broker, for a waiting competitor, a move or the acknowledgement timeout. That needs
@@ -15,8 +12,6 @@ import java.util.concurrent.Future;
  * application asks for a message again. Guarded by the session lock.
  */
 final class PrefetchReturner {
-    /** For so long, an application is taken to work on a grouped message that {@code receive} has already acknowledged. */
-    private static final int GROUP_WORK_MS = 30_000;
 
     private final FrameWriter writer;
     private final SessionLock lock;
@@ -25,11 +20,6 @@ final class PrefetchReturner {
     private final ConsumerFlowControl flow;
     private final RequestsAwaitingResponse requests;
     private final AcknowledgementBatcher acknowledgements;
-
-    /** The recalls that wait for such work, or for a claim, to end. */
-    private final Map<ClientConsumer, Deferred> deferred = new HashMap<>();
-
-    private record Deferred(long deliveryId, Future<?> timer) {}
 
     PrefetchReturner(
             FrameWriter writer,
@@ -54,45 +44,21 @@ final class PrefetchReturner {
             consumer.setUnreported(Demand.EMPTY);
             wake(consumer);
             return;
-        } else if (mustDefer(consumer)) {
-            Deferred former = deferred.get(consumer);
-            deferred.put(
-                    consumer,
-                    new Deferred(
-                            deliveryId,
-                            former == null ? writer.schedule(() -> onTimer(consumer), GROUP_WORK_MS) : former.timer()));
+        } else if (consumer.isClaimed()) {
+            consumer.setDeferredRecallId(deliveryId);
         } else {
             returnIfPrefetched(consumer, deliveryId);
         }
         write(consumer, Demand.NONE);
     }
 
-    /** During the work on a group, the broker would give its next message to another consumer, as if this one had finished. */
-    private static boolean mustDefer(ClientConsumer consumer) {
-        return consumer.isClaimed() || consumer.isWorkingOnGroup() && !consumer.hasUnacknowledged();
-    }
-
-    void runDeferredIfDue(ClientConsumer consumer) {
-        if (!mustDefer(consumer)) {
-            runDeferred(consumer);
-        }
-    }
-
-    /** Event loop, without the lock. */
-    private void onTimer(ClientConsumer consumer) {
-        lock.lock();
-        try {
-            runDeferred(consumer);
-        } finally {
-            lock.unlock();
-        }
-    }
-
-    private void runDeferred(ClientConsumer consumer) {
-        Deferred recall = deferred.isEmpty() ? null : deferred.remove(consumer);
-        if (recall != null) {
-            recall.timer().cancel(false);
-            returnIfPrefetched(consumer, recall.deliveryId());
+    /** See {@link SessionReceiver#setClaimed}. */
+    void setClaimed(ClientConsumer consumer, boolean isClaimed) {
+        consumer.setClaimed(isClaimed);
+        long deliveryId = consumer.deferredRecallId();
+        if (!isClaimed && deliveryId != 0) {
+            consumer.setDeferredRecallId(0);
+            returnIfPrefetched(consumer, deliveryId);
         }
     }
 
@@ -111,6 +77,8 @@ final class PrefetchReturner {
     }
 
     void returnAll(ClientConsumer consumer, ClientConsumer.Suspension suspension) {
+        // The broker needs the last acknowledgement to know which group is in work.
+        acknowledgements.write();
         // Otherwise the broker would deliver the returned messages to this consumer again.
         suspend(consumer, suspension);
         consumers.returnPrefetched(consumer);
@@ -133,14 +101,14 @@ final class PrefetchReturner {
                     consumer.number(),
                     firstUnreceivedId,
                     consumer.deliveries().nextId(),
-                    suspension == ClientConsumer.Suspension.RECALLED));
+                    suspension == ClientConsumer.Suspension.RECALLED,
+                    consumer.isWorkingOnGroup()));
         }
     }
 
     /** Ends a suspension, because the application asks for a message. */
     void onDemand(ClientConsumer consumer) {
         consumer.setWorkingOnGroup(false);
-        runDeferredIfDue(consumer);
         if (consumer.isSuspended()) {
             consumer.setSuspension(ClientConsumer.Suspension.REFETCHING);
             flow.grant(consumer);

@@ -186,8 +186,7 @@ public final class SessionReceiver implements ConsumerFrameHandler {
     public void setClaimed(ClientConsumer consumer, boolean isClaimed) {
         lock.lock();
         try {
-            consumer.setClaimed(isClaimed);
-            returner.runDeferredIfDue(consumer);
+            returner.setClaimed(consumer, isClaimed);
         } catch (Throwable e) {
             lock.scope().failIfUnchecked(e);
             throw e;

@@ -155,11 +155,12 @@ public final class SessionRequestEncoder {
     }
 
     static OutgoingFrame suspendConsumer(
-            int consumer, long firstUnreceivedId, long nextDeliveryId, boolean isRecalled) {
+            int consumer, long firstUnreceivedId, long nextDeliveryId, boolean isRecalled, boolean isWorking) {
         return new OutgoingFrame(FIXED_LENGTH, (buffer, offset, header) -> {
             SuspendConsumerEncoder frame = new SuspendConsumerEncoder().wrapAndApplyHeader(buffer, offset, header);
             frame.consumer(consumer)
                     .firstUnreceivedId(firstUnreceivedId)
+                    .working((short) (isWorking ? 1 : 0))
                     .nextDeliveryId(nextDeliveryId)
                     .recalled((short) (isRecalled ? 1 : 0));
             return Protocol.HEADER_LENGTH + frame.encodedLength();

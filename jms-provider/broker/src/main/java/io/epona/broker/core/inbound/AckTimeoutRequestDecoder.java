@@ -30,7 +30,8 @@ public final class AckTimeoutRequestDecoder {
                         (int) frame.consumer(),
                         frame.firstUnreceivedId(),
                         frame.nextDeliveryId(),
-                        frame.recalled() == 1);
+                        frame.recalled() == 1,
+                        frame.working() == 1);
             }
             case ReportDemandDecoder.TEMPLATE_ID -> {
                 ReportDemandDecoder frame = new ReportDemandDecoder().wrapAndApplyHeader(buffer, offset, header);

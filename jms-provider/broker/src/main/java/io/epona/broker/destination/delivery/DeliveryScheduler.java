@@ -183,6 +183,14 @@ public final class DeliveryScheduler {
         });
     }
 
+    /** @param isWorking whether the application may still work on the last message that it has acknowledged */
+    public void onRecalled(QueueConsumer consumer, long nextDeliveryId, boolean isWorking) {
+        consumer.onRecalled(nextDeliveryId);
+        if (isWorking) {
+            recalls.keepLastGroup(consumer);
+        }
+    }
+
     /** Handles a client's {@code ReportDemand}. */
     public void onDemand(QueueConsumer consumer, Demand demand, long nextDeliveryId) {
         if (demand == Demand.NONE) {

@@ -12,6 +12,9 @@ import org.agrona.concurrent.EpochClock;
 
 /** Runs the {@linkplain MessageQueue#sweep sweeps} of all queues on one timer, which stops while none needs any. Event loop only. */
 final class RecallSweeper {
+    /** Without an acknowledgement timeout, an application is taken to work on a message for at most this long. */
+    private static final long MAX_WORK_MS = 300_000;
+
     private final BrokerEventLoop loop;
     private final EpochClock clock;
     private final DestinationPolicyResolver policies;
@@ -71,6 +74,13 @@ final class RecallSweeper {
             setTimer();
         }
         return !holders.isEmpty();
+    }
+
+    /** See {@link QueueConsumer#keepLastGroup}. An idle consumer looks the same, so there is a timeout. */
+    void keepLastGroup(QueueConsumer consumer) {
+        long timeoutMs = policies.consumerLimits(consumer.queue().fullName()).ackTimeoutMs();
+        consumer.keepLastGroup(
+                loop.schedule(timeoutMs == 0 ? MAX_WORK_MS : timeoutMs, consumer::releaseKeptGroup)::cancel);
     }
 
     private void setTimer() {

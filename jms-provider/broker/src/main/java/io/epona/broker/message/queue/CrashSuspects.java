@@ -1,9 +1,11 @@
 package io.epona.broker.message.queue;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Finds out which message of a queue crashes its consumers. The <em>suspects</em> are those that a client had in flight when it was
@@ -24,6 +26,9 @@ public final class CrashSuspects {
 
     /** Since when each consumer has been waiting for a message that it gets once it has settled its others. */
     private final Map<QueueConsumer, Long> unsettledSinceMs = new IdentityHashMap<>();
+
+    /** The consumers that have let the timeout pass once, and are not kept waiting again. */
+    private final Set<QueueConsumer> batching = new HashSet<>();
 
     /** The suspects are the redeliveries up to this number. */
     private long lastNumber;
@@ -63,18 +68,21 @@ public final class CrashSuspects {
         return true;
     }
 
-    /** A consumer that has let the timeout pass once is not kept waiting again. */
     private boolean mustSettleFirst(QueueConsumer consumer, boolean needsIsolation, long nowMs) {
-        Long sinceMs = unsettledSinceMs.isEmpty() ? null : unsettledSinceMs.get(consumer);
-        if (sinceMs != null && Math.abs(nowMs - sinceMs) >= IsolatedDelivery.TIMEOUT_MS) {
+        if (needsIsolation ? consumer.inFlightCount() == 0 : isolated.holder() != consumer) {
             return false;
-        } else if (needsIsolation ? consumer.inFlightCount() > 0 : isolated.holder() == consumer) {
-            unsettledSinceMs.putIfAbsent(consumer, nowMs);
-            return true;
-        } else if (sinceMs != null) {
+        } else if (Math.abs(nowMs - unsettledSinceMs.computeIfAbsent(consumer, any -> nowMs))
+                >= IsolatedDelivery.TIMEOUT_MS) {
+            batching.add(consumer);
+        }
+        return !batching.contains(consumer);
+    }
+
+    void onSettled(QueueConsumer consumer) {
+        if (consumer.inFlightCount() == 0) {
             unsettledSinceMs.remove(consumer);
         }
-        return false;
+        retryDeferred();
     }
 
     /** Called just before a run that begins with this message. Returns whether the run must have no other. */
@@ -108,6 +116,7 @@ public final class CrashSuspects {
     }
 
     void onDetached(QueueConsumer consumer) {
+        batching.remove(consumer);
         unsettledSinceMs.remove(consumer);
     }
 }

@@ -61,6 +61,7 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
     private int activeCount;
     private int offerCount;
     private boolean hasNewWork;
+    private boolean hasKeptGroups;
 
     private QueueEntryChunk ownChunk;
     private int ownIndex;
@@ -173,8 +174,16 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
 
     /** The only consumer that may receive the group once it is inactive, or null if any may. */
     private QueueConsumer pinnedOwner(int row) {
-        boolean isPinned = isSticky() && row != LongRowHashTable.NOT_FOUND && assignedEpoch(row) != CLOSED;
-        return isPinned ? owners.get(owner(row)) : null;
+        QueueConsumer owner =
+                (isSticky() || hasKeptGroups) && row != LongRowHashTable.NOT_FOUND ? owners.get(owner(row)) : null;
+        boolean isKept = owner != null && owner.keptGroup() == table.get(row, KEY);
+        return isKept || owner != null && isSticky() && assignedEpoch(row) != CLOSED ? owner : null;
+    }
+
+    /** Called when a consumer begins or ceases to {@linkplain QueueConsumer#keepLastGroup keep} a group. */
+    void onKeptGroupChanged(long key) {
+        hasKeptGroups = true;
+        offerAndWake(key);
     }
 
     private void unpin(int row) {
@@ -516,11 +525,6 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
             setOwner(row, numberOf(heir), epoch);
             offer(key);
         }
-    }
-
-    /** Lets each group go to another consumer once it is free, as if one had attached. */
-    void rebalance() {
-        advanceEpoch();
     }
 
     void dropOffers(QueueConsumer consumer) {

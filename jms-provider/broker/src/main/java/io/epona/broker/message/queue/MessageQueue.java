@@ -392,6 +392,7 @@ public final class MessageQueue implements DeliveryBudget.Waiter {
     /** Deactivates and detaches a consumer. */
     public void detach(QueueConsumer consumer) {
         consumer.deactivate();
+        consumer.releaseKeptGroup();
         consumerCount--;
         if (suspects != null) {
             suspects.onDetached(consumer);

@@ -120,9 +120,7 @@ public final class PrefetchRecall {
 
     /** Called before a consumer returns its prefetched deliveries. It has no credit until its application asks for a message. */
     void onRecalled(QueueConsumer holder) {
-        if (queue.dispatcher().groups() != null) {
-            queue.dispatcher().groups().rebalance();
-        } else if (mayRation()) {
+        if (mayRation()) {
             isRationing = true;
             for (QueueConsumer consumer : consumers) {
                 if (consumer == holder || consumer.canAccept()) {

@@ -67,6 +67,11 @@ public final class QueueConsumer {
     private boolean isDeferred;
 
     private long lastSingleId;
+    private long lastAcknowledgedGroup = MessageGroupKey.NONE;
+    private long keptGroup = MessageGroupKey.NONE;
+
+    /** Null unless a group is kept. */
+    private Runnable onGroupReleased;
 
     /** Creates a consumer without a selector. */
     public QueueConsumer(MessageQueue queue, ConsumerDeliverySender sender) {
@@ -145,6 +150,7 @@ public final class QueueConsumer {
 
     /** Grants flow-control credit. */
     public void addCredit(long messages, long bytes) {
+        releaseKeptGroup();
         creditMessages = Math.min(inFlightLimit, creditMessages + messages);
         windowMessages = Math.max(windowMessages, creditMessages);
         creditBytes = Math.min(Integer.MAX_VALUE, creditBytes + bytes);
@@ -205,6 +211,7 @@ public final class QueueConsumer {
         clearCredit();
         nextDeliveryId = Math.max(nextDeliveryId, deliveryId);
         isSuspended = true;
+        releaseKeptGroup();
         queue.dispatcher().dropExclusive(this);
         if (queue.dispatcher().groups() != null) {
             queue.dispatcher().groups().unpinAll(this);
@@ -219,6 +226,42 @@ public final class QueueConsumer {
         if (queue.recall() != null) {
             queue.recall().onRecalled(this);
         }
+    }
+
+    /** @param group that of a message which was acknowledged automatically, and otherwise {@link MessageGroupKey#NONE} */
+    public void onAcknowledged(long group) {
+        lastAcknowledgedGroup = group;
+    }
+
+    /**
+     * Keeps the group of the last acknowledged message with a recalled consumer until its next credit. In the automatic modes,
+     * {@code receive} acknowledges before the work begins, and no other consumer should begin the next message meanwhile.
+     */
+    public void keepLastGroup(Runnable onReleased) {
+        releaseKeptGroup();
+        onGroupReleased = onReleased;
+        keptGroup = MessageGroupKey.key(lastAcknowledgedGroup);
+        onKeptGroupChanged(keptGroup);
+    }
+
+    public void releaseKeptGroup() {
+        if (onGroupReleased != null) {
+            long released = keptGroup;
+            keptGroup = MessageGroupKey.NONE;
+            onGroupReleased.run();
+            onGroupReleased = null;
+            onKeptGroupChanged(released);
+        }
+    }
+
+    private void onKeptGroupChanged(long key) {
+        if (queue.dispatcher().groups() != null) {
+            queue.dispatcher().groups().onKeptGroupChanged(key);
+        }
+    }
+
+    long keptGroup() {
+        return keptGroup;
     }
 
     public long lastDeliveryId() {
@@ -331,7 +374,7 @@ public final class QueueConsumer {
             queue.wake();
         }
         if (queue.suspects != null) {
-            queue.suspects.retryDeferred();
+            queue.suspects.onSettled(this);
         }
         if (wasFull) {
             // The consumer was dequeued with credit left, so its client has no reason to grant more.

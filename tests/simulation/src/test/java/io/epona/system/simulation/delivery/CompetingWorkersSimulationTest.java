@@ -134,7 +134,8 @@ class CompetingWorkersSimulationTest {
         private void disturb() throws JMSException {
             pass(random.nextInt(100));
             switch (random.nextInt(10)) {
-                case 0, 1, 2 -> world.sockets().forEach(socket -> socket.toClient().reset(0));
+                case 0, 1, 2 ->
+                    world.sockets().forEach(socket -> socket.toClient().reset(0));
                 case 3 -> world.restartBroker();
                 case 4 -> {
                     // The admin client has to reconnect to all shards first.
@@ -157,7 +158,8 @@ class CompetingWorkersSimulationTest {
 
         private void startWorker(int worker) throws JMSException {
             Style style = Style.values()[random.nextInt(Style.values().length)];
-            String options = "&prefetchMessages=" + List.of(0, 1, 5, 1_000, 1_000).get(random.nextInt(5));
+            String options =
+                    "&prefetchMessages=" + List.of(0, 1, 5, 1_000, 1_000).get(random.nextInt(5));
             Session session =
                     switch (style) {
                         case LISTENER -> world.session(Session.AUTO_ACKNOWLEDGE, options);

@@ -187,16 +187,22 @@ class PrefetchRecallTest {
         });
     }
 
-    @Test
-    void shouldNotPassAGroupOnWhileItsAcknowledgedMessageMayBeInWork() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldKeepOnlyTheGroupWhoseAcknowledgedMessageMayBeInWork(boolean isBack) {
         world.run(() -> {
             Jobs.send(world, 6, 2);
-            Jobs.open(world, "").receive();
+            MessageConsumer working = Jobs.open(world, "");
+            working.receive();
             MessageConsumer other = Jobs.open(world, "");
 
-            assertNull(other.receive(20_000));
-            pass(20_000);
-            assertEquals(Jobs.unmarked(1, 6), drain(other));
+            pass(1_000);
+            assertEquals(List.of("1#1", "3#1", "5#1"), drain(other));
+            assertNull(other.receive(290_000));
+            List<String> rest = new ArrayList<>(isBack ? drain(working) : List.of());
+            pass(isBack ? 0 : 20_000);
+            rest.addAll(drain(other));
+            assertEquals(List.of("2#1", "4#1"), rest);
         });
     }
 
