@@ -154,7 +154,8 @@ class InteroperabilityTest {
     @Test
     void shouldDeadLetterAfterRepeatedFailuresButNotCountReleases() throws IOException {
         Delivery delivery = sendAndReceive("poison");
-        for (int i = 0; i < 15; i++) {
+        // The third release is the first that is delayed.
+        for (int i = 0; i < 3; i++) {
             client.settle(delivery, i % 2 == 0 ? Released.getInstance() : new Modified(false, false));
             delivery = client.receive(IN);
             assertEquals(0, delivery.failedDeliveries());

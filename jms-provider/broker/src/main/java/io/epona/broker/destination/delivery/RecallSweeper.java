@@ -8,12 +8,18 @@ import io.epona.broker.message.queue.QueueScanBudget;
 import io.epona.broker.runtime.BrokerEventLoop;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.EpochClock;
 
 /** Runs the {@linkplain MessageQueue#sweep sweeps} of all queues on one timer, which stops while none needs any. Event loop only. */
 final class RecallSweeper {
     /** Without an acknowledgement timeout, an application is taken to work on a message for at most this long. */
     private static final long MAX_WORK_MS = 300_000;
+
+    /** A timer that is this late shows a pause of the broker, after which acknowledgements wait unread in the sockets. */
+    private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    private static final int IDLE_TICKS_AFTER_PAUSE = 5;
 
     private final BrokerEventLoop loop;
     private final EpochClock clock;
@@ -27,6 +33,8 @@ final class RecallSweeper {
 
     private final Runnable onTimer = this::onTimer;
     private boolean isTimerSet;
+    private long timerSetNs;
+    private int idleTicks;
 
     private record Poll(QueueConsumer consumer, List<QueueConsumer> holders, Runnable task) {
         boolean isWaiting(long nowMs) {
@@ -86,12 +94,19 @@ final class RecallSweeper {
     private void setTimer() {
         if (!isTimerSet) {
             isTimerSet = true;
+            timerSetNs = loop.nanoTime();
             loop.schedule(PrefetchedDeliveries.STALE_MS, onTimer);
         }
     }
 
     private void onTimer() {
         isTimerSet = false;
+        boolean hasPaused = idleTicks == 0 && loop.nanoTime() - timerSetNs >= PAUSE_NS;
+        idleTicks = hasPaused ? IDLE_TICKS_AFTER_PAUSE : Math.max(0, idleTicks - 1);
+        if (idleTicks > 0) {
+            setTimer();
+            return;
+        }
         extraBudget.refill(1);
         int sharers = listed.size();
         for (int left = sharers; left > 0; left--) {

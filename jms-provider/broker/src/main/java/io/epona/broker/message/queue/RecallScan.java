@@ -53,9 +53,14 @@ final class RecallScan implements InFlightDeliveries.Visitor {
         return wantedId;
     }
 
-    /** A consumer of a lower priority receives only what those above it have no room for. */
+    /**
+     * A consumer of a lower priority receives only what those above it have no room for. One of the same session shares the holder's
+     * thread, and gains nothing while that still serves the holder.
+     */
     private boolean mayTakeFromHolder(QueueConsumer taker) {
-        return taker != holder && taker.priority() >= holder.priority();
+        return taker != holder
+                && taker.priority() >= holder.priority()
+                && (isStalled || taker.session() != holder.session());
     }
 
     @Override
