@@ -31,7 +31,8 @@ public final class PrefetchRecall {
 
     /** Recalls what is due. Returns whether more can become due without a further dispatch. */
     boolean sweep(long nowMs, QueueScanBudget budget) {
-        if (isRationing && (queue.readyCount() == 0 || !mayRation())) {
+        // A client returns its messages in a later frame than the one that begins the rationing.
+        if (isRationing && (queue.readyCount() == 0 && beingRecalled(nowMs).isEmpty() || !mayRation())) {
             isRationing = false;
             consumers.forEach(consumer -> consumer.demand().endRationing());
         }
