@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What escapes the client's own code is reported, on a real platform whose threads fail on demand. */
+/** An exception that escapes the client's own code is reported, on a real platform whose threads fail on demand. */
 class ClientFailureTest {
     private final FakeBroker broker = new FakeBroker();
     private final FakeBroker otherBroker = new FakeBroker();

@@ -18,7 +18,7 @@ final class UnsentFrameLimit {
     private final FrameWriter writer;
     private final SessionLock lock;
 
-    /** What the session has written since it last waited. */
+    /** The bytes that the session has written since it last waited. */
     private long writtenBytes;
 
     /** Identifies the frame that the session waits for; null if there is none. */

@@ -29,7 +29,7 @@ public final class FailureScope {
         }
     }
 
-    /** What has escaped from this connection or from its event loop; usually null. */
+    /** The exception that has escaped from this connection or from its event loop; usually null. */
     public Throwable cause() {
         return cause == null ? loop.cause() : cause;
     }

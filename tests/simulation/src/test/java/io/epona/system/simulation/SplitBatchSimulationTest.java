@@ -182,6 +182,19 @@ class SplitBatchSimulationTest {
     }
 
     @Test
+    void shouldRecallWhatAnIdleConsumerHasPrefetched() {
+        shards.run(admin -> {
+            MessageConsumer idle = shards.connect().createSession().createConsumer(ORDERS);
+            send("g", BATCH);
+            HandoverSteps.assign(admin, "queue://orders", 1);
+
+            admin.shards().resume(BOUNDED);
+
+            assertEquals(List.of("first#1", "second#1", "third#1"), DeliveryFixture.drain(idle));
+        });
+    }
+
+    @Test
     void shouldWaitForAConsumerThatWorksOnAnIncompleteBatch() {
         shards.run(admin -> {
             Session session = shards.connect().createSession(Session.SESSION_TRANSACTED);

@@ -105,7 +105,7 @@ public final class CrashSuspects {
         return !deferred.isEmpty();
     }
 
-    /** Has the dispatcher try the deferred consumers again. */
+    /** Enqueues the deferred consumers for another dispatch. */
     void retryDeferred() {
         for (int i = 0; i < deferred.size(); i++) {
             QueueConsumer consumer = deferred.get(i);

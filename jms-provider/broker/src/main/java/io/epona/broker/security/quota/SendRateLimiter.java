@@ -26,7 +26,7 @@ final class SendRateLimiter {
     /** A session gets one part in this many of the unpaid credit that the others have left. */
     private static final int UNPAID_PARTS = 8;
 
-    /** What is sent ahead stops the user for at most this long. The rest is deferred, and repaid with half of the rate. */
+    /** A debt stops the user for at most this long. The rest is deferred, and repaid with half of the rate. */
     private static final int MAX_STALL_SECONDS = 10;
 
     /** Sessions wait at least this long, so that a flood causes few grants. */
