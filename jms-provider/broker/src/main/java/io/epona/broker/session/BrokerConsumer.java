@@ -10,12 +10,12 @@ import io.epona.broker.destination.delivery.RedeliveryCause;
 import io.epona.broker.destination.delivery.RedeliveryHandler;
 import io.epona.broker.destination.flow.ConsumerBackpressure;
 import io.epona.broker.message.queue.ConsumerDeliverySender;
-import io.epona.broker.message.queue.IsolatedDelivery;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueConsumer;
 import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.message.queue.QueueEntryFilter;
 import io.epona.broker.message.queue.QueueEntryVisitor;
+import io.epona.broker.message.recall.IsolatedDelivery;
 import io.epona.broker.message.selector.MessageSelector;
 import io.epona.broker.runtime.MessageStageLatencies;
 import io.epona.broker.session.outbound.BrokerFrameEncoder;
@@ -290,7 +290,7 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
      * Called whenever the consumer is opened on a socket. See {@link QueueConsumer#setPriority} and
      * {@link QueueConsumer#configureGroups}.
      */
-    void configure(ConsumerRequestHandler.DispatchOptions options) {
+    void configure(DispatchOptions options) {
         consumer.setPriority(options.priority());
         consumer.configureGroups(options.loads(), options.reportsStarvation());
         consumer.onOpened(options.isRecallable());

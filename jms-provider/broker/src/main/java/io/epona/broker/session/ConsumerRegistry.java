@@ -1,8 +1,8 @@
 package io.epona.broker.session;
 
 import io.epona.broker.destination.delivery.RedeliveryCause;
-import io.epona.broker.message.queue.IsolatedDelivery;
 import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.message.recall.IsolatedDelivery;
 import io.epona.broker.runtime.CoreSettings;
 import io.epona.broker.runtime.ProtocolViolationException;
 import io.epona.broker.users.Quota;

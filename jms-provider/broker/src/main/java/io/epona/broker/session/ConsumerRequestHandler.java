@@ -81,16 +81,6 @@ public final class ConsumerRequestHandler {
             long from) {}
 
     /**
-     * The options that affect dispatch to a consumer.
-     *
-     * @param priority consumers with a higher priority receive messages first
-     * @param loads whether its deliveries are loaded into several sessions
-     * @param reportsStarvation whether the client reports when its application waits for more messages before settling
-     */
-    public record DispatchOptions(
-            int priority, boolean loads, boolean reportsStarvation, boolean acceptsBatches, boolean isRecallable) {}
-
-    /**
      * A request to open a consumer.
      *
      * @param isInUse whether it is resumed, and the application had it before the reconnect

@@ -95,7 +95,9 @@ public final class SessionAcknowledger implements LocalTransactionCommitter.Unac
         try (RecordGroup group = effects.openGroup()) {
             consumer.takeInFlight(range.from(), range.to(), (chunk, index) -> {
                 nonPersistentCount += !isAlone && removal.isNonPersistent(chunk, index) ? 1 : 0;
-                consumer.queueConsumer().onAcknowledged(isAlone ? chunk.group(index) : MessageGroupKey.NONE);
+                consumer.queueConsumer()
+                        .keptGroup()
+                        .onAcknowledged(isAlone ? MessageGroupKey.key(chunk.group(index)) : MessageGroupKey.NONE);
                 removal.removeInGroup(queue, chunk, index, removed);
             });
             effects.messagesRemoved(queue.number(), removed);

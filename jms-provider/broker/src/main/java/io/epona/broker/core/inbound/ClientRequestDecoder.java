@@ -10,6 +10,7 @@ import io.epona.broker.session.BrokerConsumer;
 import io.epona.broker.session.BrokerSession;
 import io.epona.broker.session.BrowseRequest;
 import io.epona.broker.session.ConsumerRequestHandler;
+import io.epona.broker.session.DispatchOptions;
 import io.epona.broker.session.QueueBrowseHandler;
 import io.epona.broker.session.ResponseSender;
 import io.epona.broker.session.ServerSessionTransferHandler;
@@ -258,7 +259,7 @@ public final class ClientRequestDecoder {
                 frame.flags().autoDelete(),
                 frame.from() == OpenConsumerDecoder.fromNullValue() ? StartPosition.NOW : frame.from());
         boolean hasPriority = frame.priority() != OpenConsumerDecoder.priorityNullValue();
-        ConsumerRequestHandler.DispatchOptions manner = new ConsumerRequestHandler.DispatchOptions(
+        DispatchOptions manner = new DispatchOptions(
                 hasPriority ? frame.priority() : 0,
                 frame.flags().loads(),
                 hasPriority,

@@ -2,16 +2,18 @@ package io.epona.broker.destination.delivery;
 
 import io.epona.broker.destination.policy.DestinationPolicyResolver;
 import io.epona.broker.message.queue.MessageQueue;
-import io.epona.broker.message.queue.PrefetchedDeliveries;
+import io.epona.broker.message.queue.PrefetchRecall;
 import io.epona.broker.message.queue.QueueConsumer;
 import io.epona.broker.message.queue.QueueScanBudget;
+import io.epona.broker.message.recall.KeptGroup;
+import io.epona.broker.message.recall.PrefetchedDeliveries;
 import io.epona.broker.runtime.BrokerEventLoop;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.EpochClock;
 
-/** Runs the {@linkplain MessageQueue#sweep sweeps} of all queues on one timer, which stops while none needs any. Event loop only. */
+/** Runs the {@linkplain PrefetchRecall#sweep sweeps} of all queues on one timer, which stops while none needs any. Event loop only. */
 final class RecallSweeper {
     /** Without an acknowledgement timeout, an application is taken to work on a message for at most this long. */
     private static final long MAX_WORK_MS = 300_000;
@@ -72,11 +74,11 @@ final class RecallSweeper {
      */
     boolean recallFor(QueueConsumer consumer, Runnable task) {
         MessageQueue queue = consumer.queue();
-        if (!consumer.demand().isPolling() || queue.recall() == null || !queue.needsSweep()) {
+        if (!consumer.demand().isPolling() || !queue.needsSweep()) {
             return false;
         }
         sweepFor(consumer);
-        List<QueueConsumer> holders = queue.recall().beingRecalled(clock.time());
+        List<QueueConsumer> holders = new PrefetchRecall(queue).beingRecalled(clock.time());
         if (!holders.isEmpty()) {
             polls.add(new Poll(consumer, holders, task));
             setTimer();
@@ -84,11 +86,11 @@ final class RecallSweeper {
         return !holders.isEmpty();
     }
 
-    /** See {@link QueueConsumer#keepLastGroup}. An idle consumer looks the same, so there is a timeout. */
+    /** See {@link KeptGroup}. An idle consumer looks the same, so there is a timeout. */
     void keepLastGroup(QueueConsumer consumer) {
         long timeoutMs = policies.consumerLimits(consumer.queue().fullName()).ackTimeoutMs();
-        consumer.keepLastGroup(
-                loop.schedule(timeoutMs == 0 ? MAX_WORK_MS : timeoutMs, consumer::releaseKeptGroup)::cancel);
+        KeptGroup group = consumer.keptGroup();
+        group.keep(loop.schedule(timeoutMs == 0 ? MAX_WORK_MS : timeoutMs, group::release)::cancel);
     }
 
     private void setTimer() {
@@ -126,7 +128,7 @@ final class RecallSweeper {
         return queue.needsSweep()
                 && !queue.isDiscarded()
                 && !policies.isDeliveryPaused(queue.fullName())
-                && queue.sweep(clock.time(), available);
+                && new PrefetchRecall(queue).sweep(clock.time(), available);
     }
 
     /** Continues the polls that no longer wait for the response to a recall. */

@@ -1,7 +1,6 @@
 package io.epona.broker.destination.delivery;
 
 import io.epona.broker.destination.delivery.DeadLetterMover.DeadLetterCause;
-import io.epona.broker.message.queue.CrashSuspects;
 import io.epona.broker.message.queue.MessageGroupKey;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueConsumer;
@@ -9,6 +8,7 @@ import io.epona.broker.message.queue.QueueEntryAttributes;
 import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.message.queue.QueueEntryDeadlines;
 import io.epona.broker.message.queue.QueueEntryVisitor;
+import io.epona.broker.message.recall.CrashSuspects;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.settings.DeliveryPolicy;
 import io.epona.broker.storage.effect.JournalEffectWriter;
@@ -66,13 +66,14 @@ public final class RedeliveryHandler implements QueueEntryVisitor {
             return;
         }
         if (consumer.demand().isRecallable()) {
-            consumer.queue().suspects().add(consumer);
+            consumer.forEachInFlight(
+                    (chunk, index) -> consumer.queue().suspects().add(chunk.number(index)));
             requeueSuspects(consumer, from, Math.min(to, consumer.lastSingleId()), isAlone);
         } else {
             long oldest = consumer.firstInFlight(from);
             RedeliveryCause ofOldest = progress.judgeOldest(oldest);
             if (ofOldest == RedeliveryCause.FAILED) {
-                consumer.queue().suspects().add(consumer);
+                consumer.queue().suspects().add(consumer.oldestMessageNumber());
             }
             requeue(consumer, oldest, oldest, ofOldest);
         }

@@ -1,5 +1,8 @@
 package io.epona.broker.message.queue;
 
+import io.epona.broker.message.recall.ConsumerDemand;
+import io.epona.broker.message.recall.IsolatedDelivery;
+
 /** Sends a consumer's deliveries to its client. */
 public interface ConsumerDeliverySender {
     /** Whether the transport accepts data now. When it becomes writable again, the consumer must be re-enqueued. */

@@ -1,5 +1,6 @@
 package io.epona.broker.message.queue;
 
+import io.epona.broker.message.recall.CrashSuspects;
 import io.epona.protocol.MessageBatch;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -33,9 +34,6 @@ final class ConsumerDispatcher {
     private ArrayDeque<QueueConsumer> waiting;
     /** How many messages the first waiting consumer has received in its turn, which takes several runs if it spans records. */
     private int turnCount;
-
-    /** Null until two consumers are attached. */
-    private PrefetchRecall recall;
 
     private final List<QueueConsumer> selectiveConsumers = new ArrayList<>(0);
 
@@ -100,8 +98,8 @@ final class ConsumerDispatcher {
                         .anyMatch(each -> each.priority() != attached.get(0).priority());
     }
 
-    PrefetchRecall recall() {
-        return recall;
+    List<QueueConsumer> attached() {
+        return attached;
     }
 
     boolean isEmpty() {
@@ -138,9 +136,6 @@ final class ConsumerDispatcher {
     void attach(QueueConsumer consumer) {
         consumer.setAttached(true);
         attached.add(consumer);
-        if (recall == null && attached.size() > 1) {
-            recall = new PrefetchRecall(consumer.queue(), attached);
-        }
         if (restriction != null) {
             consumer.restrict(restriction);
         }
@@ -473,7 +468,11 @@ final class ConsumerDispatcher {
             return true;
         }
         CrashSuspects suspects = consumer.queue().suspects;
-        int limit = suspects != null && suspects.beforeDelivery(consumer, chunk, index, turn.nowMs()) ? 1 : turn.left();
+        int limit = suspects != null
+                        && suspects.beforeDelivery(
+                                consumer, chunk.number(index), chunk.deliveryCount(index), turn.nowMs())
+                ? 1
+                : turn.left();
         // The owner of a group may receive its messages out of turn.
         boolean isInTurn = hasSeveralWaiting() && consumer == first();
         int share = isInTurn ? Math.max(1, turnLength(turn, consumer) - turnCount) : Integer.MAX_VALUE;

@@ -176,11 +176,11 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
     private QueueConsumer pinnedOwner(int row) {
         QueueConsumer owner =
                 (isSticky() || hasKeptGroups) && row != LongRowHashTable.NOT_FOUND ? owners.get(owner(row)) : null;
-        boolean isKept = owner != null && owner.keptGroup() == table.get(row, KEY);
+        boolean isKept = owner != null && owner.keptGroup().key() == table.get(row, KEY);
         return isKept || owner != null && isSticky() && assignedEpoch(row) != CLOSED ? owner : null;
     }
 
-    /** Called when a consumer begins or ceases to {@linkplain QueueConsumer#keepLastGroup keep} a group. */
+    /** Called when a consumer begins or ceases to {@linkplain QueueConsumer#keptGroup keep} a group. */
     void onKeptGroupChanged(long key) {
         hasKeptGroups = true;
         offerAndWake(key);

@@ -41,7 +41,7 @@ public final class MessageGroupKey {
     }
 
     /** The group's key, without flags. */
-    static long key(long group) {
+    public static long key(long group) {
         return group & KEY_MASK;
     }
 

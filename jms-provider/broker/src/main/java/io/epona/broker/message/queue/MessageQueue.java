@@ -1,6 +1,7 @@
 package io.epona.broker.message.queue;
 
 import io.epona.broker.message.collections.DeadlineHeap;
+import io.epona.broker.message.recall.CrashSuspects;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -43,6 +44,12 @@ public final class MessageQueue implements DeliveryBudget.Waiter {
 
     /** Null until a consumer is lost. */
     CrashSuspects suspects;
+
+    /** Whether its consumers get rations, after a recall. */
+    boolean isRationing;
+
+    /** The index of the consumer that the next sweep begins with, since its budget may not last for all. */
+    int nextHolder;
 
     private int pauseCount;
     private boolean isListedForSweep;
@@ -209,14 +216,11 @@ public final class MessageQueue implements DeliveryBudget.Waiter {
         return suspects;
     }
 
-    /** Null until the queue has had two consumers at once. */
-    public PrefetchRecall recall() {
-        return dispatcher.recall();
-    }
-
-    /** Whether {@link #sweep} could have anything to do. */
+    /** Whether a sweep of {@link PrefetchRecall} could have anything to do. */
     public boolean needsSweep() {
-        return recall() != null && recall().needsSweep() || suspects != null && suspects.hasDeferred();
+        return isRationing
+                || hasCompetingConsumers() && lockedCount() > 0
+                || suspects != null && suspects.hasDeferred();
     }
 
     /** Sets the flag that prevents listing the queue twice, and returns whether that has changed. */
@@ -224,15 +228,6 @@ public final class MessageQueue implements DeliveryBudget.Waiter {
         boolean isChanged = isListed != isListedForSweep;
         isListedForSweep = isListed;
         return isChanged;
-    }
-
-    /** Recalls stale deliveries, and retries deferred ones. Returns whether another sweep is needed even without a dispatch. */
-    public boolean sweep(long nowMs, QueueScanBudget budget) {
-        boolean isUnfinished = recall() != null && recall().sweep(nowMs, budget);
-        if (suspects != null) {
-            suspects.retryDeferred();
-        }
-        return isUnfinished;
     }
 
     /** Stops dispatch until the returned task has run. */
@@ -392,7 +387,7 @@ public final class MessageQueue implements DeliveryBudget.Waiter {
     /** Deactivates and detaches a consumer. */
     public void detach(QueueConsumer consumer) {
         consumer.deactivate();
-        consumer.releaseKeptGroup();
+        consumer.keptGroup().release();
         consumerCount--;
         if (suspects != null) {
             suspects.onDetached(consumer);

@@ -1,5 +1,6 @@
 package io.epona.broker.message.queue;
 
+import io.epona.broker.message.recall.PrefetchedDeliveries;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -13,27 +14,26 @@ import java.util.List;
 public final class PrefetchRecall {
     private final MessageQueue queue;
     private final List<QueueConsumer> consumers;
-    private boolean isRationing;
 
-    /** The index of the consumer that the next sweep begins with, since the budget may not last for all. */
-    private int nextHolder;
-
-    /** @param consumers the dispatcher's own list */
-    PrefetchRecall(MessageQueue queue, List<QueueConsumer> consumers) {
+    public PrefetchRecall(MessageQueue queue) {
         this.queue = queue;
-        this.consumers = consumers;
+        this.consumers = queue.dispatcher().attached();
     }
 
-    /** Whether a sweep could have anything to do. */
-    boolean needsSweep() {
-        return isRationing || queue.hasCompetingConsumers() && queue.lockedCount() > 0;
+    /** Recalls what is due, and retries deferred consumers. Returns whether more can become due without a further dispatch. */
+    public boolean sweep(long nowMs, QueueScanBudget budget) {
+        boolean isUnfinished = recall(nowMs, budget);
+        if (queue.suspects != null) {
+            queue.suspects.retryDeferred();
+        }
+        return isUnfinished;
     }
 
-    /** Recalls what is due. Returns whether more can become due without a further dispatch. */
-    boolean sweep(long nowMs, QueueScanBudget budget) {
+    private boolean recall(long nowMs, QueueScanBudget budget) {
         // A client returns its messages in a later frame than the one that begins the rationing.
-        if (isRationing && (queue.readyCount() == 0 && beingRecalled(nowMs).isEmpty() || !mayRation())) {
-            isRationing = false;
+        if (queue.isRationing
+                && (queue.readyCount() == 0 && beingRecalled(nowMs).isEmpty() || !mayRation())) {
+            queue.isRationing = false;
             consumers.forEach(consumer -> consumer.demand().endRationing());
         }
         if (!queue.hasCompetingConsumers()) {
@@ -96,8 +96,8 @@ public final class PrefetchRecall {
             }
         }
         for (int left = consumers.size(); left > 0; left--) {
-            nextHolder = (nextHolder + 1) % consumers.size();
-            QueueConsumer holder = consumers.get(nextHolder);
+            queue.nextHolder = (queue.nextHolder + 1) % consumers.size();
+            QueueConsumer holder = consumers.get(queue.nextHolder);
             boolean isStalled = holder.prefetched().isStalled(nowMs);
             List<QueueConsumer> takers = isStalled ? waitingOrWorking : waiting;
             if (!takers.isEmpty() && holder.prefetched().hasStale()) {
@@ -120,9 +120,10 @@ public final class PrefetchRecall {
     }
 
     /** Called before a consumer returns its prefetched deliveries. It has no credit until its application asks for a message. */
-    void onRecalled(QueueConsumer holder) {
+    public void onRecalled(QueueConsumer holder, long nextDeliveryId) {
+        holder.onRecalled(nextDeliveryId);
         if (mayRation()) {
-            isRationing = true;
+            queue.isRationing = true;
             for (QueueConsumer consumer : consumers) {
                 if (consumer == holder || consumer.canAccept()) {
                     consumer.demand()
@@ -130,12 +131,6 @@ public final class PrefetchRecall {
                                     consumer == holder || consumer.demand().hasDemand() ? 1 : 0);
                 }
             }
-        }
-    }
-
-    void onOpened(QueueConsumer consumer) {
-        if (isRationing && consumer.demand().isRecallable()) {
-            consumer.demand().beginRationing(1);
         }
     }
 

@@ -2,13 +2,19 @@ package io.epona.broker.message.queue;
 
 import io.epona.broker.message.MessageNumbers;
 import io.epona.broker.message.collections.LongHeap;
+import io.epona.broker.message.recall.ConsumerDemand;
+import io.epona.broker.message.recall.CrashSuspects;
+import io.epona.broker.message.recall.IsolatedDelivery;
+import io.epona.broker.message.recall.KeptGroup;
+import io.epona.broker.message.recall.PrefetchedDeliveries;
+import io.epona.broker.message.recall.TrackedConsumer;
 import io.epona.protocol.Protocol;
 import io.epona.shaded.org.agrona.collections.IntArrayList;
 import java.util.Arrays;
 import java.util.List;
 
 /** A consumer attached to a queue: its flow-control credit and its in-flight messages. */
-public final class QueueConsumer {
+public final class QueueConsumer implements TrackedConsumer {
     /** An offer has the rank of its priority above its message number, so that offers sort in the order of delivery. */
     private static final int OFFER_RANK_SHIFT = MessageNumbers.BITS;
 
@@ -28,6 +34,7 @@ public final class QueueConsumer {
 
     private final ConsumerDemand demand;
     private final PrefetchedDeliveries prefetched;
+    private final KeptGroup keptGroup = new KeptGroup(this::onKeptGroupChanged);
     private final long ordinal;
     private int inFlightLimit = Protocol.MAX_GROUP_COUNT;
     /** Negative while it is overdrawn. */
@@ -67,11 +74,6 @@ public final class QueueConsumer {
     private boolean isDeferred;
 
     private long lastSingleId;
-    private long lastAcknowledgedGroup = MessageGroupKey.NONE;
-    private long keptGroup = MessageGroupKey.NONE;
-
-    /** Null unless a group is kept. */
-    private Runnable onGroupReleased;
 
     /** Creates a consumer without a selector. */
     public QueueConsumer(MessageQueue queue, ConsumerDeliverySender sender) {
@@ -87,8 +89,8 @@ public final class QueueConsumer {
         this.queue = queue;
         this.sender = sender;
         this.filter = filter;
-        this.demand = new ConsumerDemand(this, sender);
-        this.prefetched = new PrefetchedDeliveries(this, sender);
+        this.demand = new ConsumerDemand(this);
+        this.prefetched = new PrefetchedDeliveries(this);
         this.ordinal = queue.attachedCount() + 1;
         restrict(null);
     }
@@ -103,6 +105,7 @@ public final class QueueConsumer {
         return queue;
     }
 
+    @Override
     public ConsumerDemand demand() {
         return demand;
     }
@@ -126,8 +129,8 @@ public final class QueueConsumer {
         demand.onOpened(isRecallable);
         prefetched.onOpened();
         lastSingleId = Math.min(lastSingleId, lastDeliveryId());
-        if (queue.recall() != null) {
-            queue.recall().onOpened(this);
+        if (queue.isRationing && isRecallable) {
+            demand.beginRationing(1);
         }
     }
 
@@ -150,7 +153,7 @@ public final class QueueConsumer {
 
     /** Grants flow-control credit. */
     public void addCredit(long messages, long bytes) {
-        releaseKeptGroup();
+        keptGroup.release();
         creditMessages = Math.min(inFlightLimit, creditMessages + messages);
         windowMessages = Math.max(windowMessages, creditMessages);
         creditBytes = Math.min(Integer.MAX_VALUE, creditBytes + bytes);
@@ -211,7 +214,7 @@ public final class QueueConsumer {
         clearCredit();
         nextDeliveryId = Math.max(nextDeliveryId, deliveryId);
         isSuspended = true;
-        releaseKeptGroup();
+        keptGroup.release();
         queue.dispatcher().dropExclusive(this);
         if (queue.dispatcher().groups() != null) {
             queue.dispatcher().groups().unpinAll(this);
@@ -219,39 +222,10 @@ public final class QueueConsumer {
     }
 
     /** Like {@link #suspend}, for a consumer that answers a recall. It keeps what it owns. */
-    public void onRecalled(long deliveryId) {
+    void onRecalled(long deliveryId) {
         prefetched.onReturned();
         clearCredit();
         nextDeliveryId = Math.max(nextDeliveryId, deliveryId);
-        if (queue.recall() != null) {
-            queue.recall().onRecalled(this);
-        }
-    }
-
-    /** @param group that of a message which was acknowledged automatically, and otherwise {@link MessageGroupKey#NONE} */
-    public void onAcknowledged(long group) {
-        lastAcknowledgedGroup = group;
-    }
-
-    /**
-     * Keeps the group of the last acknowledged message with a recalled consumer until its next credit. In the automatic modes,
-     * {@code receive} acknowledges before the work begins, and no other consumer should begin the next message meanwhile.
-     */
-    public void keepLastGroup(Runnable onReleased) {
-        releaseKeptGroup();
-        onGroupReleased = onReleased;
-        keptGroup = MessageGroupKey.key(lastAcknowledgedGroup);
-        onKeptGroupChanged(keptGroup);
-    }
-
-    public void releaseKeptGroup() {
-        if (onGroupReleased != null) {
-            long released = keptGroup;
-            keptGroup = MessageGroupKey.NONE;
-            onGroupReleased.run();
-            onGroupReleased = null;
-            onKeptGroupChanged(released);
-        }
     }
 
     private void onKeptGroupChanged(long key) {
@@ -260,16 +234,32 @@ public final class QueueConsumer {
         }
     }
 
-    long keptGroup() {
+    public KeptGroup keptGroup() {
         return keptGroup;
     }
 
+    @Override
+    public long readyShare() {
+        return queue.readyCount() / Math.max(1, queue.consumerCount());
+    }
+
+    @Override
+    public void enqueue() {
+        queue.enqueueConsumer(this);
+    }
+
+    @Override
+    public void sendRecall(long deliveryId) {
+        sender.recall(deliveryId);
+    }
+
+    @Override
     public long lastDeliveryId() {
         return nextDeliveryId - 1;
     }
 
-    /** Makes the next delivery the only one until the application asks again. */
-    void deliverNextSingly() {
+    @Override
+    public void deliverNextSingly() {
         // The application receives a connection consumer's deliveries only after they have moved to another consumer.
         lastSingleId = takesGroupsSingly ? 0 : nextDeliveryId;
         demand.allow(1);
@@ -288,11 +278,13 @@ public final class QueueConsumer {
         }
     }
 
-    IsolatedDelivery isolatedOnConnection() {
+    @Override
+    public IsolatedDelivery isolatedOnConnection() {
         return sender.isolatedDelivery();
     }
 
-    void setDeferred(boolean isNowDeferred) {
+    @Override
+    public void setDeferred(boolean isNowDeferred) {
         isDeferred = isNowDeferred;
     }
 
@@ -311,7 +303,7 @@ public final class QueueConsumer {
         queue.enqueueConsumer(this);
     }
 
-    /** Whether delivery is started. */
+    @Override
     public boolean isActive() {
         return isActive;
     }
@@ -321,7 +313,7 @@ public final class QueueConsumer {
         isActive = false;
     }
 
-    /** The number of unacknowledged deliveries. */
+    @Override
     public int inFlightCount() {
         return inFlight.count();
     }
@@ -341,17 +333,17 @@ public final class QueueConsumer {
         return inFlight.has(deliveryId, messageNumber);
     }
 
-    /** Whether any delivery in this inclusive range of ids is in flight. */
+    @Override
     public boolean hasAnyInFlight(long from, long to) {
         return inFlight.hasAny(from, to);
     }
 
-    /** The lowest id in flight from this one on. There must be one. */
+    @Override
     public long firstInFlight(long from) {
         return inFlight.first(from);
     }
 
-    /** The number of the message of the oldest delivery in flight. There must be one. */
+    @Override
     public long oldestMessageNumber() {
         return inFlight.firstNumber();
     }
@@ -430,7 +422,8 @@ public final class QueueConsumer {
 
     /** Whether a message that was found for this consumer may be sent now. If not, it will be found again. */
     boolean admits(QueueEntryChunk chunk, int index, long nowMs) {
-        boolean isAdmitted = (queue.suspects == null || queue.suspects.admits(this, chunk, index, nowMs))
+        boolean isAdmitted = (queue.suspects == null
+                        || queue.suspects.admits(this, chunk.number(index), chunk.deliveryCount(index), nowMs))
                 && sender.admits(chunk, index);
         if (!isAdmitted) {
             putBack(chunk, index);

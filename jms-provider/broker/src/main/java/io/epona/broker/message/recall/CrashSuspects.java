@@ -1,4 +1,4 @@
-package io.epona.broker.message.queue;
+package io.epona.broker.message.recall;
 
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -22,42 +22,41 @@ public final class CrashSuspects {
     private static final int ISOLATED_COUNT = 2;
 
     private final IsolatedDelivery isolated = new IsolatedDelivery();
-    private final List<QueueConsumer> deferred = new ArrayList<>();
+    private final List<TrackedConsumer> deferred = new ArrayList<>();
 
     /** Since when each consumer has been waiting for a message that it gets once it has settled its others. */
-    private final Map<QueueConsumer, Long> unsettledSinceMs = new IdentityHashMap<>();
+    private final Map<TrackedConsumer, Long> unsettledSinceMs = new IdentityHashMap<>();
 
     /** The consumers that have let the timeout pass once, and are not kept waiting again. */
-    private final Set<QueueConsumer> batching = new HashSet<>();
+    private final Set<TrackedConsumer> batching = new HashSet<>();
 
     /** The suspects are the redeliveries up to this number. */
     private long lastNumber;
 
-    /** Adds the messages that a lost consumer has in flight. Only the oldest of any other than a recallable one is ever counted. */
-    public void add(QueueConsumer lost) {
-        lost.scanInFlight(0, Long.MAX_VALUE, (deliveryId, chunk, index) -> {
-            lastNumber = Math.max(lastNumber, chunk.number(index));
-            return lost.demand().isRecallable();
-        });
+    /** Adds a message that a lost consumer had in flight. */
+    public void add(long messageNumber) {
+        lastNumber = Math.max(lastNumber, messageNumber);
     }
 
-    private boolean isSuspect(QueueEntryChunk chunk, int index) {
-        return chunk.number(index) <= lastNumber && chunk.deliveryCount(index) > 0;
+    private boolean isSuspect(long number, int deliveryCount) {
+        return number <= lastNumber && deliveryCount > 0;
     }
 
-    private boolean needsIsolation(QueueEntryChunk chunk, int index) {
-        return isSuspect(chunk, index) && chunk.deliveryCount(index) >= ISOLATED_COUNT;
+    private boolean needsIsolation(long number, int deliveryCount) {
+        return isSuspect(number, deliveryCount) && deliveryCount >= ISOLATED_COUNT;
     }
 
     /** Whether a consumer may receive its next message now. If not, it accepts none until that may have changed. */
-    boolean admits(QueueConsumer consumer, QueueEntryChunk chunk, int index, long nowMs) {
+    public boolean admits(TrackedConsumer consumer, long number, int deliveryCount, long nowMs) {
         boolean isRecallable = consumer.demand().isRecallable();
-        if (isRecallable && isSuspect(chunk, index) && !consumer.demand().hasDemand()) {
+        if (isRecallable
+                && isSuspect(number, deliveryCount)
+                && !consumer.demand().hasDemand()) {
             consumer.demand().allow(0);
             return false;
         }
-        if (mustSettleFirst(consumer, isRecallable && needsIsolation(chunk, index), nowMs)
-                || isSuspect(chunk, index)
+        if (mustSettleFirst(consumer, isRecallable && needsIsolation(number, deliveryCount), nowMs)
+                || isSuspect(number, deliveryCount)
                         && (isolated.holdsUp(consumer, nowMs)
                                 || isRecallable
                                         && consumer.isolatedOnConnection().holdsUp(consumer, nowMs))) {
@@ -68,7 +67,7 @@ public final class CrashSuspects {
         return true;
     }
 
-    private boolean mustSettleFirst(QueueConsumer consumer, boolean needsIsolation, long nowMs) {
+    private boolean mustSettleFirst(TrackedConsumer consumer, boolean needsIsolation, long nowMs) {
         if (needsIsolation ? consumer.inFlightCount() == 0 : isolated.holder() != consumer) {
             return false;
         } else if (Math.abs(nowMs - unsettledSinceMs.computeIfAbsent(consumer, any -> nowMs))
@@ -78,7 +77,7 @@ public final class CrashSuspects {
         return !batching.contains(consumer);
     }
 
-    void onSettled(QueueConsumer consumer) {
+    public void onSettled(TrackedConsumer consumer) {
         if (consumer.inFlightCount() == 0) {
             unsettledSinceMs.remove(consumer);
         }
@@ -86,36 +85,36 @@ public final class CrashSuspects {
     }
 
     /** Called just before a run that begins with this message. Returns whether the run must have no other. */
-    boolean beforeDelivery(QueueConsumer consumer, QueueEntryChunk chunk, int index, long nowMs) {
-        if (consumer.demand().isRecallable() && isSuspect(chunk, index)) {
+    public boolean beforeDelivery(TrackedConsumer consumer, long number, int deliveryCount, long nowMs) {
+        if (consumer.demand().isRecallable() && isSuspect(number, deliveryCount)) {
             consumer.deliverNextSingly();
         }
-        if (needsIsolation(chunk, index)) {
+        if (needsIsolation(number, deliveryCount)) {
             isolated.begin(consumer, nowMs);
             consumer.isolatedOnConnection().begin(consumer, nowMs);
         }
-        return isSuspect(chunk, index);
+        return isSuspect(number, deliveryCount);
     }
 
-    IsolatedDelivery isolated() {
+    public IsolatedDelivery isolated() {
         return isolated;
     }
 
-    boolean hasDeferred() {
+    public boolean hasDeferred() {
         return !deferred.isEmpty();
     }
 
     /** Enqueues the deferred consumers for another dispatch. */
-    void retryDeferred() {
+    public void retryDeferred() {
         for (int i = 0; i < deferred.size(); i++) {
-            QueueConsumer consumer = deferred.get(i);
+            TrackedConsumer consumer = deferred.get(i);
             consumer.setDeferred(false);
-            consumer.queue().enqueueConsumer(consumer);
+            consumer.enqueue();
         }
         deferred.clear();
     }
 
-    void onDetached(QueueConsumer consumer) {
+    public void onDetached(TrackedConsumer consumer) {
         batching.remove(consumer);
         unsettledSinceMs.remove(consumer);
     }

@@ -1,4 +1,4 @@
-package io.epona.broker.message.queue;
+package io.epona.broker.message.recall;
 
 /**
  * The deliveries that may still be in a consumer's prefetch buffer. They are <em>stale</em> once they are {@value #STALE_MS} ms old, or
@@ -16,8 +16,7 @@ public final class PrefetchedDeliveries {
     /** A poll waits for at most this long for the response to a recall. */
     private static final long RESPONSE_MS = 200;
 
-    private final QueueConsumer consumer;
-    private final ConsumerDeliverySender sender;
+    private final TrackedConsumer consumer;
     private final Age young = new Age(STALE_MS);
     private final Age old = new Age(OVERTAKEN_STALE_MS);
 
@@ -69,13 +68,12 @@ public final class PrefetchedDeliveries {
         }
     }
 
-    PrefetchedDeliveries(QueueConsumer consumer, ConsumerDeliverySender sender) {
+    public PrefetchedDeliveries(TrackedConsumer consumer) {
         this.consumer = consumer;
-        this.sender = sender;
     }
 
     /** A resumed consumer uses ids again, and may not have received a recall. */
-    void onOpened() {
+    public void onOpened() {
         recalledTo = 0;
         staleTo = 0;
         young.clear();
@@ -85,22 +83,22 @@ public final class PrefetchedDeliveries {
         unansweredCount = 0;
     }
 
-    void onDelivered(long messageNumber, long nowMs) {
+    public void onDelivered(long messageNumber, long nowMs) {
         latestNumber = messageNumber;
         deliveredMs = nowMs;
     }
 
-    void onReturned() {
+    public void onReturned() {
         latestNumber = oldestNumber;
     }
 
     /** The number of the latest message that the consumer has received and kept. */
-    long latestNumber() {
+    public long latestNumber() {
         return latestNumber;
     }
 
     /** @param othersNumber the highest {@link #latestNumber} of its competitors */
-    void sample(long nowMs, long othersNumber) {
+    public void sample(long nowMs, long othersNumber) {
         young.sample(nowMs);
         old.sample(nowMs);
         long oldest = consumer.inFlightCount() == 0 ? 0 : consumer.firstInFlight(Long.MIN_VALUE);
@@ -114,31 +112,31 @@ public final class PrefetchedDeliveries {
     }
 
     /** Whether the consumer has settled its oldest delivery between the last two samples, and has more. */
-    boolean hasAdvanced() {
+    public boolean hasAdvanced() {
         return hasAdvanced;
     }
 
-    boolean isStalled(long nowMs) {
+    public boolean isStalled(long nowMs) {
         return Math.abs(nowMs - oldestSinceMs) >= STALL_MS;
     }
 
-    void restartStall(long nowMs) {
+    public void restartStall(long nowMs) {
         oldestSinceMs = nowMs;
     }
 
     /** Whether a recall could return anything. */
-    boolean hasAny() {
+    public boolean hasAny() {
         return consumer.demand().isRecallable()
                 && !consumer.demand().hasDemand()
                 && consumer.isActive()
                 && consumer.hasAnyInFlight(recalledTo + 1, Long.MAX_VALUE);
     }
 
-    boolean hasStale() {
+    public boolean hasStale() {
         return hasAny() && consumer.hasAnyInFlight(recalledTo + 1, staleTo);
     }
 
-    long staleTo() {
+    public long staleTo() {
         return staleTo;
     }
 
@@ -148,7 +146,7 @@ public final class PrefetchedDeliveries {
             recalledTo = deliveryId;
             recalledMs = nowMs;
             unansweredCount++;
-            sender.recall(deliveryId);
+            consumer.sendRecall(deliveryId);
         }
     }
 
@@ -166,7 +164,7 @@ public final class PrefetchedDeliveries {
      *
      * @param fingerprint identifies the consumers that the scan is for
      */
-    long beginScan(long fingerprint) {
+    public long beginScan(long fingerprint) {
         if (isScanComplete && fingerprint != unmatchedFingerprint) {
             unmatchedTo = 0;
         }
@@ -176,7 +174,7 @@ public final class PrefetchedDeliveries {
         return Math.max(recalledTo, unmatchedTo);
     }
 
-    void endScan(long newUnmatchedTo, boolean isComplete) {
+    public void endScan(long newUnmatchedTo, boolean isComplete) {
         unmatchedTo = newUnmatchedTo;
         isScanComplete = isComplete;
     }

@@ -1,4 +1,4 @@
-package io.epona.broker.message.queue;
+package io.epona.broker.message.recall;
 
 import io.epona.protocol.wire.Demand;
 
@@ -18,8 +18,7 @@ public final class ConsumerDemand {
 
     private static final int MAX_RATION = 256;
 
-    private final QueueConsumer consumer;
-    private final ConsumerDeliverySender sender;
+    private final TrackedConsumer consumer;
     private boolean isRecallable;
     private boolean isAsked;
 
@@ -30,13 +29,12 @@ public final class ConsumerDemand {
     private int ration;
     private int roundsLeft;
 
-    ConsumerDemand(QueueConsumer consumer, ConsumerDeliverySender sender) {
+    public ConsumerDemand(TrackedConsumer consumer) {
         this.consumer = consumer;
-        this.sender = sender;
     }
 
     /** Called whenever the consumer is opened on a socket. */
-    void onOpened(boolean isNowRecallable) {
+    public void onOpened(boolean isNowRecallable) {
         isRecallable = isNowRecallable;
         isAsked = false;
         reported = Demand.NONE;
@@ -55,7 +53,7 @@ public final class ConsumerDemand {
     }
 
     /** Whether the application also has nothing else to do. */
-    boolean isWaiting() {
+    public boolean isWaiting() {
         return hasDemand() && reported != Demand.EMPTY;
     }
 
@@ -68,10 +66,10 @@ public final class ConsumerDemand {
     }
 
     /** Asks the client to report its next demand, unless it has been asked. */
-    void ask() {
+    public void ask() {
         if (isRecallable && !isAsked && reported == Demand.NONE) {
             isAsked = true;
-            sender.recall(0);
+            consumer.sendRecall(0);
         }
     }
 
@@ -84,10 +82,9 @@ public final class ConsumerDemand {
         } else if (allowance == 0) {
             ask();
         }
-        consumer.queue().wake();
     }
 
-    void onDelivered(int count) {
+    public void onDelivered(int count) {
         if (reported != Demand.NONE) {
             reported = Demand.NONE;
         }
@@ -100,7 +97,7 @@ public final class ConsumerDemand {
     }
 
     /** How many more messages the consumer may receive before its next demand. */
-    int allowance() {
+    public int allowance() {
         return allowance;
     }
 
@@ -109,7 +106,7 @@ public final class ConsumerDemand {
     }
 
     /** Allows only so many deliveries until the next demand. */
-    void allow(int messages) {
+    public void allow(int messages) {
         allowance = messages;
         if (messages == 0) {
             ask();
@@ -117,30 +114,29 @@ public final class ConsumerDemand {
     }
 
     /** @param first the first ration: 1, or 0 if the application is busy */
-    void beginRationing(int first) {
+    public void beginRationing(int first) {
         ration = first;
         roundsLeft = MAX_ROUNDS;
         allow(first);
     }
 
     /** A recallable consumer that has used up its ration still waits for its next demand. */
-    void endRationing() {
+    public void endRationing() {
         roundsLeft = 0;
         if (allowance > 0 || !isRecallable) {
             allowance = UNRATIONED;
-            consumer.queue().enqueueConsumer(consumer);
+            consumer.enqueue();
         }
     }
 
     /** Grants the next ration, if the last one is used up. */
-    void renewRation() {
+    public void renewRation() {
         if (allowance == 0) {
-            MessageQueue queue = consumer.queue();
-            long halfShare = queue.readyCount() / (2L * Math.max(1, queue.consumerCount()));
+            long halfShare = consumer.readyShare() / 2;
             ration = (int) Math.max(1, Math.min(2L * ration, halfShare));
             roundsLeft = ration > MAX_RATION ? 0 : Math.max(0, roundsLeft - 1);
             allowance = roundsLeft == 0 ? UNRATIONED : ration;
-            queue.enqueueConsumer(consumer);
+            consumer.enqueue();
         }
     }
 }

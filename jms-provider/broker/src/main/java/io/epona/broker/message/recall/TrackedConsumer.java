@@ -1,0 +1,41 @@
+package io.epona.broker.message.recall;
+
+/** A queue's consumer, as far as this package needs it. */
+public interface TrackedConsumer {
+    ConsumerDemand demand();
+
+    /** Whether delivery is started. */
+    boolean isActive();
+
+    /** The number of unacknowledged deliveries. */
+    int inFlightCount();
+
+    /** Whether any delivery in this inclusive range of ids is in flight. */
+    boolean hasAnyInFlight(long from, long to);
+
+    /** The lowest id in flight from this one on. There must be one. */
+    long firstInFlight(long from);
+
+    /** The number of the message of the oldest delivery in flight. There must be one. */
+    long oldestMessageNumber();
+
+    long lastDeliveryId();
+
+    /** The number of its queue's ready messages per consumer. */
+    long readyShare();
+
+    /** Enqueues the consumer for dispatch if it can accept a message. */
+    void enqueue();
+
+    /** Sends a {@code Recall} to its client. */
+    void sendRecall(long deliveryId);
+
+    /** Makes the next delivery the only one until the application asks again. */
+    void deliverNextSingly();
+
+    /** The instance that all consumers of its connection share. */
+    IsolatedDelivery isolatedOnConnection();
+
+    /** A deferred consumer accepts no message. */
+    void setDeferred(boolean isDeferred);
+}
