@@ -229,8 +229,10 @@ public final class TransactionParticipant {
         boolean isUncounted = isNextRecoveryUncounted || lock.isWorkBlocked() || transaction.hasFailedInOutage();
         transaction.reset();
         isNextRecoveryUncounted = false;
-        return requests.begin(
+        RequestsAwaitingResponse.Request recovery = requests.begin(
                 request -> rollbackHandler.recoverFrame(request, isUncounted),
                 () -> rollbackHandler.endRecovery(releasesAll));
+        rollbackHandler.onRequested(recovery);
+        return recovery;
     }
 }

@@ -86,9 +86,9 @@ public final class ConsumerDeliveryTracker {
                 .anyMatch(delivery -> delivery.id() <= id);
     }
 
-    /** The highest id up to which the application has ended its work, or is rolling it back. */
-    long settledTo(boolean isRecovering) {
-        return isRecovering || !hasUnacknowledged() ? deliveredTo : firstUnacknowledgedId() - 1;
+    /** The highest id up to which the application has ended its work, or has sent its rollback. */
+    long settledTo(boolean isRecoveryInDoubt) {
+        return isRecoveryInDoubt || !hasUnacknowledged() ? deliveredTo : firstUnacknowledgedId() - 1;
     }
 
     /** Takes the next delivery for the application; null if there is none. */

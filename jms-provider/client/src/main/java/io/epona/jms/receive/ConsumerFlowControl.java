@@ -1,6 +1,7 @@
 package io.epona.jms.receive;
 
 import io.epona.jms.session.FrameWriter;
+import io.epona.jms.session.RequestsAwaitingResponse;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -17,6 +18,9 @@ public final class ConsumerFlowControl {
 
     private boolean isStarted;
     private boolean isRecovering;
+
+    /** The request of the latest recovery, or of an earlier one that is in doubt; null before the first. */
+    private RequestsAwaitingResponse.Request recovery;
 
     public ConsumerFlowControl(FrameWriter writer, XaMessageGroupOrderGuard orderGuard) {
         this.orderGuard = orderGuard;
@@ -38,6 +42,14 @@ public final class ConsumerFlowControl {
     /** Deliveries that arrive during recovery are dropped; the broker redelivers them. */
     void setRecovering(boolean recovering) {
         isRecovering = recovering;
+    }
+
+    void onRecoveryRequested(RequestsAwaitingResponse.Request request) {
+        recovery = isRecoveryInDoubt() ? recovery : request;
+    }
+
+    boolean isRecoveryInDoubt() {
+        return recovery != null && recovery.isInDoubt();
     }
 
     boolean isRecovering() {

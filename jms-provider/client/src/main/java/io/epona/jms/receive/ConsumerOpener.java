@@ -129,7 +129,7 @@ public final class ConsumerOpener {
                 uri,
                 isResumed,
                 piece,
-                consumer.deliveries().settledTo(flow.isRecovering())));
+                consumer.deliveries().settledTo(flow.isRecoveryInDoubt())));
         while (piece.countBehind() > 0) {
             piece = piece.next(PIECE_COUNT);
             writer.write(SessionRequestEncoder.heldMore(consumer.number(), piece));

@@ -1,6 +1,7 @@
 package io.epona.jms.receive;
 
 import io.epona.jms.session.OutgoingFrame;
+import io.epona.jms.session.RequestsAwaitingResponse;
 import io.epona.jms.session.SessionLock;
 
 /**
@@ -40,6 +41,11 @@ public final class ConsumerRollbackHandler {
             consumer.deliveries().dropPrefetched();
             consumer.prefetch().revoke();
         }
+    }
+
+    /** Notes the request, so that a resume can say whether a broker may have counted its deliveries. Lock held. */
+    public void onRequested(RequestsAwaitingResponse.Request request) {
+        flow.onRecoveryRequested(request);
     }
 
     /** Builds the recover request, which reports what the application has received. Lock held. */

@@ -67,6 +67,11 @@ public final class RequestsAwaitingResponse {
             return writeCount > 1;
         }
 
+        /** Whether a broker may have executed it without the client knowing. */
+        public boolean isInDoubt() {
+            return writeCount > 0 && !isComplete;
+        }
+
         private void write(FrameWriter writer, boolean isAwaited) {
             writeCount++;
             if (isAwaited) {

@@ -159,6 +159,21 @@ class RedeliveryCountTest {
         });
     }
 
+    @Test
+    void shouldCountARollbackThatBeginsDuringAnOutage() {
+        world.run(() -> {
+            Jobs.send(world, 1, 0);
+            Session session = world.session(Session.SESSION_TRANSACTED, "");
+            MessageConsumer consumer = Jobs.open(session);
+            for (int count = 1; count <= 3; count++) {
+                assertEquals("0#" + count, describe(consumer.receive()));
+                pass(1_500);
+                world.restartBroker();
+                session.rollback();
+            }
+        });
+    }
+
     /** The broker executes the next request, and the client repeats it on a new socket. */
     private void loseResponse(boolean isRestarted) {
         List<SimulatedSocket> sockets = world.sockets();

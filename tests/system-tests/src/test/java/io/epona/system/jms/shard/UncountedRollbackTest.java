@@ -111,14 +111,14 @@ class UncountedRollbackTest extends ShardedJmsTest {
     }
 
     @Test
-    void shouldCountARollbackThatADestinationOnAnotherShardHasCaused() throws Exception {
+    void shouldNotCountARollbackThatAFullDestinationOnAnotherShardHasCaused() throws Exception {
         admin.setQueueProperties("output", true, Map.of("maxMessages", "1", "atLimit", "refuse"));
         XAConnection worker = connectWorker(uri(0));
         Session filler = worker.createSession();
 
         failToForward(worker, Style.LOCAL, () -> send(filler, OUTPUT, null, "fills the queue"));
 
-        awaitDeadLetter();
+        assertOnlyMarked();
     }
 
     /** The hook runs after the worker has received and sent. */
