@@ -190,6 +190,12 @@
         <field name="deploymentId" id="13" type="int64" sinceVersion="27" />
         <field name="siteEpoch" id="14" type="int64" sinceVersion="27" />
         <field name="forcedPromotionMs" id="15" type="int64" sinceVersion="27" />
+        <!-- How many sessions the client may open early -->
+        <field name="sessionPermits" id="16" type="uint8" sinceVersion="28" />
+        <!-- As in SessionOpened, for a session that loses its link before that frame -->
+        <field name="retentionMs" id="17" type="int64" sinceVersion="28" />
+        <!-- 1: the objects that the client creates count against quotas -->
+        <field name="countsUsage" id="18" type="uint8" sinceVersion="28" />
         <data name="product" id="7" type="shortText" />
     </sbe:message>
     <sbe:message name="Disconnect" id="3">
@@ -197,7 +203,10 @@
         <data name="reason" id="2" type="shortText" />
     </sbe:message>
     <sbe:message name="Heartbeat" id="4" />
-    <sbe:message name="ResumeComplete" id="5" />
+    <sbe:message name="ResumeComplete" id="5">
+        <!-- 1: the client has had short-lived consumers, so it may be attached to queues of which it holds nothing -->
+        <field name="shortLived" id="1" type="uint8" sinceVersion="28" />
+    </sbe:message>
     <sbe:message name="Response" id="6">
         <field name="request" id="1" type="uint32" />
         <field name="code" id="2" type="uint16" />
@@ -224,6 +233,8 @@
         <field name="producerId" id="3" type="int64" />
         <field name="sendTimeoutMs" id="4" type="uint32" sinceVersion="10" />
         <field name="earlierRunTo" id="5" type="int64" sinceVersion="16" />
+        <!-- 1: the client uses a permit, and does not wait for the response -->
+        <field name="early" id="6" type="uint8" sinceVersion="28" />
     </sbe:message>
     <sbe:message name="SessionOpened" id="11">
         <field name="request" id="1" type="uint32" />
@@ -232,6 +243,8 @@
         <field name="creditBytes" id="4" type="int64" />
         <field name="unknownTo" id="6" type="int64" sinceVersion="16" />
         <field name="retentionMs" id="7" type="int64" sinceVersion="16" />
+        <!-- How many more sessions the client may open early -->
+        <field name="sessionPermits" id="8" type="uint8" sinceVersion="28" />
         <group name="rejected" id="5" dimensionType="groupSizeEncoding">
             <field name="sequence" id="1" type="int64" />
             <field name="code" id="2" type="uint16" />
@@ -295,6 +308,8 @@
         <field name="recallable" id="15" type="uint8" sinceVersion="28" />
         <!-- A broker may have executed a rollback of the held deliveries up to this id already -->
         <field name="settledTo" id="16" type="int64" sinceVersion="28" />
+        <!-- 1: the client expects to close it after one message, and to open another -->
+        <field name="shortLived" id="30" type="uint8" sinceVersion="28" />
         <group name="held" id="7" dimensionType="groupSizeEncoding">
             <field name="deliveryId" id="1" type="int64" />
             <field name="messageNumber" id="2" type="int64" />
@@ -307,6 +322,8 @@
         <field name="request" id="1" type="uint32" />
         <field name="consumer" id="2" type="uint32" />
         <field name="holdEnded" id="4" type="uint8" sinceVersion="8" />
+        <!-- 1: without credit and messages, the consumer keeps nothing from other clients -->
+        <field name="mayCloseEarly" id="5" type="uint8" sinceVersion="28" />
         <group name="refused" id="3" dimensionType="groupSizeEncoding">
             <field name="deliveryId" id="1" type="int64" />
         </group>

@@ -79,12 +79,14 @@ final class FuzzFrames {
         return end(frame.request(values.number(9))
                 .session(session)
                 .producerId(values.near(100 + session))
+                .early((short) (values.random().nextInt(8) == 0 ? 1 : 0))
                 .encodedLength());
     }
 
     byte[] resumeComplete() {
         return end(new ResumeCompleteEncoder()
                 .wrapAndApplyHeader(buffer, 0, header)
+                .shortLived((short) values.random().nextInt(2))
                 .encodedLength());
     }
 
@@ -220,6 +222,7 @@ final class FuzzFrames {
                 .consumer(consumer())
                 .destinationKind(kind)
                 .nextDeliveryId(values.near(isResumed ? lastDelivery + 1 : 1))
+                .shortLived((short) values.random().nextInt(2))
                 .recallable((short) values.random().nextInt(2))
                 .settledTo(values.near(lastDelivery))
                 .heldMore(values.oneIn(20) ? values.number(3) : 0);

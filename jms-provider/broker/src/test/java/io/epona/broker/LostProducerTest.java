@@ -131,6 +131,7 @@ class LostProducerTest {
                     .request(1)
                     .session(1)
                     .producerId(PRODUCER)
+                    .early((short) 0)
                     .earlierRunTo(0);
             say(session.encodedLength());
             long deadlineNs = System.nanoTime() + TIMEOUT_NS;

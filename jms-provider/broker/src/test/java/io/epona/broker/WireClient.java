@@ -127,6 +127,7 @@ public final class WireClient implements AutoCloseable {
                 .request(session)
                 .session(session)
                 .producerId(producerId)
+                .early((short) 0)
                 .earlierRunTo(0);
         return write(frame.encodedLength());
     }
@@ -138,6 +139,7 @@ public final class WireClient implements AutoCloseable {
                 .session(session)
                 .producerId(producerId)
                 .sendTimeoutMs(sendTimeoutMs)
+                .early((short) 0)
                 .earlierRunTo(0);
         return write(frame.encodedLength());
     }
@@ -184,6 +186,7 @@ public final class WireClient implements AutoCloseable {
                 .consumer(consumer)
                 .destinationKind(source.kind())
                 .nextDeliveryId(nextDeliveryId)
+                .shortLived((short) 0)
                 .recallable((short) 0)
                 .settledTo(0)
                 .heldMore(heldMore)
@@ -262,7 +265,7 @@ public final class WireClient implements AutoCloseable {
 
     public WireClient resumeComplete() throws IOException {
         ResumeCompleteEncoder frame = new ResumeCompleteEncoder();
-        frame.wrapAndApplyHeader(buffer, 0, header);
+        frame.wrapAndApplyHeader(buffer, 0, header).shortLived((short) 0);
         return write(frame.encodedLength());
     }
 

@@ -9,6 +9,7 @@ import io.epona.jms.facade.UncheckedJmsCalls;
 import io.epona.jms.link.BrokerUriAndCredentials;
 import io.epona.jms.link.Credentials;
 import io.epona.jms.link.DeploymentMemory;
+import io.epona.jms.link.RecentCredentials;
 import io.epona.jms.message.DeserializationFilter;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.ErrorCode;
@@ -56,13 +57,16 @@ public final class EponaConnectionFactory extends ConnectionFactoryBean
     private transient volatile String userName;
     private transient volatile String password;
 
-    /** Shared by all connections, because it caches the derived keys. Null after deserialization. */
+    /**  Null after deserialization. */
     private transient volatile Credentials credentials;
 
     private transient volatile SSLContext sslContext;
 
     /** For the current URI; null until it is needed. Guarded by the monitor. */
     private transient DeploymentMemory memory;
+
+    /** Null until it is needed. Guarded by the monitor. */
+    private transient RecentCredentials logins;
 
     /** Null for the process-wide runtime. */
     private final transient EponaRuntime runtime;
@@ -198,10 +202,11 @@ public final class EponaConnectionFactory extends ConnectionFactoryBean
     }
 
     private synchronized BrokerUriAndCredentials target(Credentials ofUser) throws JMSException {
+        logins = logins == null ? new RecentCredentials() : logins;
         EponaUri parsed = parse(uri);
         try {
             return new BrokerUriAndCredentials(
-                    parsed.withClientId(clientId).withSslContext(sslContext), ofUser, memory());
+                    parsed.withClientId(clientId).withSslContext(sslContext), logins.reuse(ofUser), memory());
         } catch (IllegalArgumentException e) {
             throw JmsExceptionFactory.of(ErrorCode.INVALID_URI, e.getMessage());
         }

@@ -145,6 +145,8 @@ final class FakePeer {
                 .deploymentId(0)
                 .siteEpoch(0)
                 .forcedPromotionMs(0)
+                .sessionPermits((short) 0)
+                .countsUsage((short) 1)
                 .product("fake");
         write(welcome.encodedLength());
     }
@@ -164,6 +166,7 @@ final class FakePeer {
                 .lastSequence(response.lastSequence())
                 .creditBytes(response.creditBytes())
                 .unknownTo(response.unknownTo())
+                .sessionPermits((short) 0)
                 .retentionMs(Protocol.MIN_PRODUCER_RETENTION_MS);
         SessionOpenedEncoder.RejectedEncoder rejected =
                 opened.rejectedCount(response.rejected().size());
@@ -176,7 +179,10 @@ final class FakePeer {
     synchronized void consumerOpened(long request, long consumer, boolean hasHoldEnded, List<Long> refused) {
         ConsumerOpenedEncoder opened =
                 new ConsumerOpenedEncoder().wrapAndApplyHeader(buffer, Protocol.LENGTH_PREFIX, header);
-        opened.request(request).consumer(consumer).holdEnded((short) (hasHoldEnded ? 1 : 0));
+        opened.request(request)
+                .consumer(consumer)
+                .holdEnded((short) (hasHoldEnded ? 1 : 0))
+                .mayCloseEarly((short) 0);
         ConsumerOpenedEncoder.RefusedEncoder group = opened.refusedCount(refused.size());
         refused.forEach(id -> group.next().deliveryId(id));
         write(opened.encodedLength());

@@ -160,6 +160,12 @@ public final class Protocol {
     /** The highest {@code busyPollUs} of a client or a broker. */
     public static final int MAX_BUSY_POLL_US = 60_000_000;
 
+    /** The first version with session permits and short-lived consumers. */
+    public static final int EARLY_REQUEST_VERSION = 28;
+
+    /** The credit that a session has at least if it was opened early, and may use before its {@code SessionOpened}. */
+    public static final int EARLY_CREDIT_BYTES = 16 * 1024;
+
     private Protocol() {}
 
     /** The maximum frame length under a message limit: a message with its fields, or a long list of deliveries. */

@@ -67,6 +67,11 @@ final class AllConnectionsTotals {
         heap.charge(use(user, socket), bytes);
     }
 
+    /** Charges an object that a client may never create, unless the heap budget is nearly used. */
+    boolean admitInAdvance(long bytes) {
+        return !heap.isNear() && heap.tryCharge(Use.CLIENT, bytes);
+    }
+
     void addSessions(int count) {
         sessions += count;
     }

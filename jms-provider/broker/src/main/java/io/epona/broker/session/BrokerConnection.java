@@ -14,6 +14,7 @@ import io.epona.broker.session.outbound.ClientSocket;
 import io.epona.broker.storage.effect.ConnectionId;
 import io.epona.broker.users.BuiltInMonitor;
 import io.epona.broker.users.Permission;
+import io.epona.broker.users.Quota;
 import io.epona.broker.users.User;
 import io.epona.broker.users.Users;
 import io.epona.protocol.ErrorCode;
@@ -41,6 +42,7 @@ public final class BrokerConnection implements SendingClient {
     private final ConsumerRegistry consumers;
     private final Set<OwnedTemporaryDestination> temporaries = new LinkedHashSet<>();
 
+    private final SessionPermits permits = new SessionPermits(this::admitInAdvance);
     private final int number;
     private final long sinceMs;
     private int protocolVersion;
@@ -125,7 +127,19 @@ public final class BrokerConnection implements SendingClient {
         }
     }
 
-    ClientQuotas quotas() {
+    /** An early session starts with credit, so a client could evade a send rate by opening many. */
+    private boolean admitInAdvance() {
+        return protocolVersion >= Protocol.EARLY_REQUEST_VERSION
+                && !isGateway()
+                && !quotas().isLimited(Quota.SEND_RATE)
+                && totals.admitInAdvance(ObjectSizeEstimates.SESSION);
+    }
+
+    public SessionPermits permits() {
+        return permits;
+    }
+
+    public ClientQuotas quotas() {
         return authorizer.quotas();
     }
 
@@ -331,6 +345,7 @@ public final class BrokerConnection implements SendingClient {
 
     void attach(ClientSocket newPeer, String newName, boolean isResume) {
         isResuming = isResume;
+        permits.clear();
         socket.attach(newPeer, newName);
     }
 
@@ -367,7 +382,8 @@ public final class BrokerConnection implements SendingClient {
     }
 
     /** @param sendTimeoutMs the send timeout, see {@link io.epona.broker.destination.flow.BlockedSendQueue#begin} */
-    public void openSession(long request, int number, long producerId, long sendTimeoutMs, long earlierRunTo)
+    public void openSession(
+            long request, int number, long producerId, long sendTimeoutMs, long earlierRunTo, boolean isEarly)
             throws RequestRejectedException {
         BrokerSession session = sessions.get(number);
         if (session == null) {
@@ -375,23 +391,29 @@ public final class BrokerConnection implements SendingClient {
                 throw new ProtocolViolationException(
                         ErrorCode.PROTOCOL_VIOLATION, "too many sessions: limit=" + CoreSettings.MAX_PER_CONNECTION);
             }
-            admit(ObjectSizeEstimates.SESSION);
+            if (isEarly) {
+                permits.use();
+            } else {
+                admit(ObjectSizeEstimates.SESSION);
+            }
             session = sessionFactory.create(this, number, producerId);
             sessions.put(number, session);
             totals.addSessions(1);
-        } else if (session.producerId() != producerId || session.generation() == generation()) {
+        } else if (session.producerId() != producerId || session.generation() == generation() || isEarly) {
             throw new ProtocolViolationException(
                     ErrorCode.PROTOCOL_VIOLATION, "session number in use: session=" + number);
         }
         session.sendPipeline().setEarlierRunTo(earlierRunTo);
-        session.open(request, generation(), sendTimeoutMs);
+        session.open(generation(), sendTimeoutMs);
+        session.confirmOpen(request, isEarly, isResuming, isResuming ? 0 : permits.grant());
     }
 
     public void closeSession(long request, int number) {
         BrokerSession session = session(number);
         releaseSession(session, false);
-        session.forgetProducer();
+        // In this order, the response does not wait for the records that forget the producer.
         session.confirmClose(request);
+        session.forgetProducer();
     }
 
     private void releaseSession(BrokerSession session, boolean isLost) {
@@ -407,8 +429,10 @@ public final class BrokerConnection implements SendingClient {
     /**
      * Completes a resume. Closes the sessions and consumers that the client has not reopened, and ends its message
      * reservations from before a broker restart.
+     *
+     * @param hadShortLived see {@link ConsumedQueueRecorder#releaseReservations}
      */
-    public void finishResume() {
+    public void finishResume(boolean hadShortLived) {
         isResuming = false;
         promotions.admit(id(), protocolVersion());
         consumers.finishResume();
@@ -417,7 +441,7 @@ public final class BrokerConnection implements SendingClient {
                 releaseSession(session, false);
             }
         }
-        consumedQueues.releaseReservations();
+        consumedQueues.releaseReservations(hadShortLived);
     }
 
     /**

@@ -11,6 +11,7 @@ import io.epona.broker.transaction.XaBranchWork;
 import io.epona.broker.transaction.xa.XaAssociation;
 import io.epona.broker.transaction.xa.XaBranchAssociations;
 import io.epona.broker.transaction.xa.XaParticipantSession;
+import io.epona.protocol.Protocol;
 import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
 import java.util.function.Consumer;
 
@@ -147,7 +148,7 @@ public final class BrokerSession implements XaParticipantSession {
     }
 
     /** Opens the session, or reopens it after a resume. The client then resends everything unconfirmed. */
-    void open(long request, int newGeneration, long sendTimeoutMs) {
+    void open(int newGeneration, long sendTimeoutMs) {
         generation = newGeneration;
         transaction.clear();
         if (association != null) {
@@ -157,7 +158,11 @@ public final class BrokerSession implements XaParticipantSession {
         confirmer.adoptProducer();
         blocked.begin(sendTimeoutMs);
         sendPipeline.requireConfirmationsNearLimit();
-        confirmer.confirmOpen(request, credit.begin());
+    }
+
+    /** Responds to the request that opened the session, with its first credit and this many {@link SessionPermits}. */
+    void confirmOpen(long request, boolean isEarly, boolean isResuming, int permits) {
+        confirmer.confirmOpen(request, credit.begin(isEarly ? Protocol.EARLY_CREDIT_BYTES : 0), isResuming, permits);
     }
 
     /** Responds to the request that closed the session, once everything appended so far is durable. */
@@ -207,7 +212,6 @@ public final class BrokerSession implements XaParticipantSession {
 
     /** Discards the producer's sequences, because the client will not resume this session. */
     void forgetProducer() {
-        branches.forget(this);
-        confirmer.forgetProducer();
+        confirmer.forgetProducer(() -> branches.forget(this));
     }
 }

@@ -14,7 +14,8 @@ final class ConnectionHeapEstimator {
         LongConsumer add = connection.isGateway() ? tally::addGateway : tally::addClient;
         add.accept(ObjectSizeEstimates.CONNECTION
                 + ObjectSizeEstimates.ofName(connection.clientId())
-                + (long) ObjectSizeEstimates.SESSION * connection.sessions().size());
+                + (long) ObjectSizeEstimates.SESSION
+                        * (connection.sessions().size() + connection.permits().count()));
         for (BrokerConsumer consumer : connection.consumers().all()) {
             add.accept(ObjectSizeEstimates.CONSUMER + ObjectSizeEstimates.ofSelector(consumer.selector()));
         }

@@ -236,7 +236,7 @@ public final class ConnectionRegistry implements JournaledState {
                         user,
                         quotas,
                         socket),
-                new ConsumedQueueRecorder(socket.isGateway() ? id.asGateway() : id, marks, effects, destinations),
+                new ConsumedQueueRecorder(socket.isGateway() ? id.asGateway() : id, marks, effects, destinations, loop),
                 totals,
                 sessionFactory,
                 promotions);

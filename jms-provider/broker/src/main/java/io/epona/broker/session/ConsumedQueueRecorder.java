@@ -2,13 +2,16 @@ package io.epona.broker.session;
 
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.storage.effect.ConnectionId;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.RewriteBudget;
 import io.epona.shaded.org.agrona.collections.Int2IntCounterMap;
 import io.epona.shaded.org.agrona.collections.Long2LongHashMap;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Records in the journal the durable queues from which one connection may have unacknowledged messages. After a crash
@@ -18,10 +21,14 @@ import java.util.List;
 public final class ConsumedQueueRecorder {
     private static final long NOWHERE = -1;
 
+    /** How long an attachment outlasts a short-lived consumer, so that the next one need not wait for an fsync. */
+    private static final long LINGER_MS = 1_000;
+
     private final ConnectionId id;
     private final RedeliveryMarks marks;
     private final JournalEffectWriter effects;
     private final DestinationRegistry destinations;
+    private final BrokerEventLoop loop;
 
     /** By queue: the consumers that may hold messages, open ones and closed ones with unsettled deliveries. */
     private final Int2IntCounterMap holdersByQueue = new Int2IntCounterMap(0);
@@ -35,15 +42,23 @@ public final class ConsumedQueueRecorder {
     /** The queues whose attachment from before a restart has been detached while its reservation lasts. */
     private final List<MessageQueue> detachedWhileAwaited = new ArrayList<>(0);
 
+    /** The queues with short-lived consumers, and the timer that detaches from each. */
+    private final Map<MessageQueue, BrokerEventLoop.Timer> lingering = new LinkedHashMap<>();
+
     /** Whether the broker has closed the connection without the client's knowledge. */
     private boolean isAbandoned;
 
     ConsumedQueueRecorder(
-            ConnectionId id, RedeliveryMarks marks, JournalEffectWriter effects, DestinationRegistry destinations) {
+            ConnectionId id,
+            RedeliveryMarks marks,
+            JournalEffectWriter effects,
+            DestinationRegistry destinations,
+            BrokerEventLoop loop) {
         this.id = id;
         this.marks = marks;
         this.effects = effects;
         this.destinations = destinations;
+        this.loop = loop;
     }
 
     /**
@@ -69,12 +84,55 @@ public final class ConsumedQueueRecorder {
         }
     }
 
-    /** Ends the reservations from before a restart, and detaches from the queues that the client has not reopened. */
-    void releaseReservations() {
+    /** Lets the attachment to a queue linger when its last consumer has gone. */
+    void expectNextConsumer(MessageQueue queue) {
+        lingering.putIfAbsent(queue, () -> {});
+    }
+
+    /** A queue can be deleted while an attachment lingers. No record may name it after that. */
+    private void forgetDeleted() {
+        lingering.keySet().forEach(this::forgetIfDeleted);
+    }
+
+    private void forgetIfDeleted(MessageQueue queue) {
+        if (queue.isDiscarded()) {
+            attachedQueues.remove(queue.number());
+        }
+    }
+
+    private void leave(MessageQueue queue) {
+        lingering.remove(queue).cancel();
+        forgetIfDeleted(queue);
+        leftQueues.add(queue);
+    }
+
+    private void onLingerTimeout(MessageQueue queue) {
+        if (holdersByQueue.get(queue.number()) == 0 && lingering.containsKey(queue)) {
+            leave(queue);
+            recordDetachments();
+        }
+    }
+
+    /** Whether the queue's messages would be reserved for the connection after a crash now, if they survive one. */
+    boolean isSafeToDeliver(MessageQueue queue) {
+        return !queue.isDurable()
+                || isAttached(queue) && attachedQueues.get(queue.number()) < effects.durablePosition();
+    }
+
+    /**
+     * Ends the reservations from before a restart, and detaches from the queues that the client has not reopened.
+     *
+     * @param hadShortLived whether the client may just be between two consumers. Its queues then get no mark, as if it had reopened one
+     */
+    void releaseReservations(boolean hadShortLived) {
         detachedWhileAwaited.clear();
         for (MessageQueue queue : destinations.durableQueues()) {
             if (queue.awaitedHolders().remove(id) && !attachedQueues.containsKey(queue.number())) {
-                marks.onHolderLost(id, queue);
+                if (hadShortLived) {
+                    effects.consumersDetached(id, queue.number());
+                } else {
+                    marks.onHolderLost(id, queue);
+                }
             }
         }
     }
@@ -93,6 +151,8 @@ public final class ConsumedQueueRecorder {
     /** @param isOrderly whether the client closed the connection itself */
     void onConnectionClosing(boolean isOrderly) {
         isAbandoned = !isOrderly;
+        List.copyOf(lingering.keySet()).forEach(this::leave);
+        recordDetachments();
     }
 
     /** Whether the journal records that the connection may hold messages of the queue. */
@@ -116,6 +176,7 @@ public final class ConsumedQueueRecorder {
 
     /** Writes all attachments to a checkpoint. */
     void recordAttachments(JournalEffectWriter checkpoint) {
+        forgetDeleted();
         attachedQueues.forEachLong((queue, position) -> checkpoint.consumersAttached(id, (int) queue));
     }
 
@@ -124,6 +185,7 @@ public final class ConsumedQueueRecorder {
      * log next.
      */
     void recordAttachmentsAgain(long position, RewriteBudget budget) {
+        forgetDeleted();
         attachedQueues.replaceAll((queue, recordedAt) -> {
             if (recordedAt >= position || !budget.admits(to -> to.consumersAttached(id, queue.intValue()))) {
                 return recordedAt;
@@ -148,7 +210,12 @@ public final class ConsumedQueueRecorder {
     }
 
     private void recordDetachment(MessageQueue queue) {
-        if (holdersByQueue.get(queue.number()) > 0 || attachedQueues.remove(queue.number()) == NOWHERE) {
+        if (lingering.containsKey(queue)) {
+            lingering
+                    .put(queue, loop.schedule(LINGER_MS, () -> onLingerTimeout(queue)))
+                    .cancel();
+            return;
+        } else if (holdersByQueue.get(queue.number()) > 0 || attachedQueues.remove(queue.number()) == NOWHERE) {
             return;
         }
         effects.consumersDetached(id, queue.number());

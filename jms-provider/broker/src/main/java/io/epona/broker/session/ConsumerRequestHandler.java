@@ -128,6 +128,9 @@ public final class ConsumerRequestHandler {
         }
         consumer.reopen(nextDeliveryId);
         consumer.configure(request.options());
+        if (request.options().isShortLived() && consumer.queue().isDurable()) {
+            connection.consumedQueues().expectNextConsumer(consumer.queue());
+        }
         // The reservation has ended if the broker abandoned the connection, or if it resumed too late after a restart.
         boolean hasReservationEnded = known == null
                 && request.isResumed()
@@ -189,14 +192,22 @@ public final class ConsumerRequestHandler {
 
     /**
      * Delivery starts once the connection's attachment to the queue is durable, so that its messages are reserved for
-     * it after a crash. For an empty queue the response itself need not wait.
+     * it after a crash. For an empty queue the response itself need not wait, and nothing does for a new consumer if the
+     * connection was attached before.
      */
     private void respond(BrokerConnection connection, BrokerConsumer consumer, LongArrayList rejected) {
         int generation = consumer.generation();
         MessageQueue queue = consumer.queue();
         boolean isPlain = queue.fullName().subscription().isEmpty();
-        if (isPlain && queue.messageCount() == 0 && consumer.session().isOpenConfirmed()) {
-            sendOpened(connection.clientSocket(), consumer, rejected);
+        boolean isSafe = !connection.isResuming()
+                && !queue.fullName().isTopic()
+                && connection.consumedQueues().isSafeToDeliver(queue);
+        if (isSafe && consumer.session().isOpenConfirmed()) {
+            sendOpened(connection, consumer, rejected);
+            consumer.activate();
+            return;
+        } else if (isPlain && queue.messageCount() == 0 && consumer.session().isOpenConfirmed()) {
+            sendOpened(connection, consumer, rejected);
             responses.afterResponseWhenDurable(() -> {
                 if (connection.generation() == generation) {
                     consumer.activate();
@@ -207,19 +218,34 @@ public final class ConsumerRequestHandler {
         consumer.session().afterDurable(socket -> {
             // After a resume the client reopens the consumer.
             if (connection.generation() == generation) {
-                sendOpened(socket, consumer, rejected);
+                sendOpened(connection, consumer, rejected);
                 consumer.activate();
             }
         });
     }
 
-    private void sendOpened(ClientSocket socket, BrokerConsumer consumer, LongArrayList rejected) {
+    private void sendOpened(BrokerConnection connection, BrokerConsumer consumer, LongArrayList rejected) {
+        ClientSocket socket = connection.clientSocket();
+
         // The client grants its first credit when it reads the response.
         consumer.updatePrefetchLimit(socket);
         ResumedDeliveryClaims holding = consumer.claims();
         responses
                 .frames()
-                .consumerOpened(socket, holding.request(), consumer.number(), holding.hasReservationEnded(), rejected);
+                .consumerOpened(
+                        socket,
+                        holding.request(),
+                        consumer.number(),
+                        holding.hasReservationEnded(),
+                        mayCloseEarly(connection, consumer.queue()),
+                        rejected);
+    }
+
+    /** The consumer of a subscription or an exclusive queue, or one under a quota, keeps others out merely by being open. */
+    private boolean mayCloseEarly(BrokerConnection connection, MessageQueue queue) {
+        return !queue.fullName().isTopic()
+                && !destinations.properties(queue.name(), false).isExclusive()
+                && !connection.quotas().isLimited(Quota.CONSUMERS);
     }
 
     /**

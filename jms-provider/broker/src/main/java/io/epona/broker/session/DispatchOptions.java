@@ -6,6 +6,12 @@ package io.epona.broker.session;
  * @param priority consumers with a higher priority receive messages first
  * @param loads whether its deliveries are loaded into several sessions
  * @param reportsStarvation whether the client reports when its application waits for more messages before settling
+ * @param isShortLived whether the client expects to replace it after one message
  */
 public record DispatchOptions(
-        int priority, boolean loads, boolean reportsStarvation, boolean acceptsBatches, boolean isRecallable) {}
+        int priority,
+        boolean loads,
+        boolean reportsStarvation,
+        boolean acceptsBatches,
+        boolean isRecallable,
+        boolean isShortLived) {}

@@ -83,20 +83,33 @@ final class SessionConfirmationSender implements ResponsesAwaitingDurability.Lis
         duplicateDetector.abandon(producerId);
     }
 
-    void forgetProducer() {
-        if (duplicateDetector.forget(producerId)) {
-            effects.producerForgotten(producerId);
-        }
+    /**
+     * Needs no fsync: if a crash loses the records, the producer is forgotten after its retention time.
+     *
+     * @param forgetBranches forgets the producer's XA requests
+     */
+    void forgetProducer(Runnable forgetBranches) {
+        effects.dispensable().run(() -> {
+            forgetBranches.run();
+            if (duplicateDetector.forget(producerId)) {
+                effects.producerForgotten(producerId);
+            }
+        });
     }
 
-    /** Reports the outcomes of all sequences so far, once they are durable. */
-    void confirmOpen(long request, long creditBytes) {
+    /** Reports the outcomes of all sequences so far, once they are durable. A new session has none to wait for. */
+    void confirmOpen(long request, long creditBytes, boolean isResuming, int permits) {
         ProducerOutcomes outcomes = duplicateDetector.outcomes(producerId);
-        afterDurable(clientSocket -> {
-            frames.sessionOpened(clientSocket, request, number, creditBytes, outcomes);
+        Consumer<ClientSocket> response = clientSocket -> {
+            frames.sessionOpened(clientSocket, request, number, creditBytes, outcomes, permits);
             openGeneration = socket.generation();
             credit.onOpenConfirmed();
-        });
+        };
+        if (isResuming || outcomes.lastSequence() != 0 || pendingCount > 0) {
+            afterDurable(response);
+        } else {
+            socket.write(response);
+        }
     }
 
     void confirmClose(long request) {

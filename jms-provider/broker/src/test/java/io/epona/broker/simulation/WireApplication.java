@@ -191,6 +191,7 @@ final class WireApplication {
         sessions.forEach(WireSession::replay);
         wire.write(new ResumeCompleteEncoder()
                 .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
+                .shortLived((short) 0)
                 .limit());
     }
 

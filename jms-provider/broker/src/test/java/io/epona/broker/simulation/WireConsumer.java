@@ -83,6 +83,7 @@ final class WireConsumer {
                 .consumer(id)
                 .destinationKind(WireMessages.kind(spec.destination()))
                 .nextDeliveryId(nextDeliveryId)
+                .shortLived((short) (id % 3 == 0 ? 1 : 0))
                 .recallable((short) 0)
                 .settledTo(0)
                 .heldMore(moreCount)

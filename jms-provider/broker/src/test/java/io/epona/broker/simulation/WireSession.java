@@ -86,6 +86,7 @@ final class WireSession {
                         .session(number())
                         .producerId(producerId)
                         .sendTimeoutMs(SEND_TIMEOUT_MS)
+                        .early((short) 0)
                         .earlierRunTo(0)
                         .limit())
                 .accepted();

@@ -9,10 +9,17 @@ import io.epona.protocol.wire.WelcomeDecoder;
  * What a broker says about itself in the handshake.
  *
  * @param checksSends whether it checks permissions on sends
+ * @param countsUsage whether the objects that the client creates may count against quotas
  */
-record BrokerProfile(long runId, int protocolVersion, boolean checksSends, boolean verifiesSender, int messageLimit) {
+record BrokerProfile(
+        long runId,
+        int protocolVersion,
+        boolean checksSends,
+        boolean verifiesSender,
+        boolean countsUsage,
+        int messageLimit) {
     /** Applies before the first handshake. */
-    static final BrokerProfile UNKNOWN = new BrokerProfile(0, 0, false, false, Protocol.HIGHEST_MESSAGE_LIMIT);
+    static final BrokerProfile UNKNOWN = new BrokerProfile(0, 0, false, false, true, Protocol.HIGHEST_MESSAGE_LIMIT);
 
     private static final ErrorCodeAndText NO_LONGER_A_SHARD = new ErrorCodeAndText(
             ErrorCode.WRONG_SHARD, "broker was a shard and has lost its data, restore it or run epona shards replace");
@@ -26,6 +33,7 @@ record BrokerProfile(long runId, int protocolVersion, boolean checksSends, boole
                 welcome.protocolVersion(),
                 welcome.checksSends() == 1,
                 welcome.verifiesSender() == 1,
+                welcome.protocolVersion() < Protocol.EARLY_REQUEST_VERSION || welcome.countsUsage() == 1,
                 messageLimit);
     }
 

@@ -83,7 +83,7 @@ public final class ClientSession implements SessionXaBranches.Owner {
         acknowledgements = new AcknowledgementBatcher(sessionNumber, writer, link, consumers);
         flow = new ConsumerFlowControl(writer, consumers.orderGuard());
         ConsumerOpener consumerOpening =
-                new ConsumerOpener(sessionNumber, uri, writer, lock, consumers, flow, requests, transport::report);
+                new ConsumerOpener(sessionNumber, uri, writer, lock, consumers, flow, requests, transport);
         transaction = new LocalTransactionState(sends, consumers, consumerOpening);
         branches = new SessionXaBranches(
                 sessionNumber,
@@ -306,6 +306,7 @@ public final class ClientSession implements SessionXaBranches.Owner {
                 // return, be sent every session that was closed meanwhile.
                 discard();
             } else {
+                consumers().onSessionClosing();
                 isConfirmed = acknowledgements.awaitConfirmed(deadline);
                 endAtBroker(deadline, isConnectionClosing);
             }
@@ -327,15 +328,24 @@ public final class ClientSession implements SessionXaBranches.Owner {
             last = transactions.beginRecovery();
         }
         if (!isConnectionClosing) {
-            last = requests.begin(number -> SessionRequestEncoder.closeSession(number, sessionNumber), this::release);
+            IntFunction<OutgoingFrame> close = number -> SessionRequestEncoder.closeSession(number, sessionNumber);
+            last = mayCloseEarly() ? requests.beginEarly(close, this::release) : requests.begin(close, this::release);
         }
         requests.seal(isConnectionClosing ? null : last);
         if (last != null) {
-            link.awaitClosed(last::isComplete, deadline, "sessionClose");
+            link.awaitClosed(last::mayReturn, deadline, "sessionClose");
         }
         if (isConnectionClosing || link.hasFailed()) {
             release();
+        } else if (sends.isAllSettled()) {
+            // The connection may close before the response arrives.
+            sends.trimBuffers();
         }
+    }
+
+    /** Whether the session has nothing left that its close would hand over to other clients. */
+    private boolean mayCloseEarly() {
+        return requests.areAllEarly() && sends.isAllSettled() && consumers().areAllClosedAndSettled();
     }
 
     /** Stops routing frames here and frees the buffers: the application may keep the session, if only through a message. */
@@ -351,6 +361,26 @@ public final class ClientSession implements SessionXaBranches.Owner {
         lock.lock();
         try {
             return requests.call(frame, what);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Like {@link #request}, but does not block. */
+    RequestsAwaitingResponse.Request beginRequest(IntFunction<OutgoingFrame> frame) {
+        lock.lock();
+        try {
+            return requests.begin(frame, () -> {});
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Whether the broker has executed a request. */
+    boolean hasSucceeded(RequestsAwaitingResponse.Request request) {
+        lock.lock();
+        try {
+            return request.isComplete() && request.rejection() == null;
         } finally {
             lock.unlock();
         }

@@ -79,12 +79,13 @@ final class ConnectionFrameEncoder {
                                 .encodedLength());
     }
 
-    static OutgoingFrame resumeComplete() {
+    static OutgoingFrame resumeComplete(boolean hasHadShortLived) {
         return new OutgoingFrame(
                 FIXED_LENGTH,
                 (buffer, offset, header) -> Protocol.HEADER_LENGTH
                         + new ResumeCompleteEncoder()
                                 .wrapAndApplyHeader(buffer, offset, header)
+                                .shortLived((short) (hasHadShortLived ? 1 : 0))
                                 .encodedLength());
     }
 

@@ -1,6 +1,7 @@
 package io.epona.jms.link;
 
 import io.epona.jms.errors.JmsExceptionFactory;
+import io.epona.jms.receive.ConsumerHistory;
 import io.epona.jms.session.CutTokens;
 import io.epona.jms.session.ErrorCodeAndText;
 import io.epona.jms.session.FrameWriter;
@@ -41,6 +42,7 @@ final class ConnectionLifecycle implements FrameReader.Owner {
     private final FrameWriter writer;
     private final FrameRoutingTable routingTable;
     private final TemporaryDestinationRegistry temporaryNames;
+    private final ConsumerHistory consumerHistory;
     private final InboundFrameRouter router;
     private final LargeArrayAllocator allocator;
     private final Consumer<ErrorCodeAndText> onFailure;
@@ -49,6 +51,7 @@ final class ConnectionLifecycle implements FrameReader.Owner {
     private final ReconnectScheduler reconnects;
     private final Heartbeats heartbeats;
     private final LinkCloser closer;
+    private final SessionPermits permits = new SessionPermits();
     private final RepeatedFailureLimit repeats = new RepeatedFailureLimit();
     private ConnectionIdentity identity;
     private volatile ConnectionState state = ConnectionState.NEW;
@@ -82,6 +85,7 @@ final class ConnectionLifecycle implements FrameReader.Owner {
             FrameWriter writer,
             FrameRoutingTable routingTable,
             TemporaryDestinationRegistry temporaryNames,
+            ConsumerHistory consumerHistory,
             ShardListener shards,
             Consumer<ErrorCodeAndText> onFailure) {
         this.shards = shards;
@@ -99,8 +103,9 @@ final class ConnectionLifecycle implements FrameReader.Owner {
         this.writer = writer;
         this.routingTable = routingTable;
         this.temporaryNames = temporaryNames;
+        this.consumerHistory = consumerHistory;
         this.onFailure = onFailure;
-        router = new InboundFrameRouter(routingTable, shards, this::checkResumed, this::onMap);
+        router = new InboundFrameRouter(routingTable, permits, shards, this::checkResumed, this::onMap);
         dialer = new BrokerDialer(uri, lease, this::onConnected, this::onRoundFailed);
         reconnects = new ReconnectScheduler(uri, loop, new ReconnectBackoff(random), dialer, this::onResumeTimeout);
         heartbeats = new Heartbeats(loop, writer, site);
@@ -255,6 +260,7 @@ final class ConnectionLifecycle implements FrameReader.Owner {
         repeats.onWelcomed(loop.nowNs());
         boolean isSameRun = welcome.brokerRunId() == broker.runId();
         broker = BrokerProfile.of(welcome);
+        permits.onWelcome(welcome);
         int version = broker.protocolVersion();
         dialer.share(from.link());
         from.link().setMaxFrameLength((int) Math.min(Integer.MAX_VALUE, welcome.maxFrameLength()));
@@ -332,7 +338,7 @@ final class ConnectionLifecycle implements FrameReader.Owner {
             resuming.poll();
         }
         if (resuming.isEmpty()) {
-            writer.write(ConnectionFrameEncoder.resumeComplete());
+            writer.write(ConnectionFrameEncoder.resumeComplete(consumerHistory.hasHadShortLived()));
             moveTo(ConnectionState.LIVE);
             if (hasBeenLost) {
                 LOG.info(
@@ -359,7 +365,7 @@ final class ConnectionLifecycle implements FrameReader.Owner {
         } else if (state == ConnectionState.CLOSED) {
             session.events().onFailure(CLOSED);
         } else if (reader != null && reader.isWelcomed()) {
-            session.events().onLink(true);
+            permits.open(session.events(), state != ConnectionState.LIVE);
         } else if (outage != null) {
             session.events().onOverdue(outage);
         } else {

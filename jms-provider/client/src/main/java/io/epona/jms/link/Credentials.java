@@ -6,6 +6,7 @@ import io.epona.protocol.Protocol;
 import io.epona.protocol.scram.ScramKeys;
 import jakarta.jms.JMSException;
 import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
 import java.util.Arrays;
 
 /**
@@ -44,6 +45,14 @@ public final class Credentials {
                     "user name too long: length=" + length + " limit=" + Protocol.MAX_USER_LENGTH);
         }
         return new Credentials(user, password == null ? new char[0] : password.toCharArray());
+    }
+
+    /** Whether both have the same user name and password. */
+    boolean isSameAs(Credentials other) {
+        return user.equals(other.user)
+                && MessageDigest.isEqual(
+                        password().getBytes(StandardCharsets.UTF_16BE),
+                        other.password().getBytes(StandardCharsets.UTF_16BE));
     }
 
     boolean isAnonymous() {

@@ -52,6 +52,7 @@ import org.agrona.DirectBuffer;
 /** Decodes incoming frames and dispatches them to their session or consumer. Event loop only. */
 final class InboundFrameRouter {
     private final FrameRoutingTable routingTable;
+    private final SessionPermits permits;
     private final Runnable afterResponse;
     private final ShardListener shards;
     private final Runnable afterMap;
@@ -68,10 +69,15 @@ final class InboundFrameRouter {
      * @param afterMap runs when the listener has got a shard map
      */
     InboundFrameRouter(
-            FrameRoutingTable routingTable, ShardListener shards, Runnable afterResponse, Runnable afterMap) {
+            FrameRoutingTable routingTable,
+            SessionPermits permits,
+            ShardListener shards,
+            Runnable afterResponse,
+            Runnable afterMap) {
         this.shards = shards;
         this.afterMap = afterMap;
         this.routingTable = routingTable;
+        this.permits = permits;
         this.afterResponse = afterResponse;
     }
 
@@ -256,6 +262,7 @@ final class InboundFrameRouter {
     }
 
     private void onSessionOpened(SessionOpenedDecoder frame) {
+        permits.onOpened(frame);
         ClientSession session = routingTable.session(frame.session());
         if (session != null) {
             session.events().onOpened(frame);
@@ -273,7 +280,7 @@ final class InboundFrameRouter {
             for (ConsumerOpenedDecoder.RefusedDecoder each : frame.refused()) {
                 refused.add(each.deliveryId());
             }
-            consumer.handler().onOpened(request, consumer, refused, hasHoldEnded);
+            consumer.handler().onOpened(request, consumer, refused, hasHoldEnded, frame.mayCloseEarly() == 1);
             afterResponse.run();
         }
     }

@@ -3,6 +3,7 @@ package io.epona.jms.link;
 import io.epona.jms.errors.Backpressure;
 import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.receive.ClientConsumer;
+import io.epona.jms.receive.ConsumerHistory;
 import io.epona.jms.session.BrokerWaits;
 import io.epona.jms.session.CloseDeadline;
 import io.epona.jms.session.ErrorCodeAndText;
@@ -49,7 +50,8 @@ public final class ResumableConnection implements XaSessionTransport {
     private final FrameWriter writer;
     private final FrameRoutingTable routingTable = new FrameRoutingTable();
     private final TemporaryDestinationRegistry temporaryNames =
-            new TemporaryDestinationRegistry(() -> openSession(false), this::shard);
+            new TemporaryDestinationRegistry(() -> openSession(false), this::shard, this::isResumed, this::countsUsage);
+    private final ConsumerHistory consumerHistory = new ConsumerHistory();
     private final ConnectionLifecycle lifecycle;
     private final ShardListener shards;
     private final Consumer<JMSException> onFailure;
@@ -85,6 +87,7 @@ public final class ResumableConnection implements XaSessionTransport {
                 writer,
                 routingTable,
                 temporaryNames,
+                consumerHistory,
                 shards,
                 failure -> onFailure.accept(failure.toException()));
         loop.failures().watch(failureWatcher);
@@ -398,6 +401,10 @@ public final class ResumableConnection implements XaSessionTransport {
         return lifecycle.broker().protocolVersion();
     }
 
+    private boolean countsUsage() {
+        return lifecycle.broker().countsUsage();
+    }
+
     @Override
     public boolean checksSends() {
         return lifecycle.broker().checksSends();
@@ -411,6 +418,11 @@ public final class ResumableConnection implements XaSessionTransport {
     /** The run id of the broker that it is or was last connected to; 0 before the first handshake. */
     public long brokerRunId() {
         return lifecycle.broker().runId();
+    }
+
+    @Override
+    public ConsumerHistory consumerHistory() {
+        return consumerHistory;
     }
 
     @Override

@@ -26,6 +26,7 @@ final class SessionEventHandler {
     private final SessionLock lock;
     private final int openRequest;
     private final OutgoingFrame openFrame;
+    private final OutgoingFrame earlyOpenFrame;
     private final SendFlowControlWindow sends;
     private final RequestsAwaitingResponse requests;
     private final SessionOpener opener;
@@ -45,7 +46,9 @@ final class SessionEventHandler {
         this.lock = link.lock();
         this.openRequest = openRequest;
         this.openFrame = SessionRequestEncoder.openSession(
-                openRequest, sessionNumber, producerId, brokerSendTimeoutMs(uri), sends::earlierRunTo);
+                openRequest, sessionNumber, producerId, brokerSendTimeoutMs(uri), sends::earlierRunTo, false);
+        this.earlyOpenFrame = SessionRequestEncoder.openSession(
+                openRequest, sessionNumber, producerId, brokerSendTimeoutMs(uri), () -> 0, true);
         this.sends = sends;
         this.requests = requests;
         this.opener = opener;
@@ -70,6 +73,27 @@ final class SessionEventHandler {
                 opener.reopen(openFrame, isSameRun);
             }
         });
+    }
+
+    /**
+     * Opens a new session with one of the {@link SessionPermits}, and continues as if the broker had responded.
+     *
+     * @param retentionMs how long the broker remembers a lost producer
+     * @return false if the session has ended meanwhile
+     */
+    boolean openEarly(long retentionMs) {
+        lock.lock();
+        try {
+            if (isDiscarded() || link.hasFailed()) {
+                return false;
+            }
+            opener.reopen(earlyOpenFrame, true);
+            sends.onOpenedEarly(retentionMs);
+            completeOpen();
+            return true;
+        } finally {
+            lock.unlock();
+        }
     }
 
     /** See {@link SessionOpener#onForcedPromotion}. */
@@ -141,10 +165,16 @@ final class SessionEventHandler {
     void onOpened(SessionOpenedDecoder opened) {
         locked(() -> {
             sends.onOpened(opened, requests.isCloseSent());
-            requests.complete(openRequest, null);
-            opener.onSessionResponse();
-            signal();
+            completeOpen();
+            // An early session may have used up its first credit for what it had kept.
+            opener.replay();
         });
+    }
+
+    private void completeOpen() {
+        requests.complete(openRequest, null);
+        opener.onSessionResponse();
+        signal();
     }
 
     void onResponse(int request, ErrorCodeAndText rejection) {

@@ -1,7 +1,6 @@
 package io.epona.jms.link;
 
 import io.epona.jms.receive.SessionRequestEncoder;
-import io.epona.jms.session.ErrorCodeAndText;
 import io.epona.jms.session.FrameWriter;
 import io.epona.jms.session.RequestsAwaitingResponse;
 import io.epona.protocol.ErrorCode;
@@ -12,7 +11,9 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 
 /**
@@ -25,12 +26,15 @@ public final class TemporaryDestinationRegistry {
 
     private final Opener opener;
     private final IntSupplier shard;
+    private final BooleanSupplier isConnected;
+    private final BooleanSupplier countsUsage;
     /** Makes the names unique. It is not the connection id, which other clients must not learn. */
     private final UUID owner = UUID.randomUUID();
 
     private final AtomicLong lastNumber = new AtomicLong();
     private final AtomicLong reopenCount = new AtomicLong();
     private final Set<Name> names = ConcurrentHashMap.newKeySet();
+    private final AtomicReference<Spare> spare = new AtomicReference<>();
     private final ReentrantLock opening = new ReentrantLock();
     private ClientSession session;
 
@@ -39,9 +43,13 @@ public final class TemporaryDestinationRegistry {
         ClientSession open() throws JMSException;
     }
 
-    TemporaryDestinationRegistry(Opener opener, IntSupplier shard) {
+    /** @param countsUsage see {@link BrokerProfile} */
+    TemporaryDestinationRegistry(
+            Opener opener, IntSupplier shard, BooleanSupplier isConnected, BooleanSupplier countsUsage) {
         this.opener = opener;
         this.shard = shard;
+        this.isConnected = isConnected;
+        this.countsUsage = countsUsage;
     }
 
     private String prefix() {
@@ -50,17 +58,30 @@ public final class TemporaryDestinationRegistry {
 
     private record Name(DestinationKind kind, String text) {}
 
+    /** A queue that was requested along with a deletion, for the next {@link #create}. Nobody else knows its name yet. */
+    private record Spare(Name name, long reopensBefore, RequestsAwaitingResponse.Request request) {}
+
+    private Name newName(DestinationKind kind) {
+        return new Name(kind, prefix() + lastNumber.incrementAndGet());
+    }
+
     /**
      * Creates a temporary destination and returns its unique name. Blocks.
      *
      * @throws jakarta.jms.ResourceAllocationException if the connection has too many
      */
     public String create(DestinationKind kind) throws JMSException {
-        Name name = new Name(kind, prefix() + lastNumber.incrementAndGet());
+        Spare taken = kind == DestinationKind.QUEUE ? spare.getAndSet(null) : null;
+        Name name = taken == null ? newName(kind) : taken.name();
         long reopensBefore = reopenCount.get();
         // A resume must not list the name before a broker has accepted it, since it may exceed a quota with what it
         // lists.
-        requestCreation(name);
+        if (taken == null
+                || taken.reopensBefore() != reopensBefore
+                || !isConnected.getAsBoolean()
+                || !session().hasSucceeded(taken.request())) {
+            requestCreation(name);
+        }
         names.add(name);
         boolean isCreated = false;
         try {
@@ -91,17 +112,52 @@ public final class TemporaryDestinationRegistry {
         if (!names.contains(name)) {
             return;
         }
+        // An application that has had several probably creates one for each request.
+        if (kind == DestinationKind.QUEUE && lastNumber.get() > 1 && !countsUsage.getAsBoolean()) {
+            requestSpare();
+        }
+        boolean isDeleted = false;
+        while (!isDeleted) {
+            isDeleted = tryDelete(name);
+        }
+        names.remove(name);
+    }
+
+    private void requestSpare() throws JMSException {
+        opening.lock();
+        try {
+            if (spare.get() == null) {
+                Name name = newName(DestinationKind.QUEUE);
+                spare.set(new Spare(
+                        name,
+                        reopenCount.get(),
+                        session()
+                                .beginRequest(request ->
+                                        SessionRequestEncoder.createTemporary(request, name.kind(), name.text()))));
+            }
+        } finally {
+            opening.unlock();
+        }
+    }
+
+    /** Returns false if the request may have met a closed consumer, which a resume opens and closes again. */
+    private boolean tryDelete(Name name) throws JMSException {
+        long reopensBefore = reopenCount.get();
+        boolean wasConnected = isConnected.getAsBoolean();
         RequestsAwaitingResponse.Request request = session()
                 .request(
-                        number -> SessionRequestEncoder.deleteTemporary(number, kind, text),
-                        "delete temporary destination=" + text);
-        ErrorCodeAndText rejection = request.rejection();
-        boolean wasDoneBefore =
-                request.isRepeated() && rejection != null && rejection.code() == ErrorCode.INVALID_DESTINATION;
+                        number -> SessionRequestEncoder.deleteTemporary(number, name.kind(), name.text()),
+                        "delete temporary destination=" + name.text());
+        ErrorCode code =
+                request.rejection() == null ? null : request.rejection().code();
+        if (code == ErrorCode.DESTINATION_IN_USE && (!wasConnected || reopenCount.get() != reopensBefore)) {
+            return false;
+        }
+        boolean wasDoneBefore = request.isRepeated() && code == ErrorCode.INVALID_DESTINATION;
         if (!wasDoneBefore) {
             request.throwIfRejected();
         }
-        names.remove(name);
+        return true;
     }
 
     /** Whether the name is one of this connection's, deleted or not. */

@@ -66,6 +66,8 @@ public final class ClientConsumer {
     private ConsumerStallTimer stallTimer;
 
     private boolean isOpenOnLink;
+    private boolean isShortLived;
+    private boolean mayCloseEarly;
     private ErrorCodeAndText failure;
     /** Null if none is set. */
     private MessageArrivalListener onArrival;
@@ -276,6 +278,24 @@ public final class ClientConsumer {
     void openWith(RequestsAwaitingResponse.Request request) {
         openRequest = request;
         isOpenOnLink = false;
+    }
+
+    /** See {@link ConsumerHistory}. */
+    boolean isShortLived() {
+        return isShortLived;
+    }
+
+    void setShortLived(boolean isExpected) {
+        isShortLived = isExpected;
+    }
+
+    void setMayCloseEarly(boolean isAllowed) {
+        mayCloseEarly = isAllowed;
+    }
+
+    /** Whether it has no credit, prefetched message or group that its close would hand over to other consumers. */
+    boolean mayCloseEarly() {
+        return mayCloseEarly && prefetch.hasTakenSingle() && !prefetch.hasGroups();
     }
 
     /** The request that closes it; null before the close. */

@@ -69,6 +69,16 @@ public final class ConsumerFlowControl {
         return isStarted && !isRecovering && consumer.isOpenOnLink();
     }
 
+    /** Asks for one message ahead of the response to the consumer's open request, so that both arrive together. */
+    void grantSingle(ClientConsumer consumer) {
+        if (isStarted
+                && !isRecovering
+                && !orderGuard.isUp()
+                && !consumer.prefetch().isNone()) {
+            consumer.prefetch().grantSingle(consumer.number(), writer);
+        }
+    }
+
     /** Grants full credit to a consumer that has none. */
     void grant(ClientConsumer consumer) {
         if (!isStarted) {

@@ -12,8 +12,9 @@ public interface ConsumerFrameHandler {
 
     /**
      * @param hasHoldEnded whether the consumer's unacknowledged messages were available to other consumers meanwhile
+     * @param mayCloseEarly whether it keeps nothing from other clients while it has neither credit nor messages
      */
-    void onOpened(int request, ClientConsumer consumer, Set<Long> refused, boolean hasHoldEnded);
+    void onOpened(int request, ClientConsumer consumer, Set<Long> refused, boolean hasHoldEnded, boolean mayCloseEarly);
 
     /** Some unacknowledged messages of a consumer that is being reopened went to other consumers; more may follow. */
     void onHeldRefused(ClientConsumer consumer, Set<Long> refused);

@@ -1,11 +1,14 @@
 package io.epona.jms.receive;
 
 import io.epona.jms.session.LinkCall;
+import io.epona.jms.session.OutgoingFrame;
 import io.epona.jms.session.RequestsAwaitingResponse;
 import io.epona.jms.session.SessionLink;
 import io.epona.jms.session.SessionLock;
 import io.epona.protocol.EponaUri;
+import io.epona.protocol.Protocol;
 import jakarta.jms.JMSException;
+import java.util.function.IntFunction;
 
 /**
  * Opens and closes the consumers of a session, and removes closed ones once their deliveries are settled. Any thread; blocking
@@ -55,6 +58,8 @@ public final class ConsumerLifecycle {
     public ClientConsumer open(ConsumerDestinationSpec spec, boolean isDeferrable) throws JMSException {
         String what = "open consumer destination=" + spec.destination() + " subscription=" + spec.subscription();
         ClientConsumer consumer = create(spec);
+        consumer.setShortLived(transport.protocolVersion() >= Protocol.EARLY_REQUEST_VERSION
+                && transport.consumerHistory().onOpening(spec));
         LinkCall call = isDeferrable ? LinkCall.SHARD_EXCHANGE : LinkCall.EXCHANGE;
         lock.lock();
         try {
@@ -118,24 +123,36 @@ public final class ConsumerLifecycle {
     /**
      * Blocks until the broker has closed the consumer, or a timeout; while disconnected, the request is sent after the
      * reconnect. Delivered messages can still be acknowledged. If the session is already closing, that close covers the
-     * consumer.
+     * consumer. A close that {@linkplain ClientConsumer#mayCloseEarly hands nothing over} blocks only until its request has left.
      */
     public void close(ClientConsumer consumer) {
         lock.lock();
         try {
             if (!consumer.isClosing() && !link.hasFailed() && !requests.isSealed()) {
-                acknowledgements.writeAndRequestConfirmation();
+                if (consumer.mayCloseEarly()) {
+                    // A confirmation would cost each short-lived consumer an fsync.
+                    acknowledgements.write();
+                } else {
+                    acknowledgements.writeAndRequestConfirmation();
+                }
                 beginEnd(consumer);
                 lock.signalArrival();
             }
             link.awaitClosed(
-                    () -> consumer.state() == ClientConsumer.State.CLOSED, transport.closeDeadline(), "consumerClose");
+                    () -> consumer.state() == ClientConsumer.State.CLOSED
+                            || consumer.closeRequest() != null
+                                    && consumer.closeRequest().mayReturn(),
+                    transport.closeDeadline(),
+                    "consumerClose");
         } finally {
             lock.unlock();
         }
     }
 
     private void beginEnd(ClientConsumer consumer) {
+        transport
+                .consumerHistory()
+                .onClosing(consumer.spec(), consumer.deliveries().deliveredTo());
         consumer.moveTo(ClientConsumer.State.CLOSING);
         // No broker knows a consumer that has never been opened on a link.
         if (consumer.failure() == null && consumer.openRequest() != null) {
@@ -156,17 +173,17 @@ public final class ConsumerLifecycle {
         }
     }
 
-    private RequestsAwaitingResponse.Request beginClose(ClientConsumer consumer) {
+    private void beginClose(ClientConsumer consumer) {
         if (consumer.deliveries().isReordered()) {
             consumers.returnPrefetched(consumer);
         }
         consumer.deliveries().dropPrefetched();
         long deliveredTo = consumer.deliveries().deliveredTo();
-        RequestsAwaitingResponse.Request request = requests.begin(
-                number -> SessionRequestEncoder.closeConsumer(number, consumer.number(), deliveredTo),
-                () -> onClosed(consumer));
-        consumer.closeWith(request);
-        return request;
+        IntFunction<OutgoingFrame> frame =
+                number -> SessionRequestEncoder.closeConsumer(number, consumer.number(), deliveredTo);
+        Runnable onResponse = () -> onClosed(consumer);
+        consumer.closeWith(
+                consumer.mayCloseEarly() ? requests.beginEarly(frame, onResponse) : requests.begin(frame, onResponse));
     }
 
     private void onClosed(ClientConsumer consumer) {
@@ -189,6 +206,23 @@ public final class ConsumerLifecycle {
             consumers.remove(consumer);
             transport.remove(consumer);
         }
+    }
+
+    /** Notes the consumers that end with their session, as those of a {@code JMSContext} usually do. Lock held. */
+    public void onSessionClosing() {
+        for (ClientConsumer consumer : consumers.all()) {
+            if (!consumer.isClosing()) {
+                transport
+                        .consumerHistory()
+                        .onClosing(consumer.spec(), consumer.deliveries().deliveredTo());
+            }
+        }
+    }
+
+    /** Whether the application has closed all consumers, and the broker has confirmed all their acknowledgements. Lock held. */
+    public boolean areAllClosedAndSettled() {
+        return consumers.all().stream()
+                .allMatch(each -> each.isClosing() && each.deliveries().count() == 0);
     }
 
     /** Whether the session has consumers, counting closed ones that are not yet settled. Lock held. */

@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Consumer;
 
 /** Opens the consumers of a session on a link, and reopens them after a reconnect. Guarded by the session lock. */
 public final class ConsumerOpener {
@@ -23,13 +22,12 @@ public final class ConsumerOpener {
     private final SessionConsumerSet consumers;
     private final ConsumerFlowControl flow;
     private final RequestsAwaitingResponse requests;
-    private final Consumer<ErrorCodeAndText> onConsumerLost;
+    private final SessionTransport transport;
     private final Set<ClientConsumer> pending = new LinkedHashSet<>();
     private final List<DeliveryLostInOutage> lostDeliveries = new ArrayList<>();
     private Runnable onEachResponse = () -> {};
     private Runnable beforeReopen = () -> {};
 
-    /** @param onConsumerLost notified when the broker refuses to reopen a consumer that the application still uses */
     public ConsumerOpener(
             int sessionNumber,
             EponaUri uri,
@@ -38,7 +36,7 @@ public final class ConsumerOpener {
             SessionConsumerSet consumers,
             ConsumerFlowControl flow,
             RequestsAwaitingResponse requests,
-            Consumer<ErrorCodeAndText> onConsumerLost) {
+            SessionTransport transport) {
         this.sessionNumber = sessionNumber;
         this.uri = uri;
         this.writer = writer;
@@ -46,7 +44,7 @@ public final class ConsumerOpener {
         this.consumers = consumers;
         this.flow = flow;
         this.requests = requests;
-        this.onConsumerLost = onConsumerLost;
+        this.transport = transport;
     }
 
     public void onEachResponse(Runnable action) {
@@ -109,6 +107,9 @@ public final class ConsumerOpener {
     /** Opens a new consumer. */
     void open(ClientConsumer consumer) {
         open(consumer, false, true);
+        if (consumer.isShortLived()) {
+            flow.grantSingle(consumer);
+        }
     }
 
     private void open(ClientConsumer consumer, boolean isResumed, boolean isHolding) {
@@ -205,12 +206,17 @@ public final class ConsumerOpener {
             requests.begin(
                     number -> SessionRequestEncoder.closeConsumer(number, consumer.number(), deliveredTo), () -> {});
         }
-        flow.grant(consumer);
+        if (!consumer.prefetch().isSingle()) {
+            flow.grant(consumer);
+        }
         consumer.arrived();
         lock.signalArrival();
     }
 
     private void onRefused(ClientConsumer consumer, ErrorCodeAndText rejection) {
+        if (consumer.state() != ClientConsumer.State.OPENING && consumer.spec().survivesRestart()) {
+            transport.consumerHistory().onReopenRejected();
+        }
         // The subscription is deleted or has another owner, so all its deliveries are lost.
         loseAll(consumer);
         if (consumer.state() == ClientConsumer.State.CLOSING) {
@@ -219,7 +225,7 @@ public final class ConsumerOpener {
             consumer.fail(rejection);
             consumer.arrived();
             lock.signalArrival();
-            onConsumerLost.accept(rejection);
+            transport.report(rejection);
         }
     }
 }

@@ -28,6 +28,7 @@ final class PrefetchCredit {
 
     private long usedBytes;
     private boolean isGranted;
+    private boolean isSingle;
 
     /** How many more grants report that the application has waited. */
     private int waitedGrants;
@@ -56,6 +57,30 @@ final class PrefetchCredit {
         if (grantedMessages > 0 || grantedBytes > 0) {
             writer.consumerCredit(consumer.number(), grantedMessages, grantedBytes, false, 0);
         }
+    }
+
+    /** Grants one message. The rest of the window counts as used, and is withheld until {@link #endSingle}. */
+    void grantSingle(int consumer, FrameWriter writer) {
+        isGranted = true;
+        isSingle = true;
+        usedMessages = messages - 1;
+        writer.consumerCredit(consumer, 1, bytes, false, 0);
+    }
+
+    boolean isSingle() {
+        return isSingle;
+    }
+
+    /** Whether the application has taken the only message that the broker was allowed to send. */
+    boolean hasTakenSingle() {
+        return isSingle && usedBytes > 0;
+    }
+
+    /** Notes that the application wants a message, and returns whether that frees the rest of the window. */
+    boolean endSingle() {
+        boolean isEnding = hasTakenSingle();
+        isSingle &= !isEnding;
+        return isEnding;
     }
 
     /** Applies the broker's limit to the window; 0 lifts it. A limit never makes the consumer fetch on demand. */
@@ -88,6 +113,7 @@ final class PrefetchCredit {
     /** The credit is zero until the next {@link #grantAll}. */
     void revoke() {
         isGranted = false;
+        isSingle = false;
         starvedAt = 0;
     }
 
@@ -150,7 +176,7 @@ final class PrefetchCredit {
 
     /** Grants the used credit again once half of it is used. */
     void replenish(int consumer, FrameWriter writer, SessionLock lock) {
-        if (!isOnDemand() && isGranted && (messagesBeforeGrant() < 0 || bytesBeforeGrant() < 0)) {
+        if (!isOnDemand() && isGranted && !isSingle && (messagesBeforeGrant() < 0 || bytesBeforeGrant() < 0)) {
             int overdraftMessages =
                     usedMessages < 0 || messages < configuredMessages ? 0 : overdraft.measure(lock.nowNs());
             grant(consumer, Math.max(0, usedMessages), overdraftMessages, writer);

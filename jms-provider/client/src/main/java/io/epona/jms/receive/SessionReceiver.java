@@ -150,6 +150,10 @@ public final class SessionReceiver implements ConsumerFrameHandler {
                 return delivery;
             }
             consumer.prefetch().onEmpty();
+            if (consumer.prefetch().endSingle()) {
+                replenish(consumer);
+            }
+
             // A later message would overtake one that is about to be returned.
             if (mayFetch && consumer.surplus() != ClientConsumer.Surplus.RETURNING) {
                 consumer.prefetch().requestOne(consumer.number(), writer);
@@ -434,7 +438,8 @@ public final class SessionReceiver implements ConsumerFrameHandler {
     }
 
     @Override
-    public void onOpened(int request, ClientConsumer consumer, Set<Long> refused, boolean hasHoldEnded) {
+    public void onOpened(
+            int request, ClientConsumer consumer, Set<Long> refused, boolean hasHoldEnded, boolean mayCloseEarly) {
         lock.lock();
         try {
             opener.onRefused(consumer, refused);
@@ -444,6 +449,7 @@ public final class SessionReceiver implements ConsumerFrameHandler {
                 opener.onHoldEnded(consumer);
             }
             returner.onReopened(consumer);
+            consumer.setMayCloseEarly(mayCloseEarly);
             requests.complete(request, null);
             lifecycle.forgetSettled();
         } finally {

@@ -48,11 +48,11 @@ public final class SessionRequestEncoder {
      * @param earlierRunTo the last sequence written to an earlier run of the broker; read each time the frame is written
      */
     public static OutgoingFrame openSession(
-            int request, int session, long producerId, int sendTimeoutMs, LongSupplier earlierRunTo) {
+            int request, int session, long producerId, int sendTimeoutMs, LongSupplier earlierRunTo, boolean isEarly) {
         return new OutgoingFrame(FIXED_LENGTH, (buffer, offset, header) -> {
             OpenSessionEncoder open = new OpenSessionEncoder().wrapAndApplyHeader(buffer, offset, header);
             open.request(request).session(session).producerId(producerId).sendTimeoutMs(sendTimeoutMs);
-            open.earlierRunTo(earlierRunTo.getAsLong());
+            open.earlierRunTo(earlierRunTo.getAsLong()).early((short) (isEarly ? 1 : 0));
             return Protocol.HEADER_LENGTH + open.encodedLength();
         });
     }
@@ -94,6 +94,7 @@ public final class SessionRequestEncoder {
                     .heldMore(held.countBehind())
                     .recallable((short) 1)
                     .settledTo(settledTo)
+                    .shortLived((short) (consumer.isShortLived() ? 1 : 0))
                     .unconfirmed((short) (consumer.state() == ClientConsumer.State.OPENING ? 1 : 0))
                     .priority(uri.option(UriOption.CONSUMER_PRIORITY))
                     .from(options.startPosition().position());

@@ -19,6 +19,8 @@ public interface SessionTransport {
     /** Stops routing frames to the consumer. */
     void remove(ClientConsumer consumer);
 
+    ConsumerHistory consumerHistory();
+
     /** Whether a session has not been removed. */
     boolean isOpen(int session);
 

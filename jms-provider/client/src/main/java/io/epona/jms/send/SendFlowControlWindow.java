@@ -68,6 +68,9 @@ public final class SendFlowControlWindow {
     private ArrayDeque<UnconfirmedSendOrCommit> toReplay = new ArrayDeque<>();
     private long creditBytes;
 
+    /** Whether the session was opened early on this link, and the response has yet to arrive. */
+    private boolean isAheadOfOpen;
+
     /** The quota that slows the session down, in bytes per second; 0 if none does. */
     private long throttledTo;
     /** The credit that the broker granted when the session was last opened. */
@@ -143,7 +146,9 @@ public final class SendFlowControlWindow {
      * @param checksSends whether the broker has permissions or limits, or creates no destinations
      */
     public boolean needsConfirmation(EponaDestination destination, boolean checksSends) {
-        if (!checksSends && !isRejectionAnnounced || destination.name().startsWith(Protocol.TEMPORARY_PREFIX)) {
+        // The warning of a broker that is near a limit precedes the response to the open.
+        if (!checksSends && !isRejectionAnnounced && !isAheadOfOpen
+                || destination.name().startsWith(Protocol.TEMPORARY_PREFIX)) {
             return false;
         } else if (knownDestinations.size() >= KNOWN_LIMIT) {
             knownDestinations.clear();
@@ -285,14 +290,33 @@ public final class SendFlowControlWindow {
         creditBytes += bytes;
     }
 
+    /** Starts with the credit that the broker has promised to an early session. */
+    public void onOpenedEarly(long brokerRetentionMs) {
+        isAheadOfOpen = true;
+        creditBytes = Protocol.EARLY_CREDIT_BYTES;
+        windowBytes = creditBytes;
+        retentionMs = brokerRetentionMs;
+    }
+
+    /** Whether the broker is known to have processed every send and commit. */
+    public boolean isAllSettled() {
+        return log.isSettled(Math.max(sequenceAfterUnconfirmed, log.nextSequence() - 1));
+    }
+
     /**
      * Settles the sequences that the broker has processed or may have forgotten. Only the rest may be resent.
      *
      * @param isCloseSent whether the broker may have closed the session, which makes it forget the producer
      */
     public void onOpened(SessionOpenedDecoder opened, boolean isCloseSent) {
-        creditBytes = opened.creditBytes();
-        windowBytes = creditBytes;
+        windowBytes = opened.creditBytes();
+        if (isAheadOfOpen) {
+            // The response precedes all sends, and says nothing about them.
+            isAheadOfOpen = false;
+            creditBytes += windowBytes - Protocol.EARLY_CREDIT_BYTES;
+            return;
+        }
+        creditBytes = windowBytes;
         // Before version 16 both fields are absent, and negative.
         retentionMs = Math.min(retentionMs, Math.max(Protocol.MIN_PRODUCER_RETENTION_MS, opened.retentionMs()));
         log.rejectTo(opened.unknownTo(), FORGOTTEN);
@@ -315,6 +339,7 @@ public final class SendFlowControlWindow {
 
     /** Called when the link is lost. */
     public void onLost() {
+        isAheadOfOpen = false;
         creditBytes = 0;
         unsent.reset();
         throttledTo = 0;

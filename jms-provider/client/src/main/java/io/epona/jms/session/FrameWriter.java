@@ -218,6 +218,26 @@ public final class FrameWriter {
         }
     }
 
+    /**
+     * Runs a task on the event loop once the frames so far have left, or were dropped.
+     *
+     * @return false if that is already so, in which case the task will not run
+     */
+    boolean afterFlush(Runnable task) {
+        lock.lock();
+        try {
+            sends.close(filling);
+            if (filling.isEmpty()) {
+                return isFlushing && EventLoops.execute(loop, task);
+            }
+            filling.afterLastFrame(() -> EventLoops.execute(loop, task));
+            scheduleFlush();
+            return true;
+        } finally {
+            lock.unlock();
+        }
+    }
+
     private FrameLink write(OutgoingFrame frame, boolean isAwaited) {
         lock.lock();
         try {

@@ -33,6 +33,8 @@ public final class RequestsAwaitingResponse {
         private final Runnable onResponse;
         private int writeCount;
         private boolean isComplete;
+        private boolean isEarly;
+        private boolean hasLeft;
         private ErrorCodeAndText rejection;
 
         private Request(int number, OutgoingFrame frame, Runnable onResponse) {
@@ -47,6 +49,11 @@ public final class RequestsAwaitingResponse {
 
         public boolean isComplete() {
             return isComplete;
+        }
+
+        /** Whether its caller may return: it is complete, or it is early and would survive the exit of this process. */
+        public boolean mayReturn() {
+            return isComplete || hasLeft;
         }
 
         /** Null if the request succeeded or is still pending. */
@@ -107,6 +114,32 @@ public final class RequestsAwaitingResponse {
     /** Like {@link #begin}, but writes the frame on this thread if possible. */
     public Request beginAtOnce(IntFunction<OutgoingFrame> frame, Runnable onResponse) {
         return begin(frame, onResponse, true);
+    }
+
+    /**
+     * Begins an early request, whose caller need not wait for the response: the broker cannot reject it, and no other client depends
+     * on it. Like any request, it is repeated after a reconnect.
+     */
+    public Request beginEarly(IntFunction<OutgoingFrame> frame, Runnable onResponse) {
+        Request request = beginAtOnce(frame, onResponse);
+        request.isEarly = true;
+        request.hasLeft = request.writeCount > 0 && !writer.afterFlush(() -> onLeft(request));
+        return request;
+    }
+
+    private void onLeft(Request request) {
+        lock.lock();
+        try {
+            request.hasLeft = true;
+            lock.signalResponse();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Whether all pending requests, if any, are early ones. */
+    public boolean areAllEarly() {
+        return open.values().stream().allMatch(request -> request.isEarly);
     }
 
     private Request begin(IntFunction<OutgoingFrame> frame, Runnable onResponse, boolean isAwaited) {

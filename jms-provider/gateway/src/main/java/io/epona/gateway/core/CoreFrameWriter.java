@@ -160,6 +160,7 @@ final class CoreFrameWriter {
                 .session(session)
                 .producerId(producerId)
                 .sendTimeoutMs(OpenSessionEncoder.sendTimeoutMsNullValue())
+                .early((short) 0)
                 .earlierRunTo(0)
                 .encodedLength());
     }
@@ -242,6 +243,7 @@ final class CoreFrameWriter {
                 .nextDeliveryId(1)
                 .heldMore(0)
                 .unconfirmed((short) 1)
+                .shortLived((short) 0)
                 .recallable(flag(false))
                 .settledTo(0)
                 .priority(OpenConsumerEncoder.priorityNullValue())

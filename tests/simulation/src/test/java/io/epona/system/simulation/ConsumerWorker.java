@@ -60,7 +60,7 @@ final class ConsumerWorker implements Worker {
         workload.observer.trace("open consumer " + source);
         MessageConsumer consumer = source.subscribe(session.jms());
         activeNs = workload.scheduler.nowNs();
-        untilClose = 1 + random.nextInt(60);
+        untilClose = workload.scenario.has(Feature.SHORT_LIVED) && random.nextInt(16) > 0 ? 1 : 1 + random.nextInt(60);
         if (workload.scenario.has(Feature.SHARDS)) {
             // A consumer that fetches on demand returns what the other shards have sent, and a move reopens consumers.
             workload.history.onRequeue(source, source.origin());

@@ -67,7 +67,9 @@ enum Feature {
     /** Each broker has a standby at a second site, which faults hit too. Only a run with faults switches over under load. */
     STANDBY,
     /** The resume timeout fails only calls. No connection may then fail because of an outage. */
-    RESUME_FOREVER;
+    RESUME_FOREVER,
+    /** Most producers close their session after one burst, and most consumers close after one message. */
+    SHORT_LIVED;
 
     /** Draws about half of the features. Those after {@link #LARGE_SENDERS} take no numbers from the run's generator. */
     static Set<Feature> draw(long seed, Random random) {

@@ -61,7 +61,9 @@ final class ProducerWorker implements Worker {
             // Only now, because draining begins when all producers are done, and a commit may wait long for a full
             // queue.
             remainingBursts--;
-        } while (!isDone() && session.isUsable() && random.nextInt(10) > 0);
+        } while (!isDone()
+                && session.isUsable()
+                && random.nextInt(10) > (workload.scenario.has(Feature.SHORT_LIVED) ? 7 : 0));
     }
 
     private boolean sendBurst(RecordingSession session) {

@@ -156,7 +156,12 @@ public final class ClientRequestDecoder {
                         .onMapApplied(new ShardMapAppliedDecoder()
                                 .wrap(buffer, body, blockLength, version)
                                 .mapVersion());
-            case ResumeCompleteDecoder.TEMPLATE_ID -> connection.finishResume();
+            case ResumeCompleteDecoder.TEMPLATE_ID ->
+                connection.finishResume(blockLength > 0
+                        && new ResumeCompleteDecoder()
+                                        .wrap(buffer, body, blockLength, version)
+                                        .shortLived()
+                                == 1);
             case HeartbeatDecoder.TEMPLATE_ID -> {
                 // Receiving the heartbeat is all that matters.
             }
@@ -172,7 +177,7 @@ public final class ClientRequestDecoder {
 
     private void openSession(BrokerConnection connection, OpenSessionDecoder frame, int blockLength) {
         long sendTimeoutMs = frame.sendTimeoutMs();
-        long earlierRunTo = blockLength < OpenSessionDecoder.BLOCK_LENGTH ? 0 : frame.earlierRunTo();
+        long earlierRunTo = blockLength < OpenSessionDecoder.earlyEncodingOffset() ? 0 : frame.earlierRunTo();
         if (earlierRunTo > 0) {
             connection.checkMayResumeWork();
         }
@@ -182,7 +187,8 @@ public final class ClientRequestDecoder {
                     (int) frame.session(),
                     nonZero(frame.producerId()),
                     sendTimeoutMs == OpenSessionDecoder.sendTimeoutMsNullValue() ? -1 : sendTimeoutMs,
-                    earlierRunTo);
+                    earlierRunTo,
+                    blockLength > OpenSessionDecoder.earlyEncodingOffset() && frame.early() == 1);
         } catch (RequestRejectedException e) {
             responses.reject(connection, frame.request(), e);
         }
@@ -264,7 +270,8 @@ public final class ClientRequestDecoder {
                 frame.flags().loads(),
                 hasPriority,
                 frame.flags().batches(),
-                frame.recallable() == 1);
+                frame.recallable() == 1,
+                frame.shortLived() == 1);
         boolean isResumed = frame.flags().resumed();
         boolean isInUse = isResumed && frame.unconfirmed() != 1;
         long nextDeliveryId = frame.nextDeliveryId();

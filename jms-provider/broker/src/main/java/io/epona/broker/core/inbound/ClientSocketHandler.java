@@ -349,7 +349,10 @@ public final class ClientSocketHandler {
                         hasMap,
                         settings.limits().messageSize(),
                         access.users().verifiesSenders(),
-                        acceptor.connections().promotions().siteState()));
+                        acceptor.connections().promotions().siteState(),
+                        connection.permits().grant(),
+                        settings.xa().producerRetentionMs(),
+                        connection.quotas().isCounted()));
         if (hasMap) {
             frames.shardMapChanged(socket, shards.shard(), shards.durableMap());
         }

@@ -67,12 +67,17 @@ public final class ProducerCredit implements ProducerThrottle.Waiter {
         this.onRelease = onRelease;
     }
 
-    /** Resets the window when the session opens, and returns the initial credit. */
-    public long begin() {
+    /**
+     * Resets the window when the session opens, and returns the initial credit.
+     *
+     * @param promised the credit that the client may have used already
+     */
+    public long begin(long promised) {
         release();
         // A resumed session keeps its unspent credit, so that the resend of what was lost in transit does not wait for
         // a quota.
         credit = Math.min(fullWindow, Math.max(rate.allowedCredit(), Math.min(credit, rate.maxCredit())));
+        credit = Math.max(credit, promised);
         rate.onGranted(credit);
         window = fullWindow;
         processing = 0;

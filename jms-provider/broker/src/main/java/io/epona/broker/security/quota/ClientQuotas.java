@@ -46,6 +46,11 @@ public final class ClientQuotas {
         return account != null;
     }
 
+    /** Whether a quota applies to the client at present. */
+    public boolean isLimited(Quota quota) {
+        return !isExempt && account.limit(quota) != null;
+    }
+
     /** The name to journal with what the client creates; empty if that is not counted. */
     public String creator() {
         return account == null ? "" : account.name();

@@ -77,7 +77,10 @@ public final class BrokerFrameEncoder {
             boolean isSharded,
             int messageLimit,
             boolean verifiesSender,
-            SiteState site) {}
+            SiteState site,
+            int sessionPermits,
+            long retentionMs,
+            boolean countsUsage) {}
 
     public void welcome(ClientSocket socket, WelcomeFields fields) {
         byte[] product = text("Epona");
@@ -102,6 +105,9 @@ public final class BrokerFrameEncoder {
                 .deploymentId(fields.site().deploymentId())
                 .siteEpoch(fields.site().epoch().number())
                 .forcedPromotionMs(fields.site().epoch().forced().timeMs())
+                .sessionPermits((short) fields.sessionPermits())
+                .retentionMs(fields.retentionMs())
+                .countsUsage((short) (fields.countsUsage() ? 1 : 0))
                 .putProduct(product, 0, product.length);
         socket.end(HEADER + welcome.encodedLength());
     }
@@ -204,7 +210,7 @@ public final class BrokerFrameEncoder {
     }
 
     public void sessionOpened(
-            ClientSocket socket, long request, long session, long creditBytes, ProducerOutcomes outcomes) {
+            ClientSocket socket, long request, long session, long creditBytes, ProducerOutcomes outcomes, int permits) {
         Map<Long, ErrorCode> rejected = outcomes.rejections();
         int groupLength = SessionOpenedEncoder.RejectedEncoder.HEADER_SIZE
                 + rejected.size() * SessionOpenedEncoder.RejectedEncoder.sbeBlockLength();
@@ -215,6 +221,7 @@ public final class BrokerFrameEncoder {
                 .session(session)
                 .lastSequence(outcomes.lastSequence())
                 .creditBytes(creditBytes)
+                .sessionPermits((short) permits)
                 .unknownTo(outcomes.unknownTo())
                 .retentionMs(outcomes.retentionMs())
                 .rejectedCount(rejected.size());
@@ -278,7 +285,12 @@ public final class BrokerFrameEncoder {
      *     them
      */
     public void consumerOpened(
-            ClientSocket socket, long request, long consumer, boolean hasHoldEnded, LongArrayList refused) {
+            ClientSocket socket,
+            long request,
+            long consumer,
+            boolean hasHoldEnded,
+            boolean mayCloseEarly,
+            LongArrayList refused) {
         int groupLength = ConsumerOpenedEncoder.RefusedEncoder.HEADER_SIZE
                 + refused.size() * ConsumerOpenedEncoder.RefusedEncoder.sbeBlockLength();
         MutableDirectBuffer buffer = socket.begin(HEADER + ConsumerOpenedEncoder.BLOCK_LENGTH + groupLength);
@@ -286,6 +298,7 @@ public final class BrokerFrameEncoder {
                 .wrapAndApplyHeader(buffer, socket.offset(), header)
                 .request(request)
                 .consumer(consumer)
+                .mayCloseEarly((short) (mayCloseEarly ? 1 : 0))
                 .holdEnded((short) (hasHoldEnded ? 1 : 0))
                 .refusedCount(refused.size());
         for (int i = 0; i < refused.size(); i++) {

@@ -99,6 +99,12 @@ public final class JournalEffectWriter {
         return scope;
     }
 
+    /** Opens a scope for effects that a crash may lose: they are deferrable, and cause no fsync. */
+    public WriteDurabilityScope dispensable() {
+        scope = scope.nested(Durability.OS, true);
+        return scope;
+    }
+
     /** Closes the innermost scope and restores the outer one. */
     void close(WriteDurabilityScope closed, WriteDurabilityScope outer) {
         assert scope == closed : "an inner durability scope is still open";

@@ -77,6 +77,7 @@ final class OldClient {
                                 .session(1)
                                 .producerId(id)
                                 .sendTimeoutMs(0)
+                                .early((short) 0)
                                 .earlierRunTo(sentTo)
                                 .encodedLength());
                 outcome = read(socket);
@@ -84,6 +85,7 @@ final class OldClient {
                         socket,
                         new ResumeCompleteEncoder()
                                 .wrapAndApplyHeader(buffer, Protocol.LENGTH_PREFIX, header)
+                                .shortLived((short) 0)
                                 .encodedLength());
                 read(socket);
             }

@@ -218,8 +218,8 @@ public final class SimulatedBroker {
                 scheduler.fail(new AssertionError("broker has failed: " + cause, cause));
             }
         });
-        // A real node does not stand for election until it has room to catch up.
-        store().setFull(isDiskFull && cluster == null);
+        // A real node does not stand for election until it has room to catch up, and a first segment needs room too.
+        store().setFull(isDiskFull && cluster == null && !store().isEmpty());
         try {
             CoreRecovery recovery = new CoreRecovery(settings, this::openJournal, this::nowMs);
             if (site == null) {
@@ -303,6 +303,10 @@ public final class SimulatedBroker {
     /** The writes, fsyncs and other operations so far. */
     public long diskOperationCount() {
         return diskOperationCount;
+    }
+
+    public long fsyncCount() {
+        return store().fsyncCount();
     }
 
     private void onDiskOperation() {

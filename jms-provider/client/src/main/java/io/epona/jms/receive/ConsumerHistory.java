@@ -1,0 +1,44 @@
+package io.epona.jms.receive;
+
+import io.epona.protocol.wire.DestinationKind;
+
+/**
+ * Predicts from a connection's closed queue consumers whether the next is short-lived, that is, closed after one message. Such a
+ * consumer asks for that message with its open request, and for more only when the application does. A wrong prediction costs a round
+ * trip. Thread-safe.
+ */
+public final class ConsumerHistory {
+    private static final int STREAK = 2;
+
+    private int streak;
+    private boolean hasHadShortLived;
+
+    /** A consumer that has received nothing does not show what the application would have done. */
+    synchronized void onClosing(ConsumerDestinationSpec spec, long receivedCount) {
+        if (isEligible(spec) && receivedCount > 0) {
+            streak = receivedCount == 1 ? Math.min(STREAK, streak + 1) : 0;
+        }
+    }
+
+    /** Returns whether a new consumer is to be short-lived. */
+    synchronized boolean onOpening(ConsumerDestinationSpec spec) {
+        boolean isShortLived = streak == STREAK && isEligible(spec);
+        hasHadShortLived |= isShortLived;
+        return isShortLived;
+    }
+
+    private static boolean isEligible(ConsumerDestinationSpec spec) {
+        return spec.kind() == DestinationKind.QUEUE && !spec.isLoading();
+    }
+
+    /** The broker has not learned which messages the application has seen, so it must mark them all. */
+    synchronized void onReopenRejected() {
+        streak = 0;
+        hasHadShortLived = false;
+    }
+
+    /** Whether the broker may have kept the connection attached to a queue on which it has no consumer and no message. */
+    public synchronized boolean hasHadShortLived() {
+        return hasHadShortLived;
+    }
+}

@@ -1,0 +1,207 @@
+package io.epona.system.simulation.idiom;
+
+import static io.epona.system.simulation.DeliveryFixture.describe;
+import static io.epona.system.simulation.DeliveryFixture.drain;
+import static io.epona.system.simulation.DeliveryFixture.pass;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.epona.broker.users.Users;
+import io.epona.system.simulation.world.Coroutine;
+import io.epona.system.simulation.world.SimulatedBroker;
+import jakarta.jms.DeliveryMode;
+import jakarta.jms.InvalidDestinationException;
+import jakarta.jms.InvalidSelectorException;
+import jakarta.jms.JMSException;
+import jakarta.jms.MessageConsumer;
+import jakarta.jms.MessageProducer;
+import jakarta.jms.Queue;
+import jakarta.jms.Session;
+import jakarta.jms.TemporaryQueue;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The calls that do not wait for the broker keep their exceptions, their effects on other clients, and their exactness. */
+class EarlyRequestTest {
+    private static final int ROUND_TRIP_MS = 100;
+
+    private final IdiomWorld world = new IdiomWorld(ROUND_TRIP_MS, Users.none());
+
+    @AfterEach
+    void close() {
+        world.close();
+    }
+
+    /** Takes the first three messages, after which the connection's consumers are short-lived. */
+    private Session afterShortLivedConsumers(Queue queue, int mode) throws JMSException {
+        Session session = world.session(mode);
+        for (int i = 0; i < 3; i++) {
+            try (MessageConsumer consumer = session.createConsumer(queue)) {
+                consumer.receive().acknowledge();
+            }
+        }
+        return session;
+    }
+
+    private void restartAfterKill() {
+        world.broker().stop(SimulatedBroker.Stop.KILL);
+        world.broker().start();
+    }
+
+    private String nextForNeighbour(Queue queue) throws JMSException {
+        return describe(world.neighbour().createConsumer(queue).receiveNoWait());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldLeaveTheNextMessageToOthersOnceACloseHasReturned(boolean isExclusive) {
+        world.run(() -> {
+            Queue queue = world.queue("q", 5);
+            world.admin().setQueueProperties("q", true, Map.of("exclusive", Boolean.toString(isExclusive)));
+            afterShortLivedConsumers(queue, Session.AUTO_ACKNOWLEDGE);
+
+            assertEquals("3#1", nextForNeighbour(queue));
+        });
+    }
+
+    @Test
+    void shouldReturnTheMessageThatAShortLivedConsumerHasNotTaken() {
+        world.run(() -> {
+            Queue queue = world.queue("q", 5);
+            afterShortLivedConsumers(queue, Session.AUTO_ACKNOWLEDGE)
+                    .createConsumer(queue)
+                    .close();
+
+            assertEquals("3#1", nextForNeighbour(queue));
+        });
+    }
+
+    @Test
+    void shouldRequeueAnUnacknowledgedMessageBeforeItsSessionHasClosed() {
+        world.run(() -> {
+            Queue queue = world.queue("q", 5);
+            try (Session session = afterShortLivedConsumers(queue, Session.CLIENT_ACKNOWLEDGE);
+                    MessageConsumer consumer = session.createConsumer(queue)) {
+                consumer.receive();
+            }
+
+            assertEquals("3#2", nextForNeighbour(queue));
+        });
+    }
+
+    @Test
+    void shouldHaveStoredUnconfirmedSendsOnceTheirSessionHasClosed() {
+        world.run(() -> {
+            Queue queue = world.queue("q", 0);
+            try (Session session = world.session(Session.AUTO_ACKNOWLEDGE)) {
+                pass(2 * ROUND_TRIP_MS);
+                session.createProducer(queue).send(session.createTextMessage("0"), DeliveryMode.NON_PERSISTENT, 4, 0);
+            }
+
+            assertEquals("0#1", nextForNeighbour(queue));
+        });
+    }
+
+    @Test
+    void shouldPrefetchForAConsumerThatTurnsOutToBeLongLived() {
+        world.run(() -> {
+            Queue queue = world.queue("q", 40);
+            MessageConsumer consumer =
+                    afterShortLivedConsumers(queue, Session.AUTO_ACKNOWLEDGE).createConsumer(queue);
+            double before = world.roundTrips();
+
+            for (int i = 3; i < 40; i++) {
+                assertEquals(i + "#1", describe(consumer.receiveNoWait()));
+            }
+
+            assertTrue(world.roundTrips() - before < 10);
+        });
+    }
+
+    @Test
+    void shouldStillRejectAnInvalidConsumerAtOnce() {
+        world.run(() -> {
+            Queue queue = world.queue("q", 5);
+            Session session = afterShortLivedConsumers(queue, Session.AUTO_ACKNOWLEDGE);
+
+            assertThrows(InvalidSelectorException.class, () -> session.createConsumer(queue, "a = = 1"));
+
+            assertEquals("3#1", describe(session.createConsumer(queue).receive()));
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {Session.AUTO_ACKNOWLEDGE, Session.CLIENT_ACKNOWLEDGE})
+    void shouldNeitherRepeatNorMarkMessagesAfterACrashBetweenTwoConsumers(int mode) {
+        world.run(() -> {
+            Queue queue = world.queue("q", 5);
+            afterShortLivedConsumers(queue, mode);
+            pass(mode == Session.AUTO_ACKNOWLEDGE ? 0 : 2 * ROUND_TRIP_MS);
+
+            restartAfterKill();
+
+            pass(3_000);
+            assertEquals(List.of("3#1", "4#1"), drain(world.neighbour().createConsumer(queue)));
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 2_000})
+    void shouldRestartAfterTheDeletionOfAQueueWithALingeringAttachment(int pauseMs) {
+        world.run(() -> {
+            afterShortLivedConsumers(world.queue("q", 3), Session.CLIENT_ACKNOWLEDGE);
+            pass(2 * ROUND_TRIP_MS);
+            world.admin().deleteQueue("q", false);
+            pass(pauseMs);
+
+            world.broker().stop(SimulatedBroker.Stop.GRACEFUL);
+            world.broker().start();
+
+            assertEquals("0#1", nextForNeighbour(world.queue("q", 1)));
+        });
+    }
+
+    @Test
+    void shouldSendOnceWheneverTheBrokerCrashesAroundAnEarlySession() {
+        world.run(() -> {
+            Coroutine.Body send = Idioms.sessionPerSend(world, DeliveryMode.PERSISTENT);
+            for (int i = 0; i < 10; i++) {
+                world.after(i * ROUND_TRIP_MS / 4, this::restartAfterKill);
+                send.run();
+                send.run();
+                pass(20_000);
+            }
+
+            assertEquals(20, world.admin().queue("q").messages());
+        });
+    }
+
+    @Test
+    void shouldCreateAndDeleteTemporaryQueuesVisiblyAcrossRestarts() {
+        world.run(() -> {
+            Session session = world.session(Session.AUTO_ACKNOWLEDGE);
+            Session neighbour = world.neighbour();
+            for (int i = 0; i < 12; i++) {
+                TemporaryQueue queue = session.createTemporaryQueue();
+                MessageProducer producer = neighbour.createProducer(neighbour.createQueue(queue.getQueueName()));
+                producer.send(neighbour.createMessage());
+                try (MessageConsumer consumer = session.createConsumer(queue)) {
+                    assertNotNull(consumer.receiveNoWait());
+                    assertThrows(JMSException.class, queue::delete);
+                }
+                if (i % 4 == 3) {
+                    restartAfterKill();
+                }
+                queue.delete();
+                assertThrows(InvalidDestinationException.class, () -> producer.send(neighbour.createMessage()));
+                pass(i % 4 == 3 ? 20_000 : 0);
+            }
+        });
+    }
+}
