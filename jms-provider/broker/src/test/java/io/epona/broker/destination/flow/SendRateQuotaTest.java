@@ -97,7 +97,7 @@ class SendRateQuotaTest implements BrokerEventLoop, DurabilityListener {
         }
 
         void open() {
-            credit = session.begin();
+            credit = session.begin(0);
             session.onOpenConfirmed();
         }
 
@@ -298,7 +298,7 @@ class SendRateQuotaTest implements BrokerEventLoop, DurabilityListener {
     void shouldGrantNothingBeforeTheInitialCreditIsSent() {
         Sender sender = new Sender("alice");
         sender.session.use(2 * RATE);
-        long initial = sender.session.begin();
+        long initial = sender.session.begin(0);
         run(2_000, () -> {});
 
         sender.session.replenish(2 * RATE);
