@@ -3,9 +3,7 @@ package io.epona.broker.destination;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.settings.DuplicateDetection;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
-import java.nio.ByteOrder;
+import io.epona.protocol.message.FieldReader;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -15,8 +13,6 @@ import org.agrona.DirectBuffer;
 public final class SendDestination {
     /** A target without queues, which discards all messages. */
     public static final SendDestination NOWHERE = new SendDestination(0, "", true, List.of(), Map.of(), null);
-
-    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
     private final int number;
     private final String text;
@@ -146,21 +142,7 @@ public final class SendDestination {
 
     /** Whether these UTF-8 bytes are its name. */
     public boolean hasName(DirectBuffer buffer, int offset, int length) {
-        if (length != name.length) {
-            return false;
-        }
-        // Compare from the end, where the names of many similar queues differ.
-        int at = length;
-        for (; at >= Long.BYTES; at -= Long.BYTES) {
-            long part = (long) LONGS.get(name, at - Long.BYTES);
-            if (part != buffer.getLong(offset + at - Long.BYTES, ByteOrder.LITTLE_ENDIAN)) {
-                return false;
-            }
-        }
-        while (at > 0 && name[at - 1] == buffer.getByte(offset + at - 1)) {
-            at--;
-        }
-        return at == 0;
+        return FieldReader.hasContent(buffer, offset, length, name);
     }
 
     public boolean isQueue() {

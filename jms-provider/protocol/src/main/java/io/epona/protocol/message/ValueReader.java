@@ -25,7 +25,10 @@ public final class ValueReader {
 
     /** Moves before the first value. No bytes are no values. */
     public ValueReader wrap(DirectBuffer newBuffer, int offset, int length) {
-        buffer = newBuffer;
+        // Skipping a redundant store avoids the garbage collector's write barrier.
+        if (buffer != newBuffer) {
+            buffer = newBuffer;
+        }
         position = offset;
         end = offset + length;
         remaining = 0;

@@ -2,16 +2,20 @@ package io.epona.broker.message.selector;
 
 import io.epona.protocol.message.EncodedMessage;
 import io.epona.protocol.message.EncodedMessage.MessagePart;
-import java.util.List;
+import io.epona.protocol.message.ValueReader;
+import java.nio.charset.StandardCharsets;
+import java.util.Objects;
 import org.agrona.DirectBuffer;
 
 /** Reads one property of messages. Not thread-safe. */
 public final class MessagePropertyReader {
-    private final NamedPropertyDecoder properties;
+    private final ValueReader reader = new ValueReader();
+    private final SelectorValue value = new SelectorValue();
+    private final byte[] name;
 
     /** @param name the property name */
     public MessagePropertyReader(String name) {
-        properties = new NamedPropertyDecoder(List.of(name));
+        this.name = name.getBytes(StandardCharsets.UTF_8);
     }
 
     /** The value as text, null if there is none. */
@@ -27,12 +31,17 @@ public final class MessagePropertyReader {
     /** Like {@link #valueOf(EncodedMessage)}, given the location of the message's properties. */
     public String valueOf(DirectBuffer buffer, int offset, int length) {
         try {
-            properties.read(buffer, offset, length);
+            reader.wrap(buffer, offset, length);
+            while (reader.next()) {
+                if (reader.hasName(name)) {
+                    NamedPropertyDecoder.decode(reader, value);
+                    return Objects.toString(value.toObject(), null);
+                }
+            }
+            return null;
         } catch (IndexOutOfBoundsException e) {
             // The properties are malformed, so none can be read.
             return null;
         }
-        Object value = properties.value(0).toObject();
-        return value == null ? null : value.toString();
     }
 }

@@ -49,7 +49,7 @@ final class NamedPropertyDecoder {
             if (number >= 0 && !isFound[number]) {
                 isFound[number] = true;
                 missing--;
-                set(values[number]);
+                decode(reader, values[number]);
             }
         }
     }
@@ -63,7 +63,8 @@ final class NamedPropertyDecoder {
         return -1;
     }
 
-    private void set(SelectorValue value) {
+    /** Sets a value to a reader's current one. */
+    static void decode(ValueReader reader, SelectorValue value) {
         long bits = reader.bits();
         switch (reader.kind()) {
             case TEXT -> value.setText(reader.buffer(), reader.contentOffset(), reader.contentLength());
