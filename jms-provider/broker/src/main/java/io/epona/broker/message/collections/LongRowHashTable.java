@@ -31,6 +31,10 @@ public final class LongRowHashTable {
     private int capacity;
     private int count;
 
+    // The last result of find. Callers look up the same key several times in a row.
+    private long foundKey;
+    private int foundRow = NOT_FOUND;
+
     public LongRowHashTable(int width) {
         this.width = width;
     }
@@ -52,8 +56,12 @@ public final class LongRowHashTable {
 
     /** The row of a key, valid until the next one is added; or {@link #NOT_FOUND}. */
     public int find(long key) {
-        int row = slotOf(key);
-        return row != NOT_FOUND && get(row, 0) == key ? row : NOT_FOUND;
+        if (key != foundKey || foundRow == NOT_FOUND) {
+            int row = slotOf(key);
+            foundKey = key;
+            foundRow = row != NOT_FOUND && get(row, 0) == key ? row : NOT_FOUND;
+        }
+        return foundRow;
     }
 
     /** The slot that holds the key, or the free slot where it belongs. */
@@ -79,6 +87,7 @@ public final class LongRowHashTable {
     /** Adds a row of zeros for a key that is not in the table. */
     public int add(long key) {
         assert !isFull() : "table is full";
+        foundRow = NOT_FOUND;
         int row = slotOf(key);
         set(row, 0, key);
         count++;
@@ -98,6 +107,7 @@ public final class LongRowHashTable {
             kept[i] = get(i * width, 0) != 0 && isKept.matches(i * width);
             keptCount += kept[i] ? 1 : 0;
         }
+        foundRow = NOT_FOUND;
         long[][] former = pages;
         int needed = keptCount + 1;
         int roomy = keptCount < MANY ? 2 * needed : needed + needed / 5 * 3;
@@ -129,6 +139,7 @@ public final class LongRowHashTable {
 
     /** Removes all rows and releases the pages. */
     public void clear() {
+        foundRow = NOT_FOUND;
         pages = EMPTY;
         capacity = 0;
         count = 0;

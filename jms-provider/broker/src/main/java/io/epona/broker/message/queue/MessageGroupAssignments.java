@@ -354,7 +354,7 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
         if (isRequeued && isSticky() && MessageGroupKey.isClosing(chunk.group(index))) {
             reopen(row);
         }
-        if (offer(key) && chunk.state(index) != QueueEntryState.LOCKED) {
+        if (hasSkipped() && offer(key) && chunk.state(index) != QueueEntryState.LOCKED) {
             hasNewWork = true;
             onWork.run();
         }
