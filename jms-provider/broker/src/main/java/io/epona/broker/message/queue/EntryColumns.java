@@ -160,6 +160,11 @@ final class EntryColumns {
 
     /** The index of this number among the first {@code size} entries, or {@code -(insertion point) - 1}. */
     int indexOfNumber(long number, int size) {
+        // Messages that were sent in a row have consecutive numbers, and a follower looks up each that is acknowledged.
+        long guess = size == 0 ? -1 : number - number(0);
+        if (guess >= 0 && guess < size && number((int) guess) == number) {
+            return (int) guess;
+        }
         int low = 0;
         int high = size - 1;
         while (low <= high) {
