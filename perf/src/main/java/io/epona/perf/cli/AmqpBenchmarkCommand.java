@@ -1,5 +1,7 @@
 package io.epona.perf.cli;
 
+import static io.epona.perf.cli.PerfCommandException.require;
+
 import io.epona.perf.provider.BenchmarkTarget;
 import io.epona.perf.provider.PresetRegistry;
 import io.epona.perf.provider.ProviderException;
@@ -110,12 +112,6 @@ final class AmqpBenchmarkCommand implements Callable<Integer> {
         }
         print(spec.commandLine().getOut(), comparison.markdown() + "result: " + out.resolve("amqp.md"));
         return comparison.exitCode();
-    }
-
-    private static void require(boolean isAllowed, String values) throws PerfCommandException {
-        if (!isAllowed) {
-            throw new PerfCommandException(PerfExitCode.USAGE, "value not allowed: " + values, null);
-        }
     }
 
     private void measure(ProviderPreset preset, AmqpComparison comparison) throws Exception {

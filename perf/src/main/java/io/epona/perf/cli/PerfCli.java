@@ -19,6 +19,8 @@ import picocli.CommandLine.Spec;
             RunBenchmarkCommand.class,
             SeriesCommand.class,
             TableCommand.class,
+            IdiomsBenchmarkCommand.class,
+            LatencyBenchmarkCommand.class,
             CompareBenchmarkResultsCommand.class,
             FindMaxRateCommand.class,
             HardwareLimitsCommand.class,

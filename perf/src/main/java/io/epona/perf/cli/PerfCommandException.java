@@ -11,6 +11,13 @@ final class PerfCommandException extends Exception {
         this.exitCode = exitCode;
     }
 
+    /** Throws a usage error unless the values, such as {@code rounds=0 minimum=1}, are allowed. */
+    static void require(boolean isAllowed, String values) throws PerfCommandException {
+        if (!isAllowed) {
+            throw new PerfCommandException(PerfExitCode.USAGE, "value not allowed: " + values, null);
+        }
+    }
+
     int exitCode() {
         return exitCode;
     }

@@ -38,6 +38,9 @@ final class RunBenchmarkCommand implements Callable<Integer> {
     private TargetOptions target;
 
     @Mixin
+    private DelayOptions delays;
+
+    @Mixin
     private WorkloadOptions workload;
 
     @Option(names = "--label", paramLabel = "TEXT", description = "Name of the run (default: the provider).")
@@ -56,6 +59,7 @@ final class RunBenchmarkCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         BenchmarkWorkload work = workload.toWorkload();
+        target.delayBy(delays);
         List<String> arguments = spec.commandLine().getParseResult().originalArgs();
         BenchmarkResult result;
         Path file;

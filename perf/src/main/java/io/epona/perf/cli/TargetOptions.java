@@ -81,6 +81,24 @@ final class TargetOptions {
             description = "Data directory for a broker that the harness starts (default: the temporary directory).")
     private Path data = Path.of(System.getProperty("java.io.tmpdir"));
 
+    private DelayOptions delays = new DelayOptions();
+
+    /** Applies these delays to the targets that are opened from now on. */
+    void delayBy(DelayOptions added) throws PerfCommandException {
+        added.check();
+        delays = added;
+    }
+
+    /** Returns the options for another preset, with the same data directory and delays. */
+    TargetOptions peer(String preset, List<String> peerClientOptions) {
+        TargetOptions peer = new TargetOptions();
+        peer.provider = preset;
+        peer.clientOptions = peerClientOptions;
+        peer.data = data;
+        peer.delays = delays;
+        return peer;
+    }
+
     BenchmarkTarget open() throws PerfCommandException, ProviderException, IOException {
         return open(Map.of());
     }
@@ -113,8 +131,11 @@ final class TargetOptions {
             for (String option : clientOptions) {
                 target.addClientOption(option);
             }
+            if (delays.roundTripUs() > 0) {
+                target.delayNetwork(delays.roundTripUs());
+            }
             return target;
-        } catch (ProviderException e) {
+        } catch (ProviderException | IOException e) {
             target.close();
             throw e;
         }
@@ -126,6 +147,12 @@ final class TargetOptions {
             throw new PerfCommandException(
                     PerfExitCode.USAGE,
                     "broker settings require a broker started by the harness: leave out --url and --factory",
+                    null);
+        }
+        if (delays.fsyncUs() > 0 && (factory != null || url != null || !preset().isStartable())) {
+            throw new PerfCommandException(
+                    PerfExitCode.USAGE,
+                    "an fsync delay requires a broker started by the harness: sync-us=" + delays.fsyncUs(),
                     null);
         }
         if (factory != null) {
@@ -148,7 +175,7 @@ final class TargetOptions {
             for (String option : jvmOptions) {
                 preset = preset.withJvmOption(option);
             }
-            return BenchmarkTarget.start(preset.with(all), data);
+            return BenchmarkTarget.start(preset.with(all), data, delays.fsyncUs());
         }
         ConnectionFactorySpec spec = preset.factory(url == null ? preset.url(0) : url);
         Map<String, String> all = new LinkedHashMap<>(spec.properties());

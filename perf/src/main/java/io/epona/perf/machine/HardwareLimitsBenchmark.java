@@ -59,6 +59,10 @@ public final class HardwareLimitsBenchmark {
         void run() throws IOException;
     }
 
+    private interface Measurement {
+        Histogram of(Step step) throws IOException;
+    }
+
     /** Latencies of writing {@code length} bytes to a zero-filled file, followed by {@code fdatasync}. */
     public Histogram sync(int length) throws IOException {
         try (FsyncProbeFile file = FsyncProbeFile.create(directory, length)) {
@@ -95,17 +99,30 @@ public final class HardwareLimitsBenchmark {
 
     /** Round-trip latencies of 1 KiB over loopback TCP to an echo thread. Both sides use blocking reads. */
     public Histogram loopback() throws IOException {
-        return loopback(() -> {});
+        return loopback(() -> {}, this::measure);
     }
 
     /** As {@link #loopback}, with an fsync before each response: the minimum latency of a durable send. */
     public Histogram durableLoopback() throws IOException {
         try (FsyncProbeFile file = FsyncProbeFile.create(directory, MESSAGE_LENGTH)) {
-            return loopback(file::write);
+            return loopback(file::write, this::measure);
         }
     }
 
-    private Histogram loopback(Step beforeResponse) throws IOException {
+    /**
+     * As {@link #durableLoopback}, but comparable with an open loop: a latency starts at the intended send time, and
+     * all messages that are due share one round trip and fsync. Requires a rate.
+     */
+    public Histogram scheduledDurableLoopback() throws IOException {
+        if (intervalNs <= 0) {
+            throw new IllegalStateException("a schedule requires a rate");
+        }
+        try (FsyncProbeFile file = FsyncProbeFile.create(directory, MESSAGE_LENGTH)) {
+            return loopback(file::write, this::measureFromSchedule);
+        }
+    }
+
+    private Histogram loopback(Step beforeResponse, Measurement measurement) throws IOException {
         InetAddress loopback = InetAddress.getLoopbackAddress();
         try (ServerSocket server = new ServerSocket(0, 1, loopback);
                 Socket near = new Socket(loopback, server.getLocalPort());
@@ -116,7 +133,7 @@ public final class HardwareLimitsBenchmark {
             DataInputStream in = new DataInputStream(near.getInputStream());
             DataOutputStream out = new DataOutputStream(near.getOutputStream());
             byte[] message = new byte[MESSAGE_LENGTH];
-            Histogram histogram = measure(() -> {
+            Histogram histogram = measurement.of(() -> {
                 out.write(message);
                 in.readFully(message);
             });
@@ -179,10 +196,32 @@ public final class HardwareLimitsBenchmark {
         }
     }
 
-    private Histogram measure(Step step) throws IOException {
+    private static void warmUp(Step step) throws IOException {
         for (int i = 0; i < WARM_UP; i++) {
             step.run();
         }
+    }
+
+    private Histogram measureFromSchedule(Step step) throws IOException {
+        TimedWaitPrecision.minimise();
+        warmUp(step);
+        Histogram histogram = new Histogram(DIGITS);
+        long startNs = System.nanoTime();
+        long dueNs = 0;
+        while (dueNs < spanNs) {
+            long sentNs = awaitTime(startNs + dueNs) - startNs;
+            step.run();
+            long confirmedNs = System.nanoTime() - startNs;
+            while (dueNs <= sentNs && dueNs < spanNs) {
+                histogram.recordValue(confirmedNs - dueNs);
+                dueNs = (long) (histogram.getTotalCount() * intervalNs);
+            }
+        }
+        return histogram;
+    }
+
+    private Histogram measure(Step step) throws IOException {
+        warmUp(step);
         Histogram histogram = new Histogram(DIGITS);
         long startNs = System.nanoTime();
         long beforeNs = startNs;

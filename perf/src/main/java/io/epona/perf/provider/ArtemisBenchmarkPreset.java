@@ -140,6 +140,16 @@ final class ArtemisBenchmarkPreset implements ProviderPreset {
     }
 
     @Override
+    public Optional<String> proxyOption() {
+        return Optional.of("useTopologyForLoadBalancing=false");
+    }
+
+    @Override
+    public boolean usesAsyncIo() {
+        return variant == Variant.AIO || variant == Variant.AIO_BEST;
+    }
+
+    @Override
     public String xaFactoryClass() {
         return "org.apache.activemq.artemis.jms.client.ActiveMQXAConnectionFactory";
     }

@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** The broker under test: either started by the harness or already running. */
@@ -24,6 +25,7 @@ public final class BenchmarkTarget implements AutoCloseable {
     private final BrokerProcess broker;
     private final Path directory;
     private ConnectionFactorySpec factory;
+    private LoopbackProxy network;
     private boolean hasEnded;
 
     private BenchmarkTarget(
@@ -48,13 +50,31 @@ public final class BenchmarkTarget implements AutoCloseable {
      * @param parent the parent of the new directory
      */
     public static BenchmarkTarget start(ProviderPreset preset, Path parent) throws ProviderException, IOException {
+        return start(preset, parent, 0);
+    }
+
+    /**
+     * As {@link #start(ProviderPreset, Path)}, and adds a delay to each fsync of the broker.
+     *
+     * @throws ProviderException if the delay is not 0 and cannot be applied
+     */
+    public static BenchmarkTarget start(ProviderPreset preset, Path parent, long fsyncDelayUs)
+            throws ProviderException, IOException {
         Files.createDirectories(parent);
         Path directory = Files.createTempDirectory(parent.toAbsolutePath(), "perf-" + preset.name() + "-");
         BrokerProcess broker = null;
         BenchmarkTarget target = null;
         try {
-            broker = BrokerProcess.start(preset, directory);
-            target = new BenchmarkTarget(preset.name(), broker.factory(), preset, broker.describe(), broker, directory);
+            broker = BrokerProcess.start(
+                    preset,
+                    directory,
+                    fsyncDelayUs > 0 ? FsyncDelay.prepare(preset, directory, fsyncDelayUs) : Map.of());
+            Map<String, Object> description = broker.describe();
+            if (fsyncDelayUs > 0) {
+                FsyncDelay.requireLoaded(preset, broker.pid());
+                description.put("addedFsyncUs", fsyncDelayUs);
+            }
+            target = new BenchmarkTarget(preset.name(), broker.factory(), preset, description, broker, directory);
             Runtime.getRuntime().addShutdownHook(new Thread(target::close, "perf-broker-end"));
             return target;
         } finally {
@@ -98,6 +118,25 @@ public final class BenchmarkTarget implements AutoCloseable {
     }
 
     /**
+     * Routes all clients that are created from now on through a proxy that adds a delay to each round trip.
+     *
+     * @throws ProviderException if the client could bypass the proxy
+     */
+    public synchronized void delayNetwork(long roundTripUs) throws ProviderException, IOException {
+        if (factory.hasOtherAddresses() || preset != null && !preset.isJms()) {
+            throw new ProviderException("a network delay requires a JMS client with one address and no JNDI lookup:"
+                    + " provider=" + name + " url=" + factory.url());
+        }
+        if (preset != null && preset.proxyOption().isPresent()) {
+            addClientOption(preset.proxyOption().get());
+        }
+        long roundTripNs = TimeUnit.MICROSECONDS.toNanos(roundTripUs);
+        network = LoopbackProxy.delaying(factory.address("a network delay"), roundTripNs);
+        factory = factory.through(network);
+        description.put("addedRoundTripUs", roundTripUs);
+    }
+
+    /**
      * Loads the client, and returns a driver that shares no connection factory with any other.
      *
      * @throws ProviderException as {@link #connector(boolean)}
@@ -124,10 +163,16 @@ public final class BenchmarkTarget implements AutoCloseable {
      * @throws ProviderException if the client or its factory is not available
      */
     public ConnectionSupplier connector(boolean isXa) throws ProviderException {
+        return connector(isXa, "");
+    }
+
+    /** As {@link #connector(boolean)}, with further URL options unless they are empty. */
+    public ConnectionSupplier connector(boolean isXa, String options) throws ProviderException {
+        ConnectionFactorySpec spec = options.isEmpty() ? factory : factory.withOption(options);
         if (!isXa) {
-            return factory.create()::createConnection;
+            return spec.create()::createConnection;
         }
-        ConnectionFactorySpec xaFactory = preset == null ? factory : factory.withClass(preset.xaFactoryClass());
+        ConnectionFactorySpec xaFactory = preset == null ? spec : spec.withClass(preset.xaFactoryClass());
         return xaFactory.createXa()::createXAConnection;
     }
 
@@ -137,7 +182,7 @@ public final class BenchmarkTarget implements AutoCloseable {
      * @throws ProviderException as {@link #connector(boolean)}
      */
     public ConnectionSupplier connector(String option) throws ProviderException {
-        return factory.withOption(option).create()::createConnection;
+        return connector(false, option);
     }
 
     /** Like {@link #connector(String)}, for connections of a user. */
@@ -176,6 +221,18 @@ public final class BenchmarkTarget implements AutoCloseable {
 
     @Override
     public synchronized void close() {
+        try {
+            if (network != null) {
+                network.close();
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot close proxy: port=" + network.port(), e);
+        } finally {
+            stopBroker();
+        }
+    }
+
+    private void stopBroker() {
         if (broker != null && !hasEnded) {
             hasEnded = true;
             try {

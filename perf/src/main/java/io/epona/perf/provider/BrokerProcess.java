@@ -45,15 +45,22 @@ public final class BrokerProcess implements AutoCloseable {
     private final List<ChildProcess> nodes = new ArrayList<>();
     private final List<ChildProcess> helpers = new ArrayList<>();
     private final ConnectionFactorySpec factory;
+    private final Map<String, String> environment;
     private double readyMs;
 
     private BrokerProcess(
-            ProviderPreset preset, BrokerLaunchSpec launch, Path directory, int port, ConnectionFactorySpec factory) {
+            ProviderPreset preset,
+            BrokerLaunchSpec launch,
+            Path directory,
+            int port,
+            ConnectionFactorySpec factory,
+            Map<String, String> environment) {
         this.preset = preset;
         this.launch = launch;
         this.directory = directory;
         this.port = port;
         this.factory = factory;
+        this.environment = environment;
     }
 
     /**
@@ -63,16 +70,22 @@ public final class BrokerProcess implements AutoCloseable {
      * @throws ProviderException with the tail of the broker's output, if it does not start
      */
     public static BrokerProcess start(ProviderPreset preset, Path directory) throws ProviderException, IOException {
+        return start(preset, directory, Map.of());
+    }
+
+    /** As {@link #start(ProviderPreset, Path)}, with further environment variables. */
+    static BrokerProcess start(ProviderPreset preset, Path directory, Map<String, String> environment)
+            throws ProviderException, IOException {
         int port = Ports.nextRange(preset.portCount());
         BrokerLaunchSpec launch = preset.launch(directory, port);
         // Create the factory first, so that the startup time excludes loading the client.
         ConnectionFactorySpec factory = preset.factory(preset.url(port));
         BenchmarkDriver driver = factory.createDriver();
         long startNs = System.nanoTime();
-        BrokerProcess broker = new BrokerProcess(preset, launch, directory, port, factory);
+        BrokerProcess broker = new BrokerProcess(preset, launch, directory, port, factory, environment);
         try {
             for (List<String> helper : launch.helpers()) {
-                broker.helpers.add(startProcess(helper, broker.log(0)));
+                broker.helpers.add(broker.startProcess(helper, broker.log(0)));
             }
             for (int node = 0; node < launch.commands().size(); node++) {
                 broker.nodes.add(broker.startNode(node));
@@ -98,8 +111,10 @@ public final class BrokerProcess implements AutoCloseable {
         return startProcess(launch.commands().get(node), log(node));
     }
 
-    private static ChildProcess startProcess(List<String> command, Path log) throws IOException {
-        return ChildProcess.start(ChildProcess.withoutEponaVariables(new ProcessBuilder(command)), log);
+    private ChildProcess startProcess(List<String> command, Path log) throws IOException {
+        ProcessBuilder builder = ChildProcess.withoutEponaVariables(new ProcessBuilder(command));
+        builder.environment().putAll(environment);
+        return ChildProcess.start(builder, log);
     }
 
     private Path log(int node) {

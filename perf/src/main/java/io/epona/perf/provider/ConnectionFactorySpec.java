@@ -8,6 +8,7 @@ import jakarta.jms.XAConnectionFactory;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -15,6 +16,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Properties;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import javax.naming.InitialContext;
 import javax.naming.NamingException;
 
@@ -31,6 +34,7 @@ import javax.naming.NamingException;
  */
 public record ConnectionFactorySpec(
         List<Path> jars, String className, String url, Map<String, String> properties, String lookup) {
+    private static final Pattern ADDRESS = Pattern.compile("(?<=//)(\\[[^]]+]|[^/:?,]+):(\\d+)");
     private static final List<String> URL_SETTERS =
             List.of("setBrokerURL", "setUrl", "setUri", "setURI", "setRemoteURI", "setServerUrl", "setAddressList");
 
@@ -58,6 +62,29 @@ public record ConnectionFactorySpec(
             throw new ProviderException("client takes no URL to add an option to: option=" + option);
         }
         return withUrl(url + (url.contains("?") ? "&" : "?") + option);
+    }
+
+    /**
+     * The first address in the URL.
+     *
+     * @param purpose what needs the address, for the error message
+     */
+    InetSocketAddress address(String purpose) throws ProviderException {
+        Matcher matcher = ADDRESS.matcher(url == null ? "" : url);
+        if (!matcher.find()) {
+            throw new ProviderException(purpose + " requires a URL with a host and a port: url=" + url);
+        }
+        return new InetSocketAddress(matcher.group(1), Integer.parseInt(matcher.group(2)));
+    }
+
+    /** Whether the client gets addresses besides {@link #address}, from a list in the URL or from JNDI. */
+    boolean hasOtherAddresses() {
+        return lookup != null || url != null && (url.matches("[^?]*[,;].*") || url.split("//").length > 2);
+    }
+
+    /** Returns this specification with the proxy in place of {@link #address}. */
+    ConnectionFactorySpec through(LoopbackProxy proxy) {
+        return withUrl(ADDRESS.matcher(url).replaceFirst("127.0.0.1:" + proxy.port()));
     }
 
     ConnectionFactorySpec withClass(String otherClassName) {

@@ -3,7 +3,9 @@ package io.epona.perf.provider;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.Queue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.LockSupport;
@@ -13,37 +15,42 @@ import java.util.function.IntConsumer;
 final class DelayLine {
     private static final int CAPACITY = 16 * 1024 * 1024;
 
-    /** A ring, so that the line causes no garbage collection in the process that measures. */
-    private final byte[] ring = new byte[CAPACITY];
+    private static final int BLOCK_SIZE = 64 * 1024;
+
+    /**
+     * Blocks are reused, so that the line causes no garbage collection in the process that measures. They are allocated
+     * on demand, so that a short connection is cheap.
+     */
+    private final Queue<byte[]> drained = new ConcurrentLinkedQueue<>();
 
     private final Semaphore free = new Semaphore(CAPACITY);
     private final BlockingQueue<Packet> inFlight = new LinkedBlockingQueue<>();
     private final long delayNs;
 
     /** @param length -1 at the end of the stream */
-    private record Packet(int offset, int length, long dueNs) {}
+    private record Packet(byte[] block, int offset, int length, long dueNs) {}
 
     DelayLine(long delayNs) {
         this.delayNs = delayNs;
     }
 
     /** Reads to the end of the stream. */
-    void fill(InputStream in, int chunkSize) throws IOException {
+    void fill(InputStream in) throws IOException {
         try {
-            int offset = 0;
             while (true) {
-                int limit = Math.min(chunkSize, CAPACITY - offset);
-                free.acquireUninterruptibly(limit);
-                int length = in.read(ring, offset, limit);
-                if (length < 0) {
-                    return;
+                free.acquireUninterruptibly(BLOCK_SIZE);
+                byte[] block = drained.isEmpty() ? new byte[BLOCK_SIZE] : drained.remove();
+                for (int offset = 0; offset < BLOCK_SIZE; ) {
+                    int length = in.read(block, offset, BLOCK_SIZE - offset);
+                    if (length < 0) {
+                        return;
+                    }
+                    inFlight.add(new Packet(block, offset, length, System.nanoTime() + delayNs));
+                    offset += length;
                 }
-                free.release(limit - length);
-                inFlight.add(new Packet(offset, length, System.nanoTime() + delayNs));
-                offset = (offset + length) % CAPACITY;
             }
         } finally {
-            inFlight.add(new Packet(0, -1, 0));
+            inFlight.add(new Packet(null, 0, -1, 0));
         }
     }
 
@@ -54,9 +61,12 @@ final class DelayLine {
                 while (packet.dueNs() - System.nanoTime() > 0) {
                     LockSupport.parkNanos(packet.dueNs() - System.nanoTime());
                 }
-                out.write(ring, packet.offset(), packet.length());
+                out.write(packet.block(), packet.offset(), packet.length());
                 onForwarded.accept(packet.length());
-                free.release(packet.length());
+                if (packet.offset() + packet.length() == BLOCK_SIZE) {
+                    drained.add(packet.block());
+                    free.release(BLOCK_SIZE);
+                }
             }
         } finally {
             // The reader must get to its closed socket.

@@ -1,5 +1,6 @@
 package io.epona.perf.provider;
 
+import io.epona.perf.machine.TimedWaitPrecision;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -9,6 +10,8 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntConsumer;
@@ -19,6 +22,9 @@ final class LoopbackProxy implements AutoCloseable {
     private static final long CATCH_UP_NS = 1_000_000;
 
     private static final int BACKLOG = 50;
+
+    /** Threads are reused, or starting them would dominate the time of a short connection. */
+    private static final Executor THREADS = Executors.newCachedThreadPool(LoopbackProxy::newThread);
 
     private final ServerSocket server;
     private final InetSocketAddress broker;
@@ -74,9 +80,17 @@ final class LoopbackProxy implements AutoCloseable {
     }
 
     private static void start(Runnable work) {
-        Thread thread = new Thread(work, "perf-detour");
+        THREADS.execute(work);
+    }
+
+    private static Thread newThread(Runnable work) {
+        Runnable precise = () -> {
+            TimedWaitPrecision.minimise();
+            work.run();
+        };
+        Thread thread = new Thread(precise, "perf-detour");
         thread.setDaemon(true);
-        thread.start();
+        return thread;
     }
 
     private void accept() {
@@ -122,7 +136,7 @@ final class LoopbackProxy implements AutoCloseable {
         DelayLine line = new DelayLine(delayNs);
         start(() -> {
             try {
-                line.fill(from.getInputStream(), speed.chunkSize());
+                line.fill(from.getInputStream());
             } catch (IOException e) {
                 forget(from, to);
             }

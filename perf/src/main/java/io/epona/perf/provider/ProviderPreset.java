@@ -36,6 +36,16 @@ public interface ProviderPreset {
         return Optional.empty();
     }
 
+    /** The URL option without which the client would learn the broker's own address, and bypass a proxy. */
+    default Optional<String> proxyOption() {
+        return Optional.empty();
+    }
+
+    /** Whether the broker makes its writes durable with asynchronous I/O, instead of calling fsync. */
+    default boolean usesAsyncIo() {
+        return false;
+    }
+
     /** Returns a preset that starts this {@code rabbitmq-server}, if it starts one. */
     default ProviderPreset withRabbitMq(Path program) {
         return this;

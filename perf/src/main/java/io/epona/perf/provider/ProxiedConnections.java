@@ -6,16 +6,12 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * Creates connections that each pass through their own proxy and can be cut or rate-limited individually. Each has its own factory,
  * because a client may share one socket among connections to the same address. Not thread-safe.
  */
 public final class ProxiedConnections implements ConnectionSupplier, AutoCloseable {
-    private static final Pattern ADDRESS = Pattern.compile("(?<=//)(\\[[^]]+]|[^/:?,]+):(\\d+)");
-
     private final ConnectionFactorySpec spec;
     private final InetSocketAddress broker;
     private final LinkSpeed speed;
@@ -24,12 +20,7 @@ public final class ProxiedConnections implements ConnectionSupplier, AutoCloseab
     ProxiedConnections(ConnectionFactorySpec spec, LinkSpeed speed) throws ProviderException {
         this.spec = spec;
         this.speed = speed;
-        Matcher matcher = ADDRESS.matcher(spec.url() == null ? "" : spec.url());
-        if (!matcher.find()) {
-            throw new ProviderException((speed.isLimited() ? "a slow link" : "cutting connections")
-                    + " requires a URL with a host and a port: url=" + spec.url());
-        }
-        broker = new InetSocketAddress(matcher.group(1), Integer.parseInt(matcher.group(2)));
+        broker = spec.address(speed.isLimited() ? "a slow link" : "cutting connections");
     }
 
     @Override
@@ -37,8 +28,7 @@ public final class ProxiedConnections implements ConnectionSupplier, AutoCloseab
         try {
             LoopbackProxy detour = new LoopbackProxy(broker, speed);
             detours.add(detour);
-            String url = ADDRESS.matcher(spec.url()).replaceFirst("127.0.0.1:" + detour.port());
-            return spec.withUrl(url).create().createConnection();
+            return spec.through(detour).create().createConnection();
         } catch (IOException | ProviderException e) {
             JMSException failed = new JMSException("cannot connect through proxy: broker=" + broker + " problem=" + e);
             failed.initCause(e);

@@ -6,7 +6,7 @@ import org.HdrHistogram.Histogram;
 import org.HdrHistogram.HistogramIterationValue;
 
 /** Plots latency by percentile, with both axes logarithmic. */
-final class LatencyPercentilePlot {
+public final class LatencyPercentilePlot {
     private static final int WIDTH = 760;
     private static final int HEIGHT = 400;
     private static final int LEFT = 70;
@@ -26,11 +26,16 @@ final class LatencyPercentilePlot {
 
     /** @param histograms none of them empty */
     LatencyPercentilePlot(List<String> names, List<Histogram> histograms) {
+        this(names, histograms, PERCENTILES.size() - 1);
+    }
+
+    /** @param maxNines the highest percentile to plot, such as 4 for 99.99 % */
+    public LatencyPercentilePlot(List<String> names, List<Histogram> histograms, int maxNines) {
         this.names = names;
         this.histograms = histograms;
         long count =
                 histograms.stream().mapToLong(Histogram::getTotalCount).max().orElse(1);
-        decadesRight = (int) Math.min(PERCENTILES.size() - 1, Math.max(1, Math.ceil(Math.log10(count))));
+        decadesRight = (int) Math.min(maxNines, Math.max(1, Math.ceil(Math.log10(count))));
         lowDecade = (int) Math.floor(Math.log10(histograms.stream()
                 .mapToLong(h -> Math.max(1, h.getMinValue()))
                 .min()
@@ -43,8 +48,9 @@ final class LatencyPercentilePlot {
                         .orElse(1))));
     }
 
-    String svg() {
-        SvgBuilder svg = new SvgBuilder(WIDTH, HEIGHT);
+    /** The plot as an SVG image. */
+    public String svg() {
+        SvgBuilder svg = new SvgBuilder(WIDTH, HEIGHT).bar(0, 0, WIDTH, HEIGHT, "#fff");
         for (int decade = 0; decade <= decadesRight; decade++) {
             double x = x(decade);
             svg.line(x, TOP, x, HEIGHT - BOTTOM, GREY)
@@ -71,6 +77,9 @@ final class LatencyPercentilePlot {
             double rest = 1 - value.getPercentileLevelIteratedTo() / 100;
             double decade = rest <= 0 ? decadesRight : Math.min(decadesRight, -Math.log10(rest));
             points.add(new double[] {x(decade), y(Math.max(1, value.getValueIteratedTo()))});
+            if (decade == decadesRight) {
+                break;
+            }
         }
         return points;
     }

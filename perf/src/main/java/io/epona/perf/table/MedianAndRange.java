@@ -12,7 +12,7 @@ import java.util.stream.DoubleStream;
  * @param max the maximum
  * @param count the number of runs
  */
-record MedianAndRange(double median, double min, double max, int count) {
+public record MedianAndRange(double median, double min, double max, int count) {
     /** The spread of a figure over the samples that have it. */
     static MedianAndRange of(List<RunFigures> samples, String figure) {
         return of(samples.stream()
@@ -20,7 +20,8 @@ record MedianAndRange(double median, double min, double max, int count) {
                 .mapToDouble(figures -> figures.figures().get(figure)));
     }
 
-    static MedianAndRange of(DoubleStream values) {
+    /** The spread of the values. Without any, its figures are NaN. */
+    public static MedianAndRange of(DoubleStream values) {
         double[] sorted = values.sorted().toArray();
         if (sorted.length == 0) {
             return new MedianAndRange(Double.NaN, Double.NaN, Double.NaN, 0);
@@ -36,7 +37,7 @@ record MedianAndRange(double median, double min, double max, int count) {
     }
 
     /** Median and range, for a table. */
-    String text(String figure) {
+    public String text(String figure) {
         if (count == 0) {
             return "-";
         }

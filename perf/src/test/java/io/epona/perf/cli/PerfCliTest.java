@@ -3,8 +3,10 @@ package io.epona.perf.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.epona.broker.EponaBroker;
+import io.epona.harness.Ports;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.EponaXAConnectionFactory;
 import io.epona.perf.result.BenchmarkResult;
@@ -23,6 +25,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The commands as a user gives them, against a broker of any provider. */
 @Full
@@ -223,6 +227,86 @@ class PerfCliTest {
         assertEquals(1, perf("isolation", "--epona", directory.toString()));
         assertTrue(err.toString().contains("no such row: row=nothing known=full-queue,"), err.toString());
         assertTrue(err.toString().contains("not a built checkout"), err.toString());
+    }
+
+    @Test
+    void shouldCompareIdiomsWithAPeer() throws Exception {
+        Path json = directory.resolve("idioms.json");
+
+        int code = perfOnBroker(
+                "idioms",
+                "--peers=epona-os?prefetchMessages=7",
+                "--rows=connection-per-send",
+                "--variant=send?compression=lz4",
+                "--rtt-us=100",
+                "--broker-warmup=0",
+                "--duration=0.02",
+                "--json=" + json);
+
+        assertEquals(0, code, err + " " + out);
+        assertEquals(3, out.toString().lines().count(), out.toString());
+        String result = Files.readString(json);
+        assertTrue(result.contains("addedRoundTripUs") && result.contains("ratesPerS"), result);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--rtt-us", "--sync-us"})
+    void shouldDelayEverySend(String option) throws Exception {
+        assumeTrue(option.equals("--rtt-us") || Files.isExecutable(Path.of("/usr/bin/cc")), "needs a C compiler");
+        Path json = directory.resolve("delayed.json");
+
+        int code = perf("run", option + "=50000", "--messages=9", "--warmup=0", "--data=" + directory, "--json=" + json);
+
+        assertEquals(0, code, err + " " + out);
+        // A busy machine cannot violate a lower bound.
+        assertTrue(BenchmarkResult.read(json).sends().p50Ns() >= 50_000_000, out.toString());
+    }
+
+    @Test
+    void shouldRejectADelayThatItCannotApply() {
+        assertEquals(2, perfOnBroker("run", "--sync-us=1"));
+        assertEquals(1, perf("run", "--sync-us=1", "--provider=artemis-aio", "--data=" + directory));
+        assertEquals(1, perf("run", "--sync-us=1", "--data=" + directory.resolve("with space")));
+        assertEquals(1, perf("run", "--rtt-us=1", "--url=" + broker.uri() + ",127.0.0.1:" + Ports.next()));
+
+        List<String> lines = err.toString().lines().toList();
+        assertEquals(3, lines.stream().filter(line -> line.contains("fsync delay")).count(), err.toString());
+        assertTrue(lines.get(3).contains("one address"), err.toString());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "idioms --rows=nothing",
+                "idioms --peers=kafka",
+                "idioms --scale=0",
+                "idioms --rounds=0",
+                "idioms --duration=-1",
+                "idioms --rtt-us=-1",
+                "latency --rate=0",
+                "latency --duration=0"
+            })
+    void shouldRejectBadOptionsOfAComparison(String command) {
+        assertEquals(2, perf(command.split(" ")), err.toString());
+    }
+
+    @Test
+    void shouldPlotLatencyBesideTheFloor() throws Exception {
+        int code = perf(
+                "latency",
+                "--providers=epona",
+                "--rate=200",
+                "--rounds=2",
+                "--warmup=0",
+                "--duration=1",
+                "--data=" + directory,
+                "--out=" + directory);
+
+        // Whether a busy machine sustains the rate is a matter of time.
+        assertTrue(code == PerfExitCode.DONE || code == PerfExitCode.MISSED_RATE, err + " " + out);
+        String table = Files.readString(directory.resolve("latency.md"));
+        assertTrue(table.contains(code == PerfExitCode.DONE ? "| epona, send |" : "MISSED RATE"), table);
+        assertTrue(Files.readString(directory.resolve("latency.svg")).contains(">floor<"));
     }
 
     @Test

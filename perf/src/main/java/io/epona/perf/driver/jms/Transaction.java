@@ -5,7 +5,7 @@ import jakarta.jms.Session;
 import jakarta.jms.XASession;
 
 /** Begins and commits successive local or XA transactions on a session. Confined to the session's thread. */
-interface Transaction {
+public interface Transaction {
     /** Starts a transaction for the following sends and receives. */
     void begin() throws JMSException;
 

@@ -1,0 +1,48 @@
+package io.epona.perf.idiom;
+
+import jakarta.jms.JMSException;
+
+/** An idiom that is set up on a broker. Between its runs, the broker is idle. */
+@FunctionalInterface
+interface IdiomLoad {
+    /** Performs at least one operation, and then continues until the time is up or its backlog is used up. */
+    Sample run(long limitNs) throws Exception;
+
+    /** @param elapsedNs the time that the operations took, without that of refilling a backlog */
+    record Sample(long operations, long elapsedNs) {
+        static Sample since(long startNs, long operations) {
+            return new Sample(operations, System.nanoTime() - startNs);
+        }
+    }
+
+    /** One pass through an idiom's calls. */
+    interface Operation {
+        void perform() throws JMSException, InterruptedException;
+    }
+
+    /** Repeats an operation on the calling thread. */
+    static IdiomLoad repeating(Operation operation) {
+        return limitNs -> {
+            long startNs = System.nanoTime();
+            long count = 0;
+            do {
+                operation.perform();
+                count++;
+            } while (System.nanoTime() - startNs < limitNs);
+            return Sample.since(startNs, count);
+        };
+    }
+
+    /** Runs for the duration, and returns the operations per second. */
+    default double measure(long durationNs) throws Exception {
+        long endNs = System.nanoTime() + durationNs;
+        long operations = 0;
+        long elapsedNs = 0;
+        do {
+            Sample sample = run(endNs - System.nanoTime());
+            operations += sample.operations();
+            elapsedNs += sample.elapsedNs();
+        } while (System.nanoTime() - endNs < 0);
+        return operations * 1e9 / elapsedNs;
+    }
+}

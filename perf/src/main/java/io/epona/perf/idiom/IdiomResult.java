@@ -1,0 +1,33 @@
+package io.epona.perf.idiom;
+
+import io.epona.perf.table.MedianAndRange;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The result of one idiom on one provider.
+ *
+ * @param ratesPerS the rate in each round; empty unless the idiom was verified
+ * @param problem why it was not; otherwise empty
+ */
+public record IdiomResult(Status status, List<Double> ratesPerS, String problem) {
+    /** How the idiom ended. */
+    public enum Status {
+        VERIFIED,
+        /** The provider has no XA. */
+        UNSUPPORTED,
+        FAILED
+    }
+
+    MedianAndRange spread() {
+        return MedianAndRange.of(ratesPerS.stream().mapToDouble(Double::doubleValue));
+    }
+
+    String text() {
+        return status == Status.VERIFIED ? spread().text("operations/s") : status.name();
+    }
+
+    Map<String, Object> toMap() {
+        return Map.of("status", status, "ratesPerS", ratesPerS, "problem", problem);
+    }
+}

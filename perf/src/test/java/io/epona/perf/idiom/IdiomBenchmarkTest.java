@@ -1,0 +1,97 @@
+package io.epona.perf.idiom;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.epona.broker.EponaBroker;
+import io.epona.jms.EponaConnectionFactory;
+import io.epona.jms.EponaXAConnectionFactory;
+import io.epona.perf.idiom.IdiomResult.Status;
+import io.epona.perf.provider.BenchmarkTarget;
+import io.epona.perf.provider.ConnectionFactorySpec;
+import io.epona.protocol.Durability;
+import io.epona.testing.Full;
+import jakarta.jms.JMSException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+@Full
+class IdiomBenchmarkTest {
+    private static final IdiomSizes SMALL = new IdiomSizes(5, 20, 20, 20);
+    private static final long ROUND_NS = 10_000_000;
+
+    private EponaBroker broker;
+
+    @BeforeEach
+    void startBroker(@TempDir Path directory) throws Exception {
+        broker = EponaBroker.builder()
+                .dataDirectory(directory)
+                .durability(Durability.OS)
+                .port(0)
+                .start();
+    }
+
+    @AfterEach
+    void stopBroker() {
+        broker.close();
+    }
+
+    private BenchmarkTarget target(Class<?> factory) {
+        String uri = broker.uri() + "?prefetchMessages=10";
+        return BenchmarkTarget.connect("test", ConnectionFactorySpec.of(List.of(), factory.getName(), uri));
+    }
+
+    private List<IdiomResult> measure(String row, BenchmarkTarget... targets) throws InterruptedException {
+        return new IdiomBenchmark(List.of(targets), SMALL).measure(IdiomRow.parse(row), 0, ROUND_NS, 2);
+    }
+
+    @ParameterizedTest
+    @EnumSource(Idiom.class)
+    void shouldMeasureAndVerify(Idiom idiom) throws Exception {
+        IdiomResult result =
+                measure(idiom.id(), target(EponaXAConnectionFactory.class)).get(0);
+
+        assertEquals(Status.VERIFIED, result.status(), result.problem());
+        assertEquals(2, result.ratesPerS().stream().filter(rate -> rate > 0).count());
+    }
+
+    @Test
+    void shouldSkipXaOnlyForAProviderWithoutIt() throws Exception {
+        List<IdiomResult> results =
+                measure("forward-xa", target(EponaConnectionFactory.class), target(EponaXAConnectionFactory.class));
+
+        assertEquals(Status.UNSUPPORTED, results.get(0).status());
+        assertEquals(Status.VERIFIED, results.get(1).status());
+    }
+
+    @Test
+    void shouldGiveTheOptionsOfARowToTheFirstProviderOnly() throws Exception {
+        BenchmarkTarget target = target(EponaConnectionFactory.class);
+
+        List<IdiomResult> results = measure("send?noSuchOption=1", target, target);
+
+        assertEquals(Status.FAILED, results.get(0).status());
+        assertTrue(results.get(0).problem().contains("noSuchOption"), results.toString());
+        assertEquals(Status.VERIFIED, results.get(1).status());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, lost", "-1, duplicated"})
+    void shouldNoticeAWrongNumberOfMessages(int miscount, String finding) throws Exception {
+        CountedQueue queue = new CountedQueue(new EponaConnectionFactory(broker.uri())::createConnection, "planted");
+        queue.fillTo(3);
+        queue.count(miscount);
+
+        JMSException e = assertThrows(JMSException.class, () -> queue.drainAndVerify(3_000));
+
+        assertTrue(e.getMessage().contains(finding), e.getMessage());
+    }
+}
