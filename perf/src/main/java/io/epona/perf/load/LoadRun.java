@@ -10,6 +10,7 @@ import io.epona.perf.machine.StealTime;
 import io.epona.perf.result.CpuCost;
 import io.epona.perf.result.Throughput;
 import io.epona.perf.workload.BenchmarkWorkload;
+import io.epona.perf.workload.DurationSettings;
 import io.epona.perf.workload.ProducerSettings;
 import java.util.ArrayList;
 import java.util.List;
@@ -321,11 +322,19 @@ public final class LoadRun {
     }
 
     private double sentPerS() {
-        if (!workload.producerSettings().isOpenLoop() || workload.durations().messageLimit() > 0) {
+        if (!workload.producerSettings().isOpenLoop() || canReachMessageLimit()) {
             return end.counts.sentPerS(start.counts);
         }
         // Count by intended send time, so that a transaction still open at the end of the interval does not count as
         // late.
         return latencies.allSends().getTotalCount() * 1e3 / workload.durations().durationMs();
+    }
+
+    /** Whether an open loop may end before its time is up. */
+    private boolean canReachMessageLimit() {
+        DurationSettings durations = workload.durations();
+        double lengthS = (durations.warmupMs() + durations.durationMs()) / 1e3;
+        double scheduled = lengthS * workload.producerSettings().ratePerS();
+        return durations.messageLimit() > 0 && (warmUp.isAdaptive() || durations.messageLimit() <= scheduled);
     }
 }
