@@ -601,6 +601,18 @@
         <data name="globalId" id="2" type="shortText" />
         <data name="qualifier" id="3" type="shortText" />
     </sbe:message>
+    <!-- Asks for a BranchAge of each unprepared branch in which an ended part of the session has consumed -->
+    <sbe:message name="CheckBranchAges" id="275" sinceVersion="28">
+        <field name="session" id="1" type="uint32" />
+    </sbe:message>
+    <sbe:message name="BranchAge" id="276" sinceVersion="28">
+        <field name="session" id="1" type="uint32" />
+        <!-- The time since the first check on this link, without the time in which the branch's thread has waited for a broker -->
+        <field name="ageMs" id="2" type="int64" />
+        <field name="formatId" id="3" type="int32" />
+        <data name="globalId" id="4" type="shortText" />
+        <data name="qualifier" id="5" type="shortText" />
+    </sbe:message>
     <sbe:message name="BranchResponse" id="53">
         <field name="request" id="1" type="uint32" />
         <field name="session" id="2" type="uint32" />

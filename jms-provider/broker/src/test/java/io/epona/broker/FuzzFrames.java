@@ -4,6 +4,7 @@ import io.epona.buffer.NioBuffer;
 import io.epona.protocol.MessageChecksum;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.AcknowledgeEncoder;
+import io.epona.protocol.wire.BranchAgeEncoder;
 import io.epona.protocol.wire.BranchEnd;
 import io.epona.protocol.wire.BranchStart;
 import io.epona.protocol.wire.BranchVerb;
@@ -308,7 +309,17 @@ final class FuzzFrames {
     }
 
     private byte[] ackTimeout() {
-        if (values.oneIn(3)) {
+        if (values.oneIn(4)) {
+            byte[] id = globalId();
+            return end(new BranchAgeEncoder()
+                    .wrapAndApplyHeader(buffer, 0, header)
+                    .session(session())
+                    .ageMs(values.near(20))
+                    .formatId(1)
+                    .putGlobalId(id, 0, id.length)
+                    .putQualifier(id, 0, id.length)
+                    .encodedLength());
+        } else if (values.oneIn(3)) {
             return end(new ReportDemandEncoder()
                     .wrapAndApplyHeader(buffer, 0, header)
                     .consumer(consumer())

@@ -114,6 +114,9 @@ public final class Protocol {
     /** The first version with {@code Recall} and {@code ReportDemand}. */
     public static final int PREFETCH_RECALL_VERSION = 28;
 
+    /** The first version with {@code CheckBranchAges} and {@code BranchAge}. */
+    public static final int BRANCH_AGE_VERSION = 28;
+
     /** The maximum number of connections that share a socket. */
     public static final int MAX_LINKS = 1_000;
     /** Length of the length field in front of each frame. */

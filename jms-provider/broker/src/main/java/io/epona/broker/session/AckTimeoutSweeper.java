@@ -14,6 +14,8 @@ import io.epona.broker.transaction.xa.XaBranchAssociations;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.XidFormat;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -204,20 +206,43 @@ public final class AckTimeoutSweeper implements DestinationListener {
         }
     }
 
-    /** A branch has the messages of its ended parts. Those of an active part are still their consumer's. */
+    /**
+     * A branch has the messages of its ended parts. Those of an active part are still their consumer's. Only the client knows how long the
+     * branch's thread has waited for a broker, so its report lowers the age. That report answers the previous sweep, whose age therefore decides.
+     */
     private void sweepBranches(long elapsedMs) {
         Map<XaBranch, Long> former = branchAgesMs;
         branchAgesMs = new IdentityHashMap<>();
+        Map<Long, List<XaBranch>> byProducer = new HashMap<>();
         for (XaBranch branch : List.copyOf(branches.store().all())) {
             MessageQueue queue = isTimed(branch) ? withShortestTimeout(branch) : null;
             if (queue == null || branch.isPreparing() || branch.work().waitsForDestination()) {
                 continue;
             }
-            long ageMs = former.containsKey(branch) ? former.get(branch) + elapsedMs : 0;
+            long ageMs = Math.min(former.getOrDefault(branch, 0L), branch.takeReportedAgeMs());
             if (ageMs < timeoutMs(queue)) {
-                branchAgesMs.put(branch, ageMs);
+                branchAgesMs.put(branch, former.containsKey(branch) ? ageMs + elapsedMs : 0);
+                for (long id : branch.producers()) {
+                    byProducer.computeIfAbsent(id, key -> new ArrayList<>()).add(branch);
+                }
             } else {
                 rollBack(branch, queue);
+            }
+        }
+        if (!byProducer.isEmpty()) {
+            connections.from(0).forEach(connection -> checkBranchAges(connection, byProducer));
+            loop.requestCycle();
+        }
+    }
+
+    /** The timeout begins again after a reconnect, as that of a consumer does. The grace period bounds the wait for it. */
+    private void checkBranchAges(BrokerConnection connection, Map<Long, List<XaBranch>> byProducer) {
+        for (BrokerSession session : connection.sessions()) {
+            List<XaBranch> timed = byProducer.getOrDefault(session.producerId(), List.of());
+            if (!connection.isUp()) {
+                timed.forEach(branch -> branch.onAgeReported(0));
+            } else if (!timed.isEmpty() && connection.protocolVersion() >= Protocol.BRANCH_AGE_VERSION) {
+                frames.checkBranchAges(connection.clientSocket(), session.number());
             }
         }
     }

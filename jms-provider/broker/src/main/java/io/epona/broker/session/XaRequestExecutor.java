@@ -105,6 +105,15 @@ public final class XaRequestExecutor {
         }
     }
 
+    /** Takes a client's report of how much of its acknowledgement timeout a branch has used. The session may have closed since. */
+    public void onAge(BrokerConnection connection, int sessionNumber, BranchXid xid, long ageMs) {
+        BrokerSession session = connection.findSession(sessionNumber);
+        XaBranch branch = branches.store().find(xid);
+        if (session != null && branch != null && branch.involves(session.producerId())) {
+            branch.onAgeReported(Math.max(0, ageMs));
+        }
+    }
+
     /** Prepares, commits, rolls back or forgets a branch, and responds once the outcome is durable. */
     public void complete(
             BrokerConnection connection, BrokerSession session, long request, XaCompleteRequest requested) {

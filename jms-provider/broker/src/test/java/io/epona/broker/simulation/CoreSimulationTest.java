@@ -67,6 +67,8 @@ class CoreSimulationTest {
             "ReportDemand",
             "TimeOutDeliveries",
             "BranchPreparing",
+            "CheckBranchAges",
+            "BranchAge",
             "SendRateLimit",
             "ClientGone",
             "Fragment",

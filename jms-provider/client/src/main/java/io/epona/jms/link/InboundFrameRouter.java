@@ -26,6 +26,7 @@ import io.epona.protocol.wire.BranchesListedDecoder;
 import io.epona.protocol.wire.BrowseResponseDecoder;
 import io.epona.protocol.wire.BrowsedDecoder;
 import io.epona.protocol.wire.CheckAckTimeoutDecoder;
+import io.epona.protocol.wire.CheckBranchAgesDecoder;
 import io.epona.protocol.wire.ConsumerOpenedDecoder;
 import io.epona.protocol.wire.CutTakenDecoder;
 import io.epona.protocol.wire.DeliveryBatchDecoder;
@@ -138,12 +139,23 @@ final class InboundFrameRouter {
                 onBackupRead(new BackupReadDecoder().wrapAndApplyHeader(buffer, offset, header));
             case ResponseDecoder.TEMPLATE_ID ->
                 onResponse(new ResponseDecoder().wrapAndApplyHeader(buffer, offset, header));
+            default -> {
+                return routeToBranches(header, buffer, offset) || routeToShards(header, buffer, offset);
+            }
+        }
+        return true;
+    }
+
+    private boolean routeToBranches(MessageHeaderDecoder header, DirectBuffer buffer, int offset) {
+        switch (header.templateId()) {
+            case CheckBranchAgesDecoder.TEMPLATE_ID ->
+                onCheckBranchAges(new CheckBranchAgesDecoder().wrapAndApplyHeader(buffer, offset, header));
             case BranchResponseDecoder.TEMPLATE_ID ->
                 onBranchResponse(new BranchResponseDecoder().wrapAndApplyHeader(buffer, offset, header));
             case BranchesListedDecoder.TEMPLATE_ID ->
                 onBranchesListed(new BranchesListedDecoder().wrapAndApplyHeader(buffer, offset, header));
             default -> {
-                return routeToShards(header, buffer, offset);
+                return false;
             }
         }
         return true;
@@ -391,6 +403,13 @@ final class InboundFrameRouter {
         if (session != null) {
             session.administration().onResponse((int) request, response);
             afterResponse.run();
+        }
+    }
+
+    private void onCheckBranchAges(CheckBranchAgesDecoder frame) {
+        ClientSession session = routingTable.session(frame.session());
+        if (session != null) {
+            session.branches().reportAges();
         }
     }
 

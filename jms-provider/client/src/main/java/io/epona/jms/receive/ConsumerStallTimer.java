@@ -1,8 +1,7 @@
 package io.epona.jms.receive;
 
-import io.epona.jms.session.BrokerWaits;
 import io.epona.jms.session.SessionLock;
-import java.util.concurrent.TimeUnit;
+import io.epona.jms.session.WorkTimer;
 
 /**
  * Measures how long a consumer's application has kept one message unacknowledged or, if it has none, has left the prefetch buffer alone. It
@@ -11,13 +10,10 @@ import java.util.concurrent.TimeUnit;
 final class ConsumerStallTimer {
     private static final long NONE = 0;
 
+    private final WorkTimer timer = new WorkTimer();
     private long deliveryId = NONE;
     private boolean isReceived;
     private long listenerCalls;
-    private long sinceNs;
-    private long sampledNs;
-    private BrokerWaits sampledWaits;
-    private long waitedNs;
 
     /**
      * Returns the milliseconds since the first sample that has found the consumer in its present state, without the time in which
@@ -26,17 +22,11 @@ final class ConsumerStallTimer {
      * @param calls how often the session has called a listener so far
      */
     long sample(ConsumerDeliveryTracker deliveries, long calls, SessionLock lock) {
-        long nowNs = lock.nowNs();
-        BrokerWaits waits = lock.receiverWaits();
-        long totalNs = waits == null ? 0 : waits.totalNs(nowNs);
         // The receiving thread may have passed its session on to another one.
-        sinceNs += lock.isSendWaiting() ? nowNs - sampledNs : waits == sampledWaits ? totalNs - waitedNs : 0;
-        sampledWaits = waits;
-        waitedNs = totalNs;
-        sampledNs = nowNs;
+        timer.sample(lock.nowNs(), lock.receiverWaits(), lock.isSendWaiting());
         if (deliveries.hasUnacknowledged()) {
             if (!isReceived || !deliveries.isUnacknowledged(deliveryId)) {
-                restart(deliveries.firstUnacknowledgedId(), true, nowNs);
+                restart(deliveries.firstUnacknowledgedId(), true);
             }
         } else {
             long next = deliveries.hasPrefetched()
@@ -44,16 +34,16 @@ final class ConsumerStallTimer {
                     : NONE;
             // A listener may only be waiting for its turn behind the session's other listeners.
             if (next == NONE || next != deliveryId || calls != listenerCalls) {
-                restart(next, false, nowNs);
+                restart(next, false);
                 listenerCalls = calls;
             }
         }
-        return TimeUnit.NANOSECONDS.toMillis(nowNs - sinceNs);
+        return timer.elapsedMs();
     }
 
-    private void restart(long newDeliveryId, boolean isNowReceived, long nowNs) {
+    private void restart(long newDeliveryId, boolean isNowReceived) {
         deliveryId = newDeliveryId;
         isReceived = isNowReceived;
-        sinceNs = nowNs;
+        timer.restart();
     }
 }

@@ -3,7 +3,10 @@ package io.epona.jms.xa;
 import io.epona.jms.receive.AckRange;
 import io.epona.jms.receive.DeliveryLostInOutage;
 import io.epona.jms.send.ResendBufferArena;
+import io.epona.jms.session.BrokerWaits;
 import io.epona.jms.session.RequestsAwaitingResponse;
+import io.epona.jms.session.SessionLock;
+import io.epona.jms.session.WorkTimer;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.transport.FrameLink;
 import io.epona.protocol.wire.BranchEnd;
@@ -42,6 +45,12 @@ final class SessionXaBranchPart {
     private long backupEpoch;
     /** Null until the branch's prepare or one-phase commit is first requested. */
     private RequestAgeClock ageClock;
+
+    /** Those of the thread that has started the part or, after its end, has ended it. */
+    private BrokerWaits waits;
+
+    /** Null until the broker of the present link has asked for the branch's age. */
+    private WorkTimer ackTimer;
 
     SessionXaBranchPart(
             BranchXid xid,
@@ -188,6 +197,27 @@ final class SessionXaBranchPart {
     /** For how long the branch may have been prepared or committed without this session's knowledge. */
     long completionAgeMs() {
         return ageClock == null ? 0 : ageClock.ageMs();
+    }
+
+    BrokerWaits waits() {
+        return waits;
+    }
+
+    /** Notes that the current thread works on the branch. */
+    void bindToCurrentThread(SessionLock lock) {
+        waits = BrokerWaits.ofCurrentThread(lock.receiverWaits());
+    }
+
+    /** Measures the acknowledgement timeout of what the part has consumed. */
+    WorkTimer ackTimer() {
+        if (ackTimer == null) {
+            ackTimer = new WorkTimer();
+        }
+        return ackTimer;
+    }
+
+    void dropAckTimer() {
+        ackTimer = null;
     }
 
     boolean consumed(DeliveryLostInOutage delivery) {

@@ -474,6 +474,16 @@ public final class SessionXaBranches {
         }
     }
 
+    /** Answers the broker's request for the ages of the branches. Does not block. */
+    public void reportAges() {
+        lock.lock();
+        try {
+            work.sampleAgesMs().forEach((xid, ageMs) -> writer.write(XaRequestEncoder.age(sessionNumber, xid, ageMs)));
+        } finally {
+            lock.unlock();
+        }
+    }
+
     int sessionNumber() {
         return sessionNumber;
     }

@@ -4,6 +4,7 @@ import io.epona.jms.receive.DeliveryLostInOutage;
 import io.epona.jms.send.LocalTransactionState;
 import io.epona.jms.send.ResendBufferArena;
 import io.epona.jms.send.SendFlowControlWindow;
+import io.epona.jms.session.BrokerWaits;
 import io.epona.jms.session.EncodedMessageSlice;
 import io.epona.jms.session.FrameWriter;
 import io.epona.jms.session.LinkAction;
@@ -13,6 +14,9 @@ import io.epona.jms.session.SessionLock;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.UriOption;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
 
 /**
  * The XA work of a session that is not yet prepared: the current part and the ended ones, with their sends. It is kept
@@ -50,8 +54,33 @@ public final class UnpreparedXaWork {
         return current;
     }
 
+    /** @param part null when the current one ends */
     void setCurrent(SessionXaBranchPart part) {
+        SessionXaBranchPart changed = part == null ? current : part;
+        if (changed != null) {
+            changed.bindToCurrentThread(lock);
+        }
         current = part;
+    }
+
+    /**
+     * Returns how much of its acknowledgement timeout each branch has used that has consumed in an ended part. The first such part has the
+     * timer, and the latest part has the thread.
+     */
+    Map<BranchXid, Long> sampleAgesMs() {
+        Map<BranchXid, BrokerWaits> waits = new HashMap<>();
+        ended.forEach(part -> waits.put(part.xid(), part.waits()));
+        if (current != null) {
+            waits.put(current.xid(), current.waits());
+        }
+        Map<BranchXid, Long> agesMs = new LinkedHashMap<>();
+        for (SessionXaBranchPart part : ended) {
+            if (!part.ranges().isEmpty() && !agesMs.containsKey(part.xid())) {
+                part.ackTimer().sample(lock.nowNs(), waits.get(part.xid()), false);
+                agesMs.put(part.xid(), part.ackTimer().elapsedMs());
+            }
+        }
+        return agesMs;
     }
 
     /** Whether the session is associated with a branch. Lock held. */
@@ -129,6 +158,7 @@ public final class UnpreparedXaWork {
 
     public void onLost() {
         ended.onLinkLost();
+        ended.forEach(SessionXaBranchPart::dropAckTimer);
     }
 
     public void prepareReplay() {

@@ -5,6 +5,7 @@ import io.epona.jms.session.OutgoingFrame;
 import io.epona.jms.session.RequestsAwaitingResponse;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.wire.BranchAgeEncoder;
 import io.epona.protocol.wire.BranchPreparingEncoder;
 import io.epona.protocol.wire.BranchVerb;
 import io.epona.protocol.wire.CompleteBranchEncoder;
@@ -109,6 +110,20 @@ final class XaRequestEncoder {
                     .putGlobalId(globalId, 0, globalId.length)
                     .putQualifier(qualifier, 0, qualifier.length);
             return Protocol.HEADER_LENGTH + preparing.encodedLength();
+        });
+    }
+
+    static OutgoingFrame age(int session, BranchXid xid, long ageMs) {
+        byte[] globalId = xid.getGlobalTransactionId();
+        byte[] qualifier = xid.getBranchQualifier();
+        return new OutgoingFrame(FIXED_LENGTH, (buffer, offset, header) -> {
+            BranchAgeEncoder age = new BranchAgeEncoder().wrapAndApplyHeader(buffer, offset, header);
+            age.session(session)
+                    .ageMs(ageMs)
+                    .formatId(xid.getFormatId())
+                    .putGlobalId(globalId, 0, globalId.length)
+                    .putQualifier(qualifier, 0, qualifier.length);
+            return Protocol.HEADER_LENGTH + age.encodedLength();
         });
     }
 

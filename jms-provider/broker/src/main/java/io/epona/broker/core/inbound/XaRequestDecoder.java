@@ -12,6 +12,7 @@ import io.epona.protocol.BranchXid;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.shard.BranchResolution;
+import io.epona.protocol.wire.BranchAgeDecoder;
 import io.epona.protocol.wire.BranchEnd;
 import io.epona.protocol.wire.BranchPreparingDecoder;
 import io.epona.protocol.wire.BranchStart;
@@ -50,6 +51,8 @@ public final class XaRequestDecoder {
                 complete(connection, complete.wrap(buffer, body, length, version));
             case BranchPreparingDecoder.TEMPLATE_ID ->
                 preparing(connection, new BranchPreparingDecoder().wrap(buffer, body, length, version));
+            case BranchAgeDecoder.TEMPLATE_ID ->
+                age(connection, new BranchAgeDecoder().wrap(buffer, body, length, version));
             case ListBranchesDecoder.TEMPLATE_ID -> list(connection, list.wrap(buffer, body, length, version));
             case ResolveBranchDecoder.TEMPLATE_ID ->
                 requests.resolve(connection, decode(new ResolveBranchDecoder().wrap(buffer, body, length, version)));
@@ -150,6 +153,14 @@ public final class XaRequestDecoder {
         byte[] qualifier = new byte[frame.qualifierLength()];
         frame.getQualifier(qualifier, 0, qualifier.length);
         requests.onPreparing(connection, xid(formatId, globalId, qualifier));
+    }
+
+    private void age(BrokerConnection connection, BranchAgeDecoder frame) {
+        byte[] globalId = new byte[frame.globalIdLength()];
+        frame.getGlobalId(globalId, 0, globalId.length);
+        byte[] qualifier = new byte[frame.qualifierLength()];
+        frame.getQualifier(qualifier, 0, qualifier.length);
+        requests.onAge(connection, (int) frame.session(), xid(frame.formatId(), globalId, qualifier), frame.ageMs());
     }
 
     private void list(BrokerConnection connection, ListBranchesDecoder frame) {

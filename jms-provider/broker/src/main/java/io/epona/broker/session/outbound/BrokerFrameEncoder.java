@@ -19,6 +19,7 @@ import io.epona.protocol.wire.BrowseResponseEncoder;
 import io.epona.protocol.wire.BrowsedEncoder;
 import io.epona.protocol.wire.ChallengeEncoder;
 import io.epona.protocol.wire.CheckAckTimeoutEncoder;
+import io.epona.protocol.wire.CheckBranchAgesEncoder;
 import io.epona.protocol.wire.ConsumerOpenedEncoder;
 import io.epona.protocol.wire.DestinationCheckedEncoder;
 import io.epona.protocol.wire.DestinationKind;
@@ -337,6 +338,16 @@ public final class BrokerFrameEncoder {
                 .timeoutMs(timeoutMs)
                 .branchTimedOut((short) (hasBranchTimedOut ? 1 : 0))
                 .recall((short) (isRecall ? 1 : 0));
+        socket.end(length);
+    }
+
+    /** Asks how much of their acknowledgement timeout a session's XA branches have used. */
+    public void checkBranchAges(ClientSocket socket, long session) {
+        int length = HEADER + CheckBranchAgesEncoder.BLOCK_LENGTH;
+        MutableDirectBuffer buffer = socket.begin(length);
+        new CheckBranchAgesEncoder()
+                .wrapAndApplyHeader(buffer, socket.offset(), header)
+                .session(session);
         socket.end(length);
     }
 

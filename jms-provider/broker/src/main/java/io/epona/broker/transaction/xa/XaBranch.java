@@ -59,6 +59,7 @@ public final class XaBranch {
     private boolean isCommitting;
     private long position;
     private long recordedLength;
+    private long reportedAgeMs = Long.MAX_VALUE;
     /** Null unless a client has begun the first phase, and that waits for another shard. */
     private BooleanSupplier isPreparerConnected;
 
@@ -82,6 +83,18 @@ public final class XaBranch {
     /** Whether the first phase has begun, and its client is still there to finish it. */
     public boolean isPreparing() {
         return isPreparerConnected != null && isPreparerConnected.getAsBoolean();
+    }
+
+    /** Notes how much of the acknowledgement timeout has passed according to one of the branch's sessions. */
+    public void onAgeReported(long ageMs) {
+        reportedAgeMs = Math.min(reportedAgeMs, ageMs);
+    }
+
+    /** Returns the lowest age that was reported since the last call; the highest long if there is none. */
+    public long takeReportedAgeMs() {
+        long ageMs = reportedAgeMs;
+        reportedAgeMs = Long.MAX_VALUE;
+        return ageMs;
     }
 
     public BranchOrigin origin() {

@@ -159,6 +159,32 @@ class RedeliveryCountTest {
         });
     }
 
+    @ParameterizedTest
+    @CsvSource({"true, false", "false, false", "true, true"})
+    void shouldStopTheTimeoutOfABranchOnlyWhileItsThreadWaits(boolean isSuspended, boolean isResumed) {
+        world.run(() -> {
+            world.fill("out", 1);
+            world.fill(QUEUE, 1);
+            XASession session = world.xaSession();
+            XAResource xa = session.getXAResource();
+            xa.start(xid(0), XAResource.TMNOFLAGS);
+            try (MessageConsumer consumer = DeliveryFixture.consumer(session)) {
+                consumer.receive();
+            }
+            xa.end(xid(0), isSuspended ? XAResource.TMSUSPEND : XAResource.TMSUCCESS);
+            if (isResumed) {
+                xa.start(xid(0), XAResource.TMRESUME);
+            }
+            pass(TIMEOUT_MS - 100);
+            world.pauseProducers("out", 2 * TIMEOUT_MS);
+            world.fill("out", 1);
+            assertEquals(0, world.timeouts());
+
+            pass(LATEST_MS - TIMEOUT_MS);
+            assertEquals(1, world.timeouts());
+        });
+    }
+
     @Test
     void shouldCountARollbackThatBeginsDuringAnOutage() {
         world.run(() -> {
