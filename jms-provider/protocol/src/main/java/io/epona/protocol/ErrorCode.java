@@ -121,6 +121,12 @@ public enum ErrorCode {
     /** The user lacks the permission. */
     NOT_AUTHORIZED(6003);
 
+    /**
+     * Begins the text of a rejection that has a code of backpressure, although the request alone exceeds a limit and would fail at an idle broker
+     * too. It is part of the wire protocol, since applications depend on the code.
+     */
+    public static final String PERMANENT = "retrying cannot help: ";
+
     private static final ErrorCode[] CODES = values();
 
     private final int number;
@@ -134,9 +140,10 @@ public enum ErrorCode {
         return number;
     }
 
-    /** Whether it says that the broker has no room for a request at present, and not that the request is wrong. */
-    public boolean isBackpressure() {
-        return this == SEND_TIMED_OUT || this == RESOURCES_EXHAUSTED || this == QUOTA_EXCEEDED;
+    /** Whether an error with this text says that the broker has no room for a request at present, and not that the request is wrong. */
+    public boolean isBackpressure(String text) {
+        return (this == SEND_TIMED_OUT || this == RESOURCES_EXHAUSTED || this == QUOTA_EXCEEDED)
+                && !text.startsWith(PERMANENT);
     }
 
     /** The form that users see: {@code EPONA-1001}. */

@@ -77,7 +77,7 @@ public final class BrokerSessionFactory implements BrokerConnection.SessionFacto
                 transaction,
                 credit,
                 blocked,
-                newAdmission(connection, blocked, confirmer, acknowledger),
+                newAdmission(connection, transaction, blocked, confirmer, acknowledger),
                 confirmer,
                 state.router(),
                 effects,
@@ -109,6 +109,7 @@ public final class BrokerSessionFactory implements BrokerConnection.SessionFacto
 
     private SendAdmission newAdmission(
             BrokerConnection connection,
+            TransactionSendBuffer transaction,
             BlockedSendQueue blocked,
             SessionConfirmationSender confirmer,
             SessionAcknowledger acknowledger) {
@@ -121,6 +122,7 @@ public final class BrokerSessionFactory implements BrokerConnection.SessionFacto
                 state.memory(),
                 flow.throttle(),
                 holds,
+                transaction,
                 new SendDeadlockBreaker(flow.loop(), connection, blocked)::tryPass);
     }
 }

@@ -94,7 +94,7 @@ public final class LocalTransactionCommitter {
                 }
                 apply(sequence, ranges);
             } catch (RequestRejectedException e) {
-                deliveries.setCommitBlocked(e.code().isBackpressure());
+                deliveries.setCommitBlocked(e.code().isBackpressure(e.getMessage()));
                 confirmer.reject(sequence, e.code(), e.getMessage());
             }
         }

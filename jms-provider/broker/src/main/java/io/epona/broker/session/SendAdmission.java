@@ -10,6 +10,7 @@ import io.epona.broker.destination.flow.SendMode;
 import io.epona.broker.message.ExternalBody;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.storage.memory.InMemoryMessageStore;
+import io.epona.broker.transaction.TransactionSendBuffer;
 import io.epona.broker.transaction.xa.CrossShardKeyHolds;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.shard.ShardRule;
@@ -32,6 +33,7 @@ final class SendAdmission {
     private final InMemoryMessageStore memory;
     private final ProducerThrottle throttle;
     private final CrossShardKeyHolds holds;
+    private final TransactionSendBuffer transaction;
     /** Whether a send may pass a closed gate, because it would otherwise deadlock. */
     private final BiPredicate<DestinationSendGate, List<SendDestination>> mayPass;
 
@@ -72,6 +74,7 @@ final class SendAdmission {
             InMemoryMessageStore memory,
             ProducerThrottle throttle,
             CrossShardKeyHolds holds,
+            TransactionSendBuffer transaction,
             BiPredicate<DestinationSendGate, List<SendDestination>> mayPass) {
         this.authorizer = authorizer;
         this.validator = validator;
@@ -81,6 +84,7 @@ final class SendAdmission {
         this.memory = memory;
         this.throttle = throttle;
         this.holds = holds;
+        this.transaction = transaction;
         this.mayPass = mayPass;
     }
 
@@ -116,7 +120,7 @@ final class SendAdmission {
         } else if (held != null) {
             return run.waitingFor(held);
         }
-        DestinationSendGate saturated = targets.size() > 1 ? throttle.admitCopies(mode) : null;
+        DestinationSendGate saturated = targets.size() > 1 ? throttle.admitCopies(mode, transaction.length()) : null;
         if (saturated != null) {
             return run.waitingFor(saturated);
         }

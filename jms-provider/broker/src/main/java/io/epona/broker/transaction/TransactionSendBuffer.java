@@ -141,10 +141,12 @@ public final class TransactionSendBuffer {
      */
     public void chargeFanOut(boolean isConsuming) {
         if (failure == null && fanOutBytes > 0) {
+            Use use = isConsuming ? Use.DRAINING : Use.STORAGE;
             try {
-                throttle.heap().charge(isConsuming ? Use.DRAINING : Use.STORAGE, fanOutBytes);
+                throttle.heap().charge(use, fanOutBytes);
             } catch (RequestRejectedException e) {
-                fail(e.code(), e.getMessage());
+                boolean isPermanent = fanOutBytes > throttle.heap().limitWithReserve(use);
+                fail(e.code(), isPermanent ? ErrorCode.PERMANENT + e.getMessage() : e.getMessage());
             }
         }
     }
@@ -223,6 +225,11 @@ public final class TransactionSendBuffer {
     /** Whether the transaction has sends in memory. */
     public boolean isInMemory() {
         return !slots.isEmpty();
+    }
+
+    /** The total size of the sends and their routed copies, also after a failure. */
+    public long length() {
+        return length;
     }
 
     /** The total size of the in-memory sends. */

@@ -1,7 +1,6 @@
 package io.epona.jms.errors;
 
 import io.epona.protocol.ErrorCode;
-import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicLong;
 import javax.transaction.xa.XAException;
 
@@ -23,26 +22,28 @@ public final class Backpressure {
     }
 
     /** Called for each error that the current thread is given. */
-    public static void onError(ErrorCode code) {
-        if (code.isBackpressure()) {
+    public static void onError(ErrorCode code, String text) {
+        if (code.isBackpressure(text)) {
             onBlocked();
         }
     }
 
-    /** Like {@link #onError(ErrorCode)}, for the broker's response to an XA request. */
+    /** Like {@link #onError(ErrorCode, String)}, for the broker's response to an XA request. */
     public static void onXaError(int code, String text) {
         if (code == XAException.XA_RBOTHER || code == XAException.XA_RBTRANSIENT) {
-            onBlocked();
+            onError(ErrorCode.RESOURCES_EXHAUSTED, text);
         } else {
             onError(text);
         }
     }
 
-    /** Like {@link #onError(ErrorCode)}, for a text that may begin with the label of a code; may be null. */
+    /** Like {@link #onError(ErrorCode, String)}, for a text that may begin with the label of a code; may be null. */
     public static void onError(String text) {
-        Arrays.stream(ErrorCode.values())
-                .filter(code -> text != null && text.startsWith(code.label()))
-                .forEach(Backpressure::onError);
+        for (ErrorCode code : ErrorCode.values()) {
+            if (text != null && text.startsWith(code.label())) {
+                onError(code, text.substring(code.label().length()).stripLeading());
+            }
+        }
     }
 
     public static boolean hasFailedWork() {

@@ -30,7 +30,7 @@ public final class JmsExceptionFactory {
 
     /** The checked exception for this code; its text starts with the code's label. The thread's {@link Backpressure} notes it. */
     public static JMSException of(ErrorCode code, String text) {
-        Backpressure.onError(code);
+        Backpressure.onError(code, text);
         String reason = code.label() + " " + text;
         String label = code.label();
         return switch (code) {

@@ -95,7 +95,7 @@ public final class TransactionParticipant {
 
     /** The exception for a commit or acknowledgement that has had no effect. */
     public JMSException rejected(ErrorCodeAndText reason) {
-        Backpressure.onError(reason.code());
+        Backpressure.onError(reason.code(), reason.text());
         if (isTransacted) {
             return LocalTransactionState.rolledBack(reason);
         }

@@ -122,7 +122,7 @@ public final class CoreTransaction {
             session.recover(
                     requests.add(error -> end(onDone)),
                     loaded,
-                    failure != null && failure.code().isBackpressure());
+                    failure != null && failure.code().isBackpressure(failure.text()));
         }
     }
 

@@ -135,7 +135,8 @@ public final class RouteResolver {
         if (targetCount > MAX_TARGETS) {
             throw new RequestRejectedException(
                     ErrorCode.RESOURCES_EXHAUSTED,
-                    "routes lead to too many destinations: " + source.describe() + " limit=" + MAX_TARGETS);
+                    ErrorCode.PERMANENT + "routes lead to too many destinations: " + source.describe() + " limit="
+                            + MAX_TARGETS);
         }
     }
 
@@ -144,8 +145,8 @@ public final class RouteResolver {
         if ((long) extraCopies * length > MAX_EXTRA_LENGTH) {
             throw new RequestRejectedException(
                     ErrorCode.RESOURCES_EXHAUSTED,
-                    "routed copies are too large together: " + source.describe() + " copies=" + extraCopies + " length="
-                            + length + " limit=" + MAX_EXTRA_LENGTH);
+                    ErrorCode.PERMANENT + "routed copies are too large together: " + source.describe() + " copies="
+                            + extraCopies + " length=" + length + " limit=" + MAX_EXTRA_LENGTH);
         }
     }
 

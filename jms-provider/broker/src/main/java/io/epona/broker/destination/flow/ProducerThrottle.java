@@ -100,15 +100,17 @@ public final class ProducerThrottle {
     /**
      * Admits a send that routes multiply. Credit counts only the original, so it does not bound the journal's buffers.
      *
+     * @param transactionLength the size of the earlier sends and copies of its transaction
      * @return the gate that a confirmed send must wait for, or null
      */
-    public DestinationSendGate admitCopies(SendMode mode) throws RequestRejectedException {
+    public DestinationSendGate admitCopies(SendMode mode, long transactionLength) throws RequestRejectedException {
         if (mode == SendMode.CONFIRMED) {
             return journalGate.isOpen() ? null : journalGate;
         } else if (journal.appendPosition() - journal.durablePosition() > COPY_BACKLOG_LIMIT) {
             throw new RequestRejectedException(
                     ErrorCode.RESOURCES_EXHAUSTED,
-                    "routed copies arrive faster than the disk takes them, send fewer at once: limit="
+                    (transactionLength > COPY_BACKLOG_LIMIT ? ErrorCode.PERMANENT : "")
+                            + "routed copies arrive faster than the disk takes them, send fewer at once: limit="
                             + COPY_BACKLOG_LIMIT);
         }
         return null;

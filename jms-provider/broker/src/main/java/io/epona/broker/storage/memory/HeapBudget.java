@@ -193,8 +193,12 @@ public final class HeapBudget {
         if (exceedsGatewayShare(use, bytes)) {
             return false;
         }
-        return estimate() + bytes <= limit + sixteenth * use.reserveSixteenths
-                || ownBytes < sixteenth * use.guaranteedSixteenths;
+        return estimate() + bytes <= limitWithReserve(use) || ownBytes < sixteenth * use.guaranteedSixteenths;
+    }
+
+    /** The most bytes that a charge could get at an empty broker. */
+    public long limitWithReserve(Use use) {
+        return limit + limit / SIXTEENTHS * use.reserveSixteenths;
     }
 
     /** Counts a rejection and returns the exception that describes it. */

@@ -225,7 +225,8 @@ public final class XaBranchAssociations {
 
     private void enter(XaParticipantSession session, XaStartRequest start, XaBranch branch) {
         if (branch.is(XaBranch.XaBranchState.ACTIVE) && !branch.hasRoomFor(session)) {
-            rollBack(branch, XAException.XA_RBOTHER, "too many sessions: limit=" + Protocol.MAX_GROUP_COUNT);
+            String reason = ErrorCode.PERMANENT + "too many sessions: limit=" + Protocol.MAX_GROUP_COUNT;
+            rollBack(branch, XAException.XA_RBOTHER, reason);
         }
         XaBranch.XaBranchPart part = part(session, start.part());
         boolean isRepetition = !branch.is(XaBranch.XaBranchState.ACTIVE)
@@ -363,7 +364,7 @@ public final class XaBranchAssociations {
     }
 
     private XaBranchResult reject(XaBranch branch, ErrorCode code, String text) {
-        if (code.isBackpressure()) {
+        if (code.isBackpressure(text)) {
             branch.work().markUncounted();
         }
         XaBranchResult result = XaBranchResult.rolledBack(code, text);

@@ -13,16 +13,19 @@ import io.epona.protocol.BranchXid;
 import io.epona.system.simulation.DeliveryFixture;
 import io.epona.system.simulation.world.Coroutine;
 import io.epona.system.simulation.world.SimulatedSocket;
+import io.epona.testing.Extended;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.MessageProducer;
+import jakarta.jms.ResourceAllocationException;
 import jakarta.jms.Session;
 import jakarta.jms.XASession;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
@@ -97,6 +100,7 @@ class RedeliveryCountTest {
                 xa.rollback(xid(i));
             } catch (XAException e) {
                 assertTrue(e.errorCode >= XAException.XA_RBBASE, e.toString());
+                xa.rollback(xid(i));
             }
             onAttempt.run();
         }
@@ -114,6 +118,62 @@ class RedeliveryCountTest {
             world.set("out", "maxMessages", 0);
             Jobs.awaitEmpty(world);
 
+            assertEquals(List.of(0, 1, 2, 3), Jobs.takeAll(world, "out"));
+            assertTrue(attempts.get() > 8 && attempts.get() < 20, "attempts=" + attempts);
+        });
+    }
+
+    @Extended
+    @ParameterizedTest
+    @EnumSource
+    void shouldDeadLetterAMessageThatAlwaysExceedsALimitOfRoutes(Forwarder kind) {
+        world.run(() -> {
+            world.set(Jobs.NAME, "maxDeliveries", 2);
+            for (int from = 0; from <= 1_000; from += 200) {
+                List<String> targets = IntStream.range(from, from + 200)
+                        .mapToObj(i -> "queue://q" + i)
+                        .toList();
+                world.set("out", "route.from" + from, "copy " + String.join(", ", targets));
+            }
+            JMSException e = assertThrows(JMSException.class, () -> world.fill("out", 1));
+            assertEquals("EPONA-2004", e.getErrorCode());
+
+            Jobs.send(world, 1, 0);
+            AtomicInteger attempts = new AtomicInteger();
+            forward(kind, attempts::incrementAndGet);
+            pass(5_000);
+
+            assertEquals(2, attempts.get());
+            assertEquals(1, world.admin().queue(Jobs.DEAD).messages());
+        });
+    }
+
+    @Extended
+    @ParameterizedTest
+    @EnumSource
+    void shouldNotCountWhileTheDiskIsFull(Forwarder kind) {
+        world.run(() -> {
+            world.set(Jobs.NAME, "maxDeliveries", 2);
+            world.set("out", "maxMessages", 0);
+            Jobs.send(world, 4, 0);
+            world.broker().setDiskFull(true);
+            Session session = world.session(Session.AUTO_ACKNOWLEDGE, "");
+            MessageProducer filler = session.createProducer(session.createQueue("filler"));
+            for (int length : List.of(10_000, 1)) {
+                assertThrows(ResourceAllocationException.class, () -> {
+                    for (int i = 0; i < 1_000; i++) {
+                        filler.send(session.createTextMessage("x".repeat(length)));
+                    }
+                });
+                pass(5_000);
+            }
+            AtomicInteger attempts = new AtomicInteger();
+            forward(kind, attempts::incrementAndGet);
+            pass(12_000);
+            assertEquals(0, world.admin().queue("out").messages());
+
+            world.broker().setDiskFull(false);
+            Jobs.awaitEmpty(world);
             assertEquals(List.of(0, 1, 2, 3), Jobs.takeAll(world, "out"));
             assertTrue(attempts.get() > 8 && attempts.get() < 20, "attempts=" + attempts);
         });
