@@ -34,7 +34,9 @@ public final class AtomikosSample {
     private static AtomikosConnectionFactoryBean factory(String name, String uri) throws JMSException {
         AtomikosConnectionFactoryBean factory = new AtomikosConnectionFactoryBean();
         factory.setUniqueResourceName(name);
-        factory.setXaConnectionFactory(new EponaXAConnectionFactory(uri));
+        // XAResource.start and end then do not wait for the broker.
+        String pipelined = uri + (uri.contains("?") ? "&" : "?") + "earlyBranchStarts=1&earlyBranchEnds=1";
+        factory.setXaConnectionFactory(new EponaXAConnectionFactory(pipelined));
         factory.init();
         return factory;
     }

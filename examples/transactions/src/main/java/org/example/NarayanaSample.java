@@ -11,6 +11,7 @@ import com.arjuna.ats.jta.common.jtaPropertyManager;
 import com.arjuna.ats.jta.recovery.XAResourceRecoveryHelper;
 import com.arjuna.common.internal.util.propertyservice.BeanPopulator;
 import io.epona.jms.EponaXAConnectionFactory;
+import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.MessageProducer;
@@ -25,8 +26,8 @@ import javax.transaction.xa.XAResource;
 public final class NarayanaSample {
     public static void main(String[] arguments) throws Exception {
         configure("bridge-1", arguments[2]);
-        try (XAConnection from = new EponaXAConnectionFactory(arguments[0]).createXAConnection();
-                XAConnection to = new EponaXAConnectionFactory(arguments[1]).createXAConnection()) {
+        try (XAConnection from = connect(arguments[0]);
+                XAConnection to = connect(arguments[1])) {
             from.start();
             RecoveryManager recovery = RecoveryManager.manager(RecoveryManager.DIRECT_MANAGEMENT);
             recovery.initialize();
@@ -38,6 +39,12 @@ public final class NarayanaSample {
             recovery.startRecoveryManagerThread();
             moveAll(from.createXASession(), to.createXASession());
         }
+    }
+
+    private static XAConnection connect(String uri) throws JMSException {
+        // XAResource.start and end then do not wait for the broker.
+        String pipelined = uri + (uri.contains("?") ? "&" : "?") + "earlyBranchStarts=1&earlyBranchEnds=1";
+        return new EponaXAConnectionFactory(pipelined).createXAConnection();
     }
 
     /** @param node a stable name for this process, unique among the processes that use these brokers */

@@ -47,6 +47,12 @@ final class SpringBrokerConnectionSettings {
         return url + separator + option;
     }
 
+    private static String enabledUnlessSet(UriOption option, String url) {
+        String assignment = option.key() + "=";
+        boolean isSet = url.contains("?" + assignment) || url.contains("&" + assignment);
+        return isSet ? url : withOption(url, assignment + 1);
+    }
+
     /** The URL without its options. */
     String address() {
         return url.split("\\?", 2)[0];
@@ -91,8 +97,11 @@ final class SpringBrokerConnectionSettings {
         return factory;
     }
 
+    /** A transaction manager accepts a rollback from prepare or commit, so start and end need not wait for the broker. */
     EponaXAConnectionFactory xaFactory() {
-        EponaXAConnectionFactory factory = new EponaXAConnectionFactory(url, user, password).with(runtime);
+        String xaUrl = enabledUnlessSet(UriOption.EARLY_BRANCH_STARTS, url);
+        xaUrl = enabledUnlessSet(UriOption.EARLY_BRANCH_ENDS, xaUrl);
+        EponaXAConnectionFactory factory = new EponaXAConnectionFactory(xaUrl, user, password).with(runtime);
         followSslContext(factory::setSslContext);
         return factory;
     }

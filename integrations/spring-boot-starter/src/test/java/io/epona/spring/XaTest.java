@@ -2,6 +2,7 @@ package io.epona.spring;
 
 import static io.epona.spring.TestApplication.health;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -11,19 +12,26 @@ import io.epona.harness.Ports;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.MoveOptions;
+import io.epona.protocol.EponaUri;
+import io.epona.protocol.UriOption;
 import io.epona.testing.Extended;
 import jakarta.jms.ConnectionFactory;
+import jakarta.jms.JMSException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jms.annotation.JmsListener;
 import org.springframework.jms.core.JmsTemplate;
 import org.springframework.jms.support.JmsHeaders;
 import org.springframework.messaging.handler.annotation.Header;
+import org.springframework.transaction.UnexpectedRollbackException;
 import org.springframework.transaction.jta.JtaTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
@@ -80,6 +88,41 @@ class XaTest {
             assertEquals("not enlisted", nonXa.receiveAndConvert("out"));
             assertEquals("committed redelivered=true", nonXa.receiveAndConvert("out"));
             assertEquals("UP", health(context, "status.code"));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', 1, 1", "?earlyBranchStarts=0, 0, 1", "?prefetchMessages=5&earlyBranchEnds=0, 1, 0"})
+    void shouldPipelineUnlessTheUrlSaysOtherwise(String options, int starts, int ends) throws JMSException {
+        var settings = new SpringBrokerConnectionSettings("epona://127.0.0.1" + options, null, null);
+        EponaUri uri = EponaUri.parse(settings.xaFactory().getUrl());
+        settings.closeConnections();
+
+        assertEquals(starts, uri.option(UriOption.EARLY_BRANCH_STARTS));
+        assertEquals(ends, uri.option(UriOption.EARLY_BRANCH_ENDS));
+    }
+
+    /** The broker rejects the branch at its end, whose response the transaction manager does not get. */
+    @Test
+    void shouldReportARejectedSendAsARollback() throws Exception {
+        try (EponaBroker broker = EponaBroker.builder().inMemory().port(0).start();
+                EponaAdmin admin = EponaAdmin.connect(broker.uri());
+                var context = withNarayana().and("epona.url=" + broker.uri()).start()) {
+            List<String> targets =
+                    IntStream.range(0, 200).mapToObj(i -> "queue://q" + i).toList();
+            admin.setQueueProperties("routed", true, Map.of("route.all", "copy " + String.join(", ", targets)));
+            JmsTemplate template = context.getBean(JmsTemplate.class);
+            TransactionTemplate transaction = new TransactionTemplate(context.getBean(JtaTransactionManager.class));
+
+            assertThrows(
+                    UnexpectedRollbackException.class,
+                    () -> transaction.executeWithoutResult(status -> {
+                        template.convertAndSend("out", "rolled back");
+                        template.convertAndSend("routed", new byte[400_000]);
+                    }));
+            transaction.executeWithoutResult(status -> template.convertAndSend("out", "committed"));
+
+            assertEquals(1, admin.queue("out").messages());
         }
     }
 
