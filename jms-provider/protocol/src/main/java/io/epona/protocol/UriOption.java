@@ -120,7 +120,14 @@ public enum UriOption {
             16 * 1024 * 1024,
             0,
             Integer.MAX_VALUE,
-            "size of a session's messages that await their completion listeners, beyond which asynchronous sends block; 0: no limit");
+            "size of a session's messages that await their completion listeners, beyond which asynchronous sends block; 0: no limit"),
+    /** Whether {@code acknowledge} returns without waiting for the broker. */
+    ASYNC_ACKNOWLEDGE(
+            "asyncAcknowledge",
+            0,
+            0,
+            1,
+            "1: `acknowledge` [does not wait](jms-extensions.md#asynchronous-acknowledgement) for the broker");
 
     private final String key;
     private final int defaultValue;

@@ -276,11 +276,11 @@ final class JmsSessionState {
         consumer.acknowledgeOnly(delivery);
     }
 
-    /** In the client and individual modes, acknowledges all consumed messages and blocks until that is durable. */
+    /** In the client and individual modes, acknowledges all consumed messages and by default blocks until that is durable. */
     void acknowledge() throws JMSException {
         checkOpen();
         if (mode == Session.CLIENT_ACKNOWLEDGE || mode == SessionModeValidator.INDIVIDUAL_ACKNOWLEDGE) {
-            protocolSession.transactions().commit();
+            protocolSession.transactions().acknowledge();
         }
     }
 

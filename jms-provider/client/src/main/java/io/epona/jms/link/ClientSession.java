@@ -110,7 +110,8 @@ public final class ClientSession implements SessionXaBranches.Owner {
                 consumerOpening,
                 acknowledgements,
                 requests);
-        transactions = new TransactionParticipant(link, this, sends, transaction, requests, receiving, isTransacted);
+        transactions =
+                new TransactionParticipant(uri, link, this, sends, transaction, requests, receiving, isTransacted);
         sender = new SessionSender(uri, writer, link, this, transport, sends, branches, transactions);
         browsing = new BrowseRequestSender(sessionNumber, uri, link, requests);
         administration = new AdminRequestSender(lock, requests, transport);

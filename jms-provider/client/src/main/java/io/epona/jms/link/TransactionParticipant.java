@@ -14,7 +14,9 @@ import io.epona.jms.session.RequestsAwaitingResponse;
 import io.epona.jms.session.SessionLink;
 import io.epona.jms.session.SessionLock;
 import io.epona.jms.xa.SessionXaBranches;
+import io.epona.protocol.EponaUri;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.UriOption;
 import jakarta.jms.JMSException;
 
 /**
@@ -31,10 +33,12 @@ public final class TransactionParticipant {
     private final RequestsAwaitingResponse requests;
     private final SessionReceiver receiving;
     private final boolean isTransacted;
+    private final boolean acknowledgesAsync;
     private final ConsumerRollbackHandler rollbackHandler;
     private boolean isNextRecoveryUncounted;
 
     TransactionParticipant(
+            EponaUri uri,
             SessionLink link,
             SessionXaBranches.Owner session,
             SendFlowControlWindow sends,
@@ -50,6 +54,7 @@ public final class TransactionParticipant {
         this.requests = requests;
         this.receiving = receiving;
         this.isTransacted = isTransacted;
+        this.acknowledgesAsync = !isTransacted && uri.option(UriOption.ASYNC_ACKNOWLEDGE) == 1;
         this.rollbackHandler = receiving.rollbackHandler();
     }
 
@@ -140,8 +145,13 @@ public final class TransactionParticipant {
         return rejection.code() == ErrorCode.OUTCOME_UNKNOWN ? rejection.toException() : rejected(rejection);
     }
 
+    /** Whether {@link UriOption#ASYNC_ACKNOWLEDGE} applies, and no failure of the current work is known that a commit would report. Lock held. */
+    public boolean mayAcknowledgeAsync() {
+        return acknowledgesAsync && !link.hasFailed() && !transaction.hasLostWork();
+    }
+
     /**
-     * Acknowledges a single delivery, also as a commit. Does nothing if it was already acknowledged or requeued.
+     * Acknowledges a single delivery, as a commit unless {@link UriOption#ASYNC_ACKNOWLEDGE} applies. Does nothing if it was already acknowledged or requeued.
      *
      * @throws JMSException if the message went to another consumer while the connection was lost, or has timed out
      */
@@ -149,12 +159,16 @@ public final class TransactionParticipant {
         lock.lock();
         try {
             session.checkNotEnded();
-            link.await(() -> link.allows(LinkCall.EXCHANGE) || isRemoved(), link.responseWait("acknowledge"));
-            session.checkNotEnded();
+            if (!acknowledgesAsync || link.hasFailed()) {
+                link.await(() -> link.allows(LinkCall.EXCHANGE) || isRemoved(), link.responseWait("acknowledge"));
+                session.checkNotEnded();
+            }
             transaction.checkNotTimedOut(consumer, delivery.id());
             boolean isTaken = consumer.deliveries().takeLost(delivery.id());
             if (isRemoved()) {
                 isTaken = isTaken || consumer.deliveries().acknowledgeAlone(delivery.id());
+            } else if (!isTaken && acknowledgesAsync) {
+                receiving.acknowledgeOnly(consumer, delivery);
             } else if (!isTaken && consumer.deliveries().acknowledgeAlone(delivery.id())) {
                 ErrorCodeAndText reason = sends.awaitOutcome(sends.commit(consumer, delivery.id()), "acknowledge");
                 session.forgetSettled();

@@ -110,6 +110,7 @@ public final class SessionConsumerSet {
                 }
                 boolean isMarked = deliveries.hasUnsentAcknowledgement();
                 deliveries.acknowledgeDelivered();
+                consumer.setWorkingOnGroup(false);
                 if (!isMarked) {
                     marked.add(consumer);
                 }

@@ -394,10 +394,19 @@ public final class SessionReceiver implements ConsumerFrameHandler {
         acknowledgements.schedule();
     }
 
+    /** Acknowledges everything that the application has received, without waiting. Lock held. */
+    public void acknowledgeDelivered() {
+        assert lock.isHeld();
+        consumers.acknowledgeDelivered();
+        // Written at once: the next call could extend an unsent range over prefetched messages of a lower priority.
+        acknowledgements.write();
+    }
+
     /** Acknowledges only this delivery, without waiting; does nothing if it was requeued. Lock held. */
     public void acknowledgeOnly(ClientConsumer consumer, InboundDelivery delivery) {
         assert lock.isHeld();
         if (consumer.deliveries().acknowledgeAlone(delivery.id())) {
+            consumer.setWorkingOnGroup(false);
             acknowledgements.writeOnly(consumer, delivery.id());
         }
     }

@@ -29,10 +29,12 @@ public final class LocalTransactionState {
     }
 
     public boolean isEmpty() {
-        return rollbackCause() == null
-                && sends.log().transactionCount() == 0
-                && !consumers.hasUnacknowledged()
-                && !opener.hasLostUnacknowledged();
+        return !hasLostWork() && sends.log().transactionCount() == 0 && !consumers.hasUnacknowledged();
+    }
+
+    /** Whether the transaction is rollback-only, or will be once the resume that is under way has ended. */
+    public boolean hasLostWork() {
+        return rollbackCause() != null || opener.hasLostUnacknowledged();
     }
 
     /**

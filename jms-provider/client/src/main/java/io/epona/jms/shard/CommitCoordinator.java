@@ -25,7 +25,7 @@ import javax.transaction.xa.XAException;
 
 /**
  * Commits and rolls back the local transactions of a JMS session, and owns the {@linkplain CommitOutcome outcome} of the last one;
- * {@code acknowledge()} is a commit too. Each shard is a {@link TransactionParticipant}, and a single broker is the only one. Work on
+ * {@code acknowledge()} is by default a commit too. Each shard is a {@link TransactionParticipant}, and a single broker is the only one. Work on
  * one shard commits there directly. Work on several becomes a {@linkplain MultiShardBranch cross-shard transaction}. Any thread;
  * methods block through a reconnect, and take the session lock themselves.
  */
@@ -105,6 +105,35 @@ public final class CommitCoordinator {
                 // A repeated commit asks for the outcome, and a normal return would claim success.
                 throw forgotten.cause().toException();
             }
+        } catch (Throwable e) {
+            lock.scope().failIfUnchecked(e);
+            throw e;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Acknowledges everything delivered. That is a {@link #commit}, unless the session's option says not to wait. */
+    public void acknowledge() throws JMSException {
+        if (!tryAcknowledgeAsync()) {
+            commit();
+        }
+    }
+
+    private boolean tryAcknowledgeAsync() throws JMSException {
+        lock.lock();
+        try {
+            List<ClientSession> working = working();
+            boolean isAsync = outcome.isSettled() && !working.isEmpty();
+            for (int i = 0; i < working.size(); i++) {
+                isAsync &= working.get(i).transactions().mayAcknowledgeAsync();
+            }
+            if (isAsync) {
+                checkUsable();
+                hasShardFailure = false;
+                working.forEach(session -> session.receiving().acknowledgeDelivered());
+            }
+            return isAsync;
         } catch (Throwable e) {
             lock.scope().failIfUnchecked(e);
             throw e;

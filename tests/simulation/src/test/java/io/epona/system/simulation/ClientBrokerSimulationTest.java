@@ -69,6 +69,7 @@ class ClientBrokerSimulationTest {
             "prefetched messages recalled",
             "individual acknowledge confirmed",
             "automatic acknowledgements confirmed",
+            "asynchronous acknowledgement confirmed",
             "rollback",
             "recover",
             "redelivery",

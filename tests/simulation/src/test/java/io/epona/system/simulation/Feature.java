@@ -69,7 +69,9 @@ enum Feature {
     /** The resume timeout fails only calls. No connection may then fail because of an outage. */
     RESUME_FOREVER,
     /** Most producers close their session after one burst, and most consumers close after one message. */
-    SHORT_LIVED;
+    SHORT_LIVED,
+    /** {@code acknowledge} does not wait, so only the close of its session confirms it. */
+    ASYNC_ACKNOWLEDGE;
 
     /** Draws about half of the features. Those after {@link #LARGE_SENDERS} take no numbers from the run's generator. */
     static Set<Feature> draw(long seed, Random random) {

@@ -15,7 +15,9 @@ import jakarta.jms.XAConnection;
 import jakarta.jms.XASession;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 
 /** A JMS session that records in the history what it does, and reads each exception as the manual says. */
 final class RecordingSession {
@@ -37,6 +39,9 @@ final class RecordingSession {
 
     /** The messages that have been received since the last settlement. */
     private final List<Received> unsettled = new ArrayList<>();
+    /** The acknowledgements that have returned without waiting for the broker. */
+    private final Set<Work> unconfirmed = new LinkedHashSet<>();
+
     /** Null between two settlements. */
     private Work work;
 
@@ -107,10 +112,18 @@ final class RecordingSession {
         return history.newReader(source.origin(), number, isExclusive, !isHealthy);
     }
 
+    private boolean acknowledgesAsync() {
+        return workload.scenario.has(Feature.ASYNC_ACKNOWLEDGE) && (mode == Mode.CLIENT || mode == Mode.INDIVIDUAL);
+    }
+
+    private boolean hasSucceeded(Work settled) {
+        return settled.outcome() == Outcome.CONFIRMED || unconfirmed.contains(settled);
+    }
+
     /** Begins the next work unless there is one; returns false if that has failed. */
     boolean begin() {
         if (work == null) {
-            work = history.begin(number, !mode.isAutomatic());
+            work = history.begin(number, !mode.isAutomatic() && !acknowledgesAsync());
             mayBeRejected = false;
             if (mode.isAutomatic()) {
                 history.setOutcome(work, Outcome.UNKNOWN);
@@ -187,7 +200,7 @@ final class RecordingSession {
         workload.beforeCall();
     }
 
-    /** Commits or acknowledges the current work; returns whether that was confirmed. */
+    /** Commits or acknowledges the current work; returns whether that has succeeded. */
     boolean commit() throws JMSException {
         if (work == null || mode.isAutomatic()) {
             return true;
@@ -208,14 +221,14 @@ final class RecordingSession {
         } else if (!received.isEmpty()) {
             settle("acknowledge", settled, received.get(0).message()::acknowledge, 1);
         }
-        return settled.outcome() == Outcome.CONFIRMED || settled.isEmpty();
+        return hasSucceeded(settled) || settled.isEmpty();
     }
 
     private boolean acknowledgeEach(List<Received> received) throws JMSException {
         Collections.shuffle(received, workload.random);
         for (Received each : received) {
             settle("individual acknowledge", each.work(), each.message()::acknowledge, 1);
-            if (each.work().outcome() != Outcome.CONFIRMED) {
+            if (!hasSucceeded(each.work())) {
                 session.recover();
                 return false;
             }
@@ -234,6 +247,10 @@ final class RecordingSession {
             observer.trace(name + " " + settled);
             try {
                 call.run();
+                if (acknowledgesAsync()) {
+                    unconfirmed.add(settled);
+                    return;
+                }
                 observer.count(name + (attempt == 1 ? " confirmed" : " confirmed on a retry"), settled.toString());
                 history.setOutcome(settled, Outcome.CONFIRMED);
             } catch (JMSException e) {
@@ -280,10 +297,20 @@ final class RecordingSession {
             session.close();
             // The close of a failed connection throws nothing, and its exception listener may not have run yet.
             Coroutine.delay(VirtualScheduler.ms(5));
-            if (mode.isAutomatic() && work != null && hasReliableAcknowledgements && !connection.hasFailed()) {
-                observer.count("automatic acknowledgements confirmed", work.toString());
-                history.setOutcome(work, Outcome.CONFIRMED);
+            if (hasReliableAcknowledgements && !connection.hasFailed()) {
+                confirmUnawaitedAcknowledgements();
             }
+        }
+    }
+
+    private void confirmUnawaitedAcknowledgements() {
+        if (mode.isAutomatic() && work != null) {
+            observer.count("automatic acknowledgements confirmed", work.toString());
+            history.setOutcome(work, Outcome.CONFIRMED);
+        }
+        for (Work acknowledged : unconfirmed) {
+            observer.count("asynchronous acknowledgement confirmed", acknowledged.toString());
+            history.setOutcome(acknowledged, Outcome.CONFIRMED);
         }
     }
 }

@@ -274,6 +274,7 @@ record Scenario(
                 + "&completionBacklogBytes=" + oneOf(random, List.of(2_000, 16 * MIB, 16 * MIB))
                 + "&earlyBranchStarts=" + oneOf(random, List.of(0, 1, 1))
                 + "&earlyBranchEnds=" + random.nextInt(2)
+                + (has(Feature.ASYNC_ACKNOWLEDGE) ? "&asyncAcknowledge=1" : "")
                 + (has(Feature.SHARDS) ? "&earlyShardCommits=" + random.nextInt(2) : "")
                 + (has(Feature.COMPRESSION) && random.nextBoolean() ? "&compression=lz4" : "");
     }
