@@ -57,7 +57,7 @@ public final class EponaConnectionFactory extends ConnectionFactoryBean
     private transient volatile String userName;
     private transient volatile String password;
 
-    /**  Null after deserialization. */
+    /** Null after deserialization. */
     private transient volatile Credentials credentials;
 
     private transient volatile SSLContext sslContext;

@@ -241,10 +241,14 @@ public final class ConsumerRequestHandler {
                         rejected);
     }
 
-    /** The consumer of a subscription or an exclusive queue, or one under a quota, keeps others out merely by being open. */
+    /**
+     * The consumer of a subscription or an exclusive queue, or one under a quota, keeps others out merely by being open. In a queue with a
+     * limit, its message takes up room until the acknowledgement arrives.
+     */
     private boolean mayCloseEarly(BrokerConnection connection, MessageQueue queue) {
         return !queue.fullName().isTopic()
                 && !destinations.properties(queue.name(), false).isExclusive()
+                && !destinations.policies().limits(queue.name(), false).isAny()
                 && !connection.quotas().isLimited(Quota.CONSUMERS);
     }
 

@@ -98,6 +98,7 @@ final class AckTimeoutEnforcer {
         DeliveryIdRanges ranges = consumer.deliveries().timeOutUnacknowledged();
         ErrorCodeAndText cause = new ErrorCodeAndText(ErrorCode.ACK_TIMED_OUT, "acknowledgement timeout: " + subject);
         consumers.timedOut().add(consumer, ranges, cause);
+        transport.consumerHistory().onRequeued();
         for (int from = 0; from < ranges.count(); from += Protocol.MAX_GROUP_COUNT) {
             int request = requests.addFrameless(this::forgetConfirmed).number();
             int to = Math.min(ranges.count(), from + Protocol.MAX_GROUP_COUNT);

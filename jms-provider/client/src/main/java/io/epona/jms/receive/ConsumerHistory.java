@@ -12,17 +12,23 @@ public final class ConsumerHistory {
 
     private int streak;
     private boolean hasHadShortLived;
+    private int lastOpened;
+
+    /** The consumers up to this number are older than the last {@link #onRequeued}. */
+    private int ignoredTo;
 
     /** A consumer that has received nothing does not show what the application would have done. */
-    synchronized void onClosing(ConsumerDestinationSpec spec, long receivedCount) {
-        if (isEligible(spec) && receivedCount > 0) {
+    synchronized void onClosing(ClientConsumer consumer) {
+        long receivedCount = consumer.deliveries().deliveredTo();
+        if (isEligible(consumer.spec()) && receivedCount > 0 && consumer.number() > ignoredTo) {
             streak = receivedCount == 1 ? Math.min(STREAK, streak + 1) : 0;
         }
     }
 
     /** Returns whether a new consumer is to be short-lived. */
-    synchronized boolean onOpening(ConsumerDestinationSpec spec) {
-        boolean isShortLived = streak == STREAK && isEligible(spec);
+    synchronized boolean onOpening(ClientConsumer consumer) {
+        lastOpened = consumer.number();
+        boolean isShortLived = streak == STREAK && isEligible(consumer.spec());
         hasHadShortLived |= isShortLived;
         return isShortLived;
     }
@@ -31,8 +37,12 @@ public final class ConsumerHistory {
         return spec.kind() == DestinationKind.QUEUE && !spec.isLoading();
     }
 
-    /** The broker has not learned which messages the application has seen, so it must mark them all. */
-    synchronized void onReopenRejected() {
+    /**
+     * Starts again, because the client gives up messages that the application has seen. A restarted broker may lack their delivery
+     * counts, so it must mark the queues that the client does not reopen.
+     */
+    public synchronized void onRequeued() {
+        ignoredTo = lastOpened;
         streak = 0;
         hasHadShortLived = false;
     }

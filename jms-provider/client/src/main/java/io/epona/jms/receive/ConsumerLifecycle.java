@@ -59,7 +59,7 @@ public final class ConsumerLifecycle {
         String what = "open consumer destination=" + spec.destination() + " subscription=" + spec.subscription();
         ClientConsumer consumer = create(spec);
         consumer.setShortLived(transport.protocolVersion() >= Protocol.EARLY_REQUEST_VERSION
-                && transport.consumerHistory().onOpening(spec));
+                && transport.consumerHistory().onOpening(consumer));
         LinkCall call = isDeferrable ? LinkCall.SHARD_EXCHANGE : LinkCall.EXCHANGE;
         lock.lock();
         try {
@@ -150,9 +150,7 @@ public final class ConsumerLifecycle {
     }
 
     private void beginEnd(ClientConsumer consumer) {
-        transport
-                .consumerHistory()
-                .onClosing(consumer.spec(), consumer.deliveries().deliveredTo());
+        transport.consumerHistory().onClosing(consumer);
         consumer.moveTo(ClientConsumer.State.CLOSING);
         // No broker knows a consumer that has never been opened on a link.
         if (consumer.failure() == null && consumer.openRequest() != null) {
@@ -208,13 +206,16 @@ public final class ConsumerLifecycle {
         }
     }
 
+    /** Notes that a rollback gives up messages that the application has seen. */
+    void onRolledBack() {
+        transport.consumerHistory().onRequeued();
+    }
+
     /** Notes the consumers that end with their session, as those of a {@code JMSContext} usually do. Lock held. */
     public void onSessionClosing() {
         for (ClientConsumer consumer : consumers.all()) {
             if (!consumer.isClosing()) {
-                transport
-                        .consumerHistory()
-                        .onClosing(consumer.spec(), consumer.deliveries().deliveredTo());
+                transport.consumerHistory().onClosing(consumer);
             }
         }
     }

@@ -215,7 +215,7 @@ public final class ConsumerOpener {
 
     private void onRefused(ClientConsumer consumer, ErrorCodeAndText rejection) {
         if (consumer.state() != ClientConsumer.State.OPENING && consumer.spec().survivesRestart()) {
-            transport.consumerHistory().onReopenRejected();
+            transport.consumerHistory().onRequeued();
         }
         // The subscription is deleted or has another owner, so all its deliveries are lost.
         loseAll(consumer);

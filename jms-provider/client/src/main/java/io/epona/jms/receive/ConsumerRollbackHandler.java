@@ -64,6 +64,10 @@ public final class ConsumerRollbackHandler {
         assert lock.isHeld();
         flow.setRecovering(false);
         consumers.orderGuard().lower();
+        if (consumers.all().stream()
+                .anyMatch(each -> releasesAll ? each.deliveries().count() > 0 : each.hasUnacknowledged())) {
+            lifecycle.onRolledBack();
+        }
         for (ClientConsumer consumer : consumers.all()) {
             if (releasesAll) {
                 consumer.deliveries().releaseAll();

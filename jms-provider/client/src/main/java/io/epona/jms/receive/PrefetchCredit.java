@@ -143,6 +143,7 @@ final class PrefetchCredit {
 
     /** The broker has revoked the remaining credit, for both messages and bytes. */
     void onEnded() {
+        isSingle = false;
         usedMessages = 1;
         usedBytes = bytes;
     }

@@ -150,10 +150,6 @@ public final class SessionReceiver implements ConsumerFrameHandler {
                 return delivery;
             }
             consumer.prefetch().onEmpty();
-            if (consumer.prefetch().endSingle()) {
-                replenish(consumer);
-            }
-
             // A later message would overtake one that is about to be returned.
             if (mayFetch && consumer.surplus() != ClientConsumer.Surplus.RETURNING) {
                 consumer.prefetch().requestOne(consumer.number(), writer);
@@ -168,6 +164,10 @@ public final class SessionReceiver implements ConsumerFrameHandler {
     /** Notes that the application is ready for a message. Lock held. */
     public void onDemand(ClientConsumer consumer) {
         returner.onDemand(consumer);
+        if (flow.mayDeliver(consumer) && consumer.prefetch().endSingle()) {
+            consumer.setSuspension(ClientConsumer.Suspension.REFETCHING);
+            replenish(consumer);
+        }
     }
 
     /** Notes that the application has found no message, and has nothing else to do. Lock held. */

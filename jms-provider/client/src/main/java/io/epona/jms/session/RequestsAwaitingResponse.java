@@ -123,7 +123,8 @@ public final class RequestsAwaitingResponse {
     public Request beginEarly(IntFunction<OutgoingFrame> frame, Runnable onResponse) {
         Request request = beginAtOnce(frame, onResponse);
         request.isEarly = true;
-        request.hasLeft = request.writeCount > 0 && !writer.afterFlush(() -> onLeft(request));
+        // Behind a large frame, a later request could overtake it, such as the deletion of the consumer's queue.
+        request.hasLeft = request.writeCount > 0 && writer.isInOrder() && !writer.afterFlush(() -> onLeft(request));
         return request;
     }
 

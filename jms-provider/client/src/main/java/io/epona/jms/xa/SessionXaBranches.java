@@ -394,6 +394,8 @@ public final class SessionXaBranches {
         lock.lock();
         try {
             checkNotAssociated(xid);
+            // A resume may come before the branch has completed.
+            transport.consumerHistory().onRequeued();
             drop(xid);
             return link.action(LinkCall.ORDERED_FRAME) == LinkAction.APPEND;
         } finally {
@@ -437,6 +439,9 @@ public final class SessionXaBranches {
 
     /** See {@link Owner#onBranchCompleted}. */
     void onCompleted(boolean isUndone) throws JMSException {
+        if (isUndone) {
+            transport.consumerHistory().onRequeued();
+        }
         owner.onBranchCompleted(isUndone);
     }
 

@@ -3,14 +3,17 @@ package io.epona.system.simulation.idiom;
 import static io.epona.system.simulation.DeliveryFixture.describe;
 import static io.epona.system.simulation.DeliveryFixture.drain;
 import static io.epona.system.simulation.DeliveryFixture.pass;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.users.Users;
+import io.epona.protocol.BranchXid;
 import io.epona.system.simulation.world.Coroutine;
 import io.epona.system.simulation.world.SimulatedBroker;
+import io.epona.testing.Extended;
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.InvalidDestinationException;
 import jakarta.jms.InvalidSelectorException;
@@ -20,8 +23,12 @@ import jakarta.jms.MessageProducer;
 import jakarta.jms.Queue;
 import jakarta.jms.Session;
 import jakarta.jms.TemporaryQueue;
+import jakarta.jms.XASession;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import javax.transaction.xa.XAResource;
+import javax.transaction.xa.Xid;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,7 +47,10 @@ class EarlyRequestTest {
 
     /** Takes the first three messages, after which the connection's consumers are short-lived. */
     private Session afterShortLivedConsumers(Queue queue, int mode) throws JMSException {
-        Session session = world.session(mode);
+        return takeThree(world.session(mode), queue);
+    }
+
+    private static Session takeThree(Session session, Queue queue) throws JMSException {
         for (int i = 0; i < 3; i++) {
             try (MessageConsumer consumer = session.createConsumer(queue)) {
                 consumer.receive().acknowledge();
@@ -203,5 +213,120 @@ class EarlyRequestTest {
                 pass(i % 4 == 3 ? 20_000 : 0);
             }
         });
+    }
+
+    @Test
+    void shouldNotMissTheBacklogWithAShortTimeoutAfterTheFirstMessage() {
+        world.run(() -> {
+            Queue queue = world.queue("q", 5);
+            MessageConsumer consumer =
+                    afterShortLivedConsumers(queue, Session.AUTO_ACKNOWLEDGE).createConsumer(queue);
+            consumer.receive();
+            pass(2 * ROUND_TRIP_MS);
+
+            assertEquals("4#1", describe(consumer.receive(1)));
+        });
+    }
+
+    @Test
+    void shouldServeAListenerBeyondItsFirstMessage() {
+        world.run(() -> {
+            Queue queue = world.queue("q", 6);
+            List<String> received = new ArrayList<>();
+            afterShortLivedConsumers(queue, Session.AUTO_ACKNOWLEDGE)
+                    .createConsumer(queue)
+                    .setMessageListener(message -> received.add(describe(message)));
+            pass(10 * ROUND_TRIP_MS);
+
+            assertEquals(List.of("3#1", "4#1", "5#1"), received);
+        });
+    }
+
+    @Test
+    void shouldHaveMadeRoomInAFullQueueOnceACloseHasReturned() {
+        world.run(() -> {
+            Queue queue = world.queue("q", 5);
+            world.admin().setQueueProperties("q", true, Map.of("maxMessages", "3", "atLimit", "refuse"));
+            afterShortLivedConsumers(queue, Session.AUTO_ACKNOWLEDGE);
+
+            assertDoesNotThrow(() -> world.queue("q", 1));
+        });
+    }
+
+    @Extended
+    @Test
+    void shouldDeleteATemporaryQueueWhoseConsumerWasClosedBehindALargeMessage() {
+        world.run(() -> {
+            Session session = afterShortLivedConsumers(world.queue("q", 3), Session.AUTO_ACKNOWLEDGE);
+            MessageProducer producer = session.createProducer(null);
+            producer.setDeliveryMode(DeliveryMode.NON_PERSISTENT);
+            for (int i = 0; i < 4; i++) {
+                TemporaryQueue queue = session.createTemporaryQueue();
+                producer.send(queue, session.createMessage());
+                try (MessageConsumer consumer = session.createConsumer(queue)) {
+                    consumer.receive();
+                    producer.send(session.createTopic("t"), session.createTextMessage("x".repeat(300_000)));
+                    pass(i);
+                }
+
+                assertDoesNotThrow(queue::delete);
+            }
+        });
+    }
+
+    @Extended
+    @Test
+    void shouldKeepTheRedeliveredFlagIfAPowerLossFollowsARollback() {
+        world.run(() -> {
+            for (int i = 0; i < 6; i++) {
+                Queue queue = world.queue("q" + i, 4);
+                try (Session session = afterShortLivedConsumers(queue, Session.CLIENT_ACKNOWLEDGE);
+                        MessageConsumer consumer = session.createConsumer(queue)) {
+                    consumer.receive();
+                }
+
+                assertRedeliveredAfterPowerLoss(queue);
+            }
+        });
+    }
+
+    @Extended
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldKeepTheRedeliveredFlagOfABranchThatIsRolledBackAroundAPowerLoss(boolean isBrokerDown) {
+        world.run(() -> {
+            XASession session = world.xaConnection().createXASession();
+            XAResource resource = session.getXAResource();
+            for (int i = 0; i < 6; i++) {
+                Queue queue = world.queue("q" + i, 4);
+                takeThree(session, queue);
+                pass(2_000);
+                Xid xid = BranchXid.of(i, new byte[] {1}, new byte[] {1});
+                resource.start(xid, XAResource.TMNOFLAGS);
+                try (MessageConsumer consumer = session.createConsumer(queue)) {
+                    consumer.receive();
+                }
+                resource.end(xid, XAResource.TMSUCCESS);
+                // The scan flushes the early end, and outlasts its response.
+                resource.recover(XAResource.TMSTARTRSCAN);
+                if (isBrokerDown) {
+                    world.broker().stop(SimulatedBroker.Stop.KILL);
+                    pass(ROUND_TRIP_MS);
+                    world.after(1_000, world.broker()::start);
+                }
+                resource.rollback(xid);
+
+                assertRedeliveredAfterPowerLoss(queue);
+            }
+        });
+    }
+
+    private void assertRedeliveredAfterPowerLoss(Queue queue) throws JMSException {
+        world.broker().stop(SimulatedBroker.Stop.POWER_LOSS);
+        world.broker().start();
+        try (Session neighbour = world.neighbour()) {
+            assertTrue(neighbour.createConsumer(queue).receive().getJMSRedelivered());
+        }
+        pass(20_000);
     }
 }
