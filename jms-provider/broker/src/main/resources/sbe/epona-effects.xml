@@ -141,6 +141,8 @@
             <field name="queue" id="1" type="uint32" />
             <field name="deliveryCount" id="2" type="uint16" />
             <field name="dueMs" id="3" type="int64" />
+            <!-- 1 if the first of those deliveries does not count towards maxDeliveries -->
+            <field name="firstUncounted" id="4" type="uint8" sinceVersion="22" />
         </group>
         <data name="message" id="4" type="data" />
     </sbe:message>
@@ -184,6 +186,8 @@
             <field name="number" id="1" type="int64" />
             <field name="deliveryCount" id="2" type="uint16" />
             <field name="dueMs" id="3" type="int64" />
+            <!-- 1 if the first of those deliveries does not count towards maxDeliveries -->
+            <field name="firstUncounted" id="4" type="uint8" sinceVersion="22" />
         </group>
     </sbe:message>
     <!-- An open large transaction sent a message, which is not visible yet. Transactions are numbered from the same

@@ -1063,6 +1063,8 @@
             <field name="dueMs" id="1" type="int64" />
             <field name="deliveryCount" id="2" type="uint16" />
             <field name="checksum" id="3" type="checksum" />
+            <!-- 1 if the first of those deliveries does not count towards maxDeliveries -->
+            <field name="firstUncounted" id="5" type="uint8" sinceVersion="28" />
             <data name="message" id="4" type="data" />
         </group>
         <group name="schedules" id="4" dimensionType="groupSizeEncoding">

@@ -301,7 +301,7 @@ public final class BulkMessageOperations {
             QueueEntryChunk chunk = foundChunks.get(i);
             int index = foundIndexes.getInt(i);
             if (isPersistent(queue, chunk, index)) {
-                requeued.add(chunk.number(index), chunk.deliveryCount(index), dueMs);
+                requeued.add(chunk.number(index), chunk.history(index), dueMs);
             }
             QueueEntryDeadlines.moveTo(queue, chunk, index, dueMs);
         }

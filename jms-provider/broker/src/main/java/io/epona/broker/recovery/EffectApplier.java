@@ -39,6 +39,7 @@ import io.epona.broker.effects.SiteStateSetDecoder;
 import io.epona.broker.effects.SubscriptionCreatedDecoder;
 import io.epona.broker.effects.SubscriptionDeletedDecoder;
 import io.epona.broker.effects.TransactionCommittedDecoder;
+import io.epona.broker.message.DeliveryHistory;
 import io.epona.broker.message.ExternalBody;
 import io.epona.broker.message.queue.MessageGroupKey;
 import io.epona.broker.message.queue.MessageQueue;
@@ -285,6 +286,7 @@ final class EffectApplier implements EffectHandler {
             long dueMs = targets.dueMs(i, message.dueMs());
             MessageQueue queue = queue(targets.queue(i));
             queue.recovery().restore(number, position, size, priority, message.expirationMs(), dueMs, traits);
+            queue.recovery().restoreHistory(number, priority, targets.history(i));
             if (group != MessageGroupKey.NONE) {
                 queue.recovery().restoreGroup(number, priority, group);
             }
@@ -324,7 +326,8 @@ final class EffectApplier implements EffectHandler {
     public void onMessagesReturned(MessagesReturnedDecoder effect, long position) {
         MessageQueue queue = queue((int) effect.queue());
         for (MessagesReturnedDecoder.MessagesDecoder returned : effect.messages()) {
-            queue.recovery().restoreRequeued(returned.number(), returned.deliveryCount(), returned.dueMs());
+            int history = DeliveryHistory.of(returned.deliveryCount(), returned.firstUncounted() == 1);
+            queue.recovery().restoreRequeued(returned.number(), history, returned.dueMs());
         }
     }
 

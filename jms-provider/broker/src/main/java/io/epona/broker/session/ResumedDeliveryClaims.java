@@ -1,6 +1,7 @@
 package io.epona.broker.session;
 
 import io.epona.broker.destination.delivery.RedeliveryCause;
+import io.epona.broker.message.DeliveryHistory;
 import io.epona.broker.message.queue.MessageReclaimResult;
 import io.epona.broker.message.queue.QueueConsumer;
 import io.epona.broker.message.queue.ReclaimedMessageLocks;
@@ -128,12 +129,12 @@ final class ResumedDeliveryClaims {
         MessageReclaimResult state = ReclaimedMessageLocks.lockHeld(holder.queue(), messageNumber, (chunk, index) -> {
             consumer.requeueUndelivered(deliveryId, Long.MAX_VALUE);
             holder.hold(deliveryId, chunk, index);
-            if (deliveryId <= settledTo && chunk.deliveryCount(index) > 0) {
+            if (deliveryId <= settledTo && DeliveryHistory.failures(chunk.history(index)) > 0) {
                 countedTo = deliveryId;
             }
-            if (hasReservationEnded && chunk.deliveryCount(index) == 0) {
-                // Count the earlier delivery to this client, so that a redelivery is marked as one.
-                chunk.countDelivery(index);
+            if (hasReservationEnded) {
+                // This client has had the message before, so a redelivery must be marked as one.
+                chunk.setHistory(index, DeliveryHistory.withMark(chunk.history(index)));
             }
         });
         return state == MessageReclaimResult.LOCKED || state == MessageReclaimResult.GONE && !hasReservationEnded;

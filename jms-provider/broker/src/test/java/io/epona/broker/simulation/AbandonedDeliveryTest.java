@@ -127,6 +127,11 @@ class AbandonedDeliveryTest {
         ObservedDelivery left = run(JMS, 0).get(0);
         assertEquals(behind, left.id());
         assertEquals(2, left.count());
+        for (int failures = 1; failures < MAX_DELIVERIES; failures++) {
+            assertEquals(1, deadCount());
+            assertEquals(2 + failures, run(JMS, 0).get(0).count());
+        }
+        assertEquals(2, deadCount());
     }
 
     @Test

@@ -318,23 +318,23 @@ public final class OfflineMessageImporter implements AutoCloseable {
             ImportedMessage.Target target = message.targets().get(requeued.get(i));
             long dueMs = target.dueMs() == ImportedMessage.AS_SENT ? 0 : target.dueMs() == 0 ? PAST_MS : target.dueMs();
             RequeuedMessages entry = new RequeuedMessages();
-            entry.add(previousNumber, target.deliveryCount(), dueMs);
+            entry.add(previousNumber, target.history(), dueMs);
             new RequeueRecordEncoder(effects).write(queues.getInt(requeued.get(i)), entry);
         }
     }
 
     /** Adds another version of the previous message to further subscriptions, as a seek does. */
     private void appendCopy(ImportedMessage message, StoredMessage stored) {
-        IntArrayList deliveryCounts = new IntArrayList();
+        IntArrayList histories = new IntArrayList();
         LongArrayList duesMs = new LongArrayList();
         for (ImportedMessage.Target target : message.targets()) {
-            deliveryCounts.addInt(target.deliveryCount());
+            histories.addInt(target.history());
             duesMs.addLong(
                     target.dueMs() == ImportedMessage.AS_SENT
                             ? message.headers().dueMs()
                             : target.dueMs());
         }
-        effects.messageRelocated(previousNumber, false, queues, deliveryCounts, duesMs, stored);
+        effects.messageRelocated(previousNumber, false, queues, histories, duesMs, stored);
     }
 
     /** Writes what follows the messages: schedules, XA branches, and the progress of subscriptions and clients. */

@@ -1,5 +1,6 @@
 package io.epona.tools.transfer;
 
+import io.epona.broker.message.DeliveryHistory;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.transaction.large.LargeTransaction;
@@ -31,7 +32,7 @@ public final class ExportedMessageIterator {
     private long number;
 
     /** The current message in one queue, or in the history. */
-    private record QueueEntry(MessageQueue queue, long position, int deliveryCount, long dueMs) {}
+    private record QueueEntry(MessageQueue queue, long position, int history, long dueMs) {}
 
     /**
      * @param retained the history to include
@@ -79,7 +80,7 @@ public final class ExportedMessageIterator {
             entries.add(new QueueEntry(
                     iterator.sends().messages(),
                     chunk.position(index),
-                    chunk.deliveryCount(index),
+                    chunk.history(index),
                     chunk.dueMs(index)));
             step();
         }
@@ -200,6 +201,9 @@ public final class ExportedMessageIterator {
 
     private QueuedMessageState.Delivery delivery(QueueEntry holder, long sentDueMs) {
         boolean isAsSent = holder.dueMs() == (sentDueMs > nowMs ? sentDueMs : 0);
-        return new QueuedMessageState.Delivery(holder.deliveryCount(), isAsSent ? null : holder.dueMs());
+        return new QueuedMessageState.Delivery(
+                DeliveryHistory.count(holder.history()),
+                DeliveryHistory.isFirstUncounted(holder.history()),
+                isAsSent ? null : holder.dueMs());
     }
 }

@@ -28,13 +28,13 @@ public record ImportedMessage(
      * A queue or durable subscription that has the message.
      *
      * @param subscription null for a queue
-     * @param deliveryCount the message's previous deliveries from there
+     * @param history the message's {@link DeliveryHistory} there
      * @param dueMs its due time there: 0 for at once, or {@link #AS_SENT}
      */
-    public record Target(DurableSubscriptionDefinition subscription, int deliveryCount, long dueMs) {
+    public record Target(DurableSubscriptionDefinition subscription, int history, long dueMs) {
         /** Whether the message is as it would be after a send. */
         public boolean isAsSent() {
-            return deliveryCount == 0 && dueMs == AS_SENT;
+            return history == 0 && dueMs == AS_SENT;
         }
     }
 

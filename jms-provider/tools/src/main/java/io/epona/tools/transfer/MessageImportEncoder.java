@@ -1,6 +1,7 @@
 package io.epona.tools.transfer;
 
 import io.epona.broker.destination.SubscriptionKey;
+import io.epona.broker.message.DeliveryHistory;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.buffer.NioBuffer;
 import io.epona.protocol.Durability;
@@ -30,7 +31,6 @@ import java.util.stream.Stream;
 public final class MessageImportEncoder {
     private static final int INITIAL_LENGTH = 512;
     private static final int DEFAULT_PRIORITY = 4;
-    private static final int MAX_DELIVERY_COUNT = 65_535;
     private static final int MAX_STORED_LENGTH = Protocol.HIGHEST_MESSAGE_LIMIT + Protocol.MAX_MESSAGE_GROWTH;
 
     private static final Pattern UNKNOWN_KIND = Pattern.compile("[0-9]{1,3}");
@@ -95,8 +95,9 @@ public final class MessageImportEncoder {
 
     private static ImportedMessage.Target target(ImportedFields fields, DurableSubscriptionDefinition subscription)
             throws InvalidImportException {
-        return new ImportedMessage.Target(
-                subscription, fields.number("deliveryCount", 0, MAX_DELIVERY_COUNT), time(fields, "dueTime"));
+        int history = DeliveryHistory.of(
+                fields.number("deliveryCount", 0, DeliveryHistory.MAX_COUNT), fields.bool("firstUncounted", false));
+        return new ImportedMessage.Target(subscription, history, time(fields, "dueTime"));
     }
 
     private static long time(ImportedFields fields, String name) throws InvalidImportException {

@@ -10,7 +10,7 @@ import java.util.Queue;
 
 /**
  * Checks that dead-lettering depends on the job. A delivery may count if a worker has begun the job, or has left when it
- * was next in line. Those that were prefetched behind it may count once in all, which marks the job as redelivered.
+ * was next in line. Those that were prefetched behind it only mark the job as redelivered.
  */
 final class JobLedger {
     static final int MAX_DELIVERIES = 4;
@@ -80,7 +80,7 @@ final class JobLedger {
                 .count();
         String counts = "message=m" + id + " begun=" + job.begunCount + " nextInLine=" + nextCount;
         workload.observer.count(isPoison(id) ? "poison message dead-lettered" : "job dead-lettered", counts);
-        if (1 + job.begunCount + nextCount < MAX_DELIVERIES) {
+        if (job.begunCount + nextCount < MAX_DELIVERIES) {
             workload.observer.fail("job is dead-lettered for deliveries that were only prefetched: " + counts, null);
         }
     }

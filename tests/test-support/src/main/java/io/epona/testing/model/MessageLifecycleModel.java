@@ -44,9 +44,11 @@ final class MessageLifecycleModel {
             return;
         }
         long limit = maxDeliveries(copy.source.modelDestinationName);
-        if (reason != Return.UNSEEN
-                && (reason != Return.PREFETCHED && reason != Return.BLOCKED || copy.deliveryCount == 0)) {
+        if (reason == Return.SEEN || reason == Return.SUSPECTED) {
             copy.deliveryCount++;
+            copy.failureCount++;
+        } else if (reason != Return.UNSEEN) {
+            copy.deliveryCount = Math.max(1, copy.deliveryCount);
         }
         copy.release(ModelMessageCopy.State.READY);
         copy.readyStep = topology.step;
@@ -54,14 +56,16 @@ final class MessageLifecycleModel {
         long failures = 0;
         long delayMs = 0;
         if (reason == Return.SEEN) {
-            failures = copy.deliveryCount;
-            delayMs = policy.redeliveryDelayMs(copy.deliveryCount);
+            failures = copy.failureCount;
+            delayMs = policy.redeliveryDelayMs(copy.failureCount);
         } else if (reason == Return.BLOCKED) {
-            delayMs = policy.redeliveryDelayMs(1) > 0 ? policy.redeliveryDelayMs(copy.deliveryCount) : backoffMs(copy);
+            delayMs = policy.redeliveryDelayMs(1) > 0
+                    ? policy.redeliveryDelayMs(Math.max(1, copy.failureCount))
+                    : backoffMs(copy);
         } else if (reason == Return.SUSPECTED) {
-            failures = copy.deliveryCount - EXTRA_SUSPECTED_DELIVERIES;
-            if (DestinationTopologyModel.reaches(copy.deliveryCount, limit)) {
-                int beyond = (int) Math.min(copy.deliveryCount - limit, SUSPECTED_DELAYS_S.size() - 1);
+            failures = copy.failureCount - EXTRA_SUSPECTED_DELIVERIES;
+            if (DestinationTopologyModel.reaches(copy.failureCount, limit)) {
+                int beyond = (int) Math.min(copy.failureCount - limit, SUSPECTED_DELAYS_S.size() - 1);
                 delayMs = 1_000L * SUSPECTED_DELAYS_S.get(beyond);
             }
         }
@@ -102,6 +106,7 @@ final class MessageLifecycleModel {
         ModelDestinationPolicy policy = topology.policy(copy.source.modelDestinationName);
         copy.noteSettled();
         copy.deliveryCount++;
+        copy.failureCount++;
         copy.release(ModelMessageCopy.State.READY);
         if (copy.isExpired(topology.nowMs)) {
             expire(copy);
@@ -111,7 +116,7 @@ final class MessageLifecycleModel {
             copy.remove();
         } else {
             copy.state = ModelMessageCopy.State.AWAITING_REDELIVERY;
-            copy.dueMs = topology.nowMs + Math.max(REJECTION_DELAY_MS, policy.redeliveryDelayMs(copy.deliveryCount));
+            copy.dueMs = topology.nowMs + Math.max(REJECTION_DELAY_MS, policy.redeliveryDelayMs(copy.failureCount));
         }
     }
 

@@ -28,6 +28,7 @@ public final class ModelMessageCopy {
 
     long readyStep;
     int deliveryCount;
+    int failureCount;
     boolean wasBlocked;
     /** A client that did not outlive a restart had it, so it must arrive as redelivered. */
     boolean isMarked;

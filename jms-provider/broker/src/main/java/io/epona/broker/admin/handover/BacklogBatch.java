@@ -1,5 +1,6 @@
 package io.epona.broker.admin.handover;
 
+import io.epona.broker.message.DeliveryHistory;
 import io.epona.broker.message.ExternalBody;
 import io.epona.broker.message.queue.QueueName;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
@@ -42,7 +43,8 @@ record BacklogBatch(
     private static final int ID_LENGTH = 2 * Long.BYTES;
     private static final int INITIAL_LENGTH = 4096;
 
-    record Entry(StoredMessage message, long dueMs, int deliveryCount) {}
+    /** @param history see {@link DeliveryHistory} */
+    record Entry(StoredMessage message, long dueMs, int history) {}
 
     /** @param lastDueMs the due times up to this one have been served */
     record Schedule(
@@ -73,7 +75,8 @@ record BacklogBatch(
             StoredMessage message = entry.message();
             group.next()
                     .dueMs(entry.dueMs())
-                    .deliveryCount(entry.deliveryCount())
+                    .deliveryCount(DeliveryHistory.count(entry.history()))
+                    .firstUncounted(DeliveryHistory.flag(entry.history()))
                     .checksum(message.checksumToKeep())
                     .putMessage(message.buffer(), message.offset(), message.length());
         }
@@ -129,7 +132,8 @@ record BacklogBatch(
             int length = entry.messageLength();
             batch.buffer().boundsCheck(offset, length);
             StoredMessage message = new StoredMessage(batch.buffer(), offset, length, entry.checksum());
-            entries.add(new Entry(message, entry.dueMs(), entry.deliveryCount()));
+            int history = DeliveryHistory.of(entry.deliveryCount(), entry.firstUncounted() == 1);
+            entries.add(new Entry(message, entry.dueMs(), history));
             entry.skipMessage();
         }
         Schedule schedule = null;

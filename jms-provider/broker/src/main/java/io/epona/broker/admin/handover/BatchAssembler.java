@@ -99,7 +99,7 @@ final class BatchAssembler {
         return BacklogBatch.ofMessages(
                 content.scope(),
                 content.queue(),
-                List.of(new BacklogBatch.Entry(StoredMessage.of(newHead), entry.dueMs(), entry.deliveryCount())));
+                List.of(new BacklogBatch.Entry(StoredMessage.of(newHead), entry.dueMs(), entry.history())));
     }
 
     private static RequestRejectedException damaged() {

@@ -8,6 +8,7 @@ import io.epona.broker.destination.delivery.MessageNumberSequence;
 import io.epona.broker.destination.delivery.SentMessageRouter;
 import io.epona.broker.destination.policy.ShardMembership;
 import io.epona.broker.history.catchup.SubscriptionCatchUpCoordinator;
+import io.epona.broker.message.DeliveryHistory;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.NewQueueEntry;
 import io.epona.broker.message.queue.QueueEntryAttributes;
@@ -197,6 +198,10 @@ public final class BatchStore {
             group.end();
         }
         QueueGapFiller.fill(queue, batch.priority(), first, entries);
+        long number = first;
+        for (BacklogBatch.Entry entry : batch.entries()) {
+            queue.recovery().restoreHistory(number++, batch.priority(), entry.history());
+        }
     }
 
     private QueueGapFiller.Entry record(BacklogBatch.Entry entry, MessageQueue queue, long number) {
@@ -207,10 +212,10 @@ public final class BatchStore {
                 number,
                 isSpilled,
                 new IntArrayList(new int[] {queue.number()}, 1, -1),
-                new IntArrayList(new int[] {entry.deliveryCount()}, 1, -1),
+                new IntArrayList(new int[] {entry.history()}, 1, -1),
                 new LongArrayList(new long[] {entry.dueMs()}, 1, -1),
                 message);
-        int traits = QueueEntryAttributes.of(1, isSpilled, entry.deliveryCount());
+        int traits = QueueEntryAttributes.of(1, isSpilled, DeliveryHistory.count(entry.history()));
         references.retain(position, QueueEntryAttributes.share(message.size(), traits));
         EncodedMessage encoded = message.decode();
         NewQueueEntry fields = new NewQueueEntry();

@@ -1,6 +1,7 @@
 package io.epona.broker.admin.handover;
 
 import io.epona.broker.destination.delivery.DeliveryScheduler;
+import io.epona.broker.message.DeliveryHistory;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.message.queue.QueueName;
@@ -79,11 +80,11 @@ final class LockedMessages implements LockedBatch {
             NioBuffer copy = new NioBuffer();
             copy.wrap(message.bytes());
             // The queue's redelivery mark stays behind.
-            int minCount = chunk.number(index) <= queue.markedUpTo() && locked.dueMs() == 0 ? 1 : 0;
+            boolean isMarked = chunk.number(index) <= queue.markedUpTo() && locked.dueMs() == 0;
             entries.add(new BacklogBatch.Entry(
                     new StoredMessage(copy, 0, message.length(), message.checksumToKeep()),
                     locked.dueMs(),
-                    Math.max(minCount, chunk.deliveryCount(index))));
+                    isMarked ? DeliveryHistory.withMark(chunk.history(index)) : chunk.history(index)));
         }
         return entries;
     }
@@ -118,7 +119,7 @@ final class LockedMessages implements LockedBatch {
             if (locked.dueMs() == 0) {
                 queue.requeue(chunk, index);
             } else {
-                delayed.add(chunk.number(index), chunk.deliveryCount(index), locked.dueMs());
+                delayed.add(chunk.number(index), chunk.history(index), locked.dueMs());
                 queue.delay(chunk, index, locked.dueMs());
             }
         }

@@ -26,8 +26,8 @@ public final class MessageRelocator {
     /** The size of the producer and its sequence, which a copy omits. */
     private static final int ORIGIN_LENGTH = 16;
 
-    /** The size of a delivery count and a due time. */
-    private static final int QUEUE_LENGTH = 10;
+    /** The size of a delivery count, its flag and a due time. */
+    private static final int QUEUE_LENGTH = 11;
 
     private final DestinationLookup lookup;
     private final JournalEffectWriter effects;
@@ -40,7 +40,7 @@ public final class MessageRelocator {
     // and due times.
     private final List<Entry> found = new ArrayList<>();
     private final IntArrayList targets = new IntArrayList();
-    private final IntArrayList deliveryCounts = new IntArrayList();
+    private final IntArrayList histories = new IntArrayList();
     private final LongArrayList duesMs = new LongArrayList();
 
     // The run of a batch's messages that has not been written yet
@@ -70,7 +70,7 @@ public final class MessageRelocator {
     public boolean find(long number, StoredMessage message, long position) {
         found.clear();
         targets.clear();
-        deliveryCounts.clear();
+        histories.clear();
         duesMs.clear();
         int priority = lookup.priorityOf(message);
         for (MessageQueue queue : lookup.queuesOf(message)) {
@@ -87,7 +87,7 @@ public final class MessageRelocator {
         found.add(new Entry(chunk, index));
         if (queue.isDurable()) {
             targets.addInt(queue.number());
-            deliveryCounts.addInt(chunk.deliveryCount(index));
+            histories.addInt(chunk.history(index));
             duesMs.addLong(chunk.dueMs(index));
         }
     }
@@ -99,7 +99,7 @@ public final class MessageRelocator {
         long copy = effects.versions().allows(EffectsSchemaVersions.SHORT_RELOCATIONS)
                         && isCopiedAsSent(message, -ORIGIN_LENGTH)
                 ? effects.messageRelocatedAsSent(number, isSpilled, targets, message)
-                : effects.messageRelocated(number, isSpilled, targets, deliveryCounts, duesMs, message);
+                : effects.messageRelocated(number, isSpilled, targets, histories, duesMs, message);
         repoint(found, copy);
     }
 
@@ -121,7 +121,7 @@ public final class MessageRelocator {
             runDestination = destination;
             addToRun(number, message);
         } else {
-            repoint(found, effects.messageRelocated(number, false, targets, deliveryCounts, duesMs, message));
+            repoint(found, effects.messageRelocated(number, false, targets, histories, duesMs, message));
         }
     }
 
@@ -156,7 +156,7 @@ public final class MessageRelocator {
                 long number = batch.number();
                 repoint(
                         found,
-                        effects.messageRelocated(number, targets.isEmpty(), targets, deliveryCounts, duesMs, message));
+                        effects.messageRelocated(number, targets.isEmpty(), targets, histories, duesMs, message));
             }
         } while (batch.next());
         endRun();
@@ -185,9 +185,9 @@ public final class MessageRelocator {
         boolean isRedelivered = false;
         for (int i = 0; i < targets.size(); i++) {
             // A message that was delivered before its own due time has been rescheduled, which must not be lost.
-            if (deliveryCounts.getInt(i) != 0 && encoded.dueMs() > clock.time()) {
+            if (histories.getInt(i) != 0 && encoded.dueMs() > clock.time()) {
                 return false;
-            } else if (deliveryCounts.getInt(i) != 0) {
+            } else if (histories.getInt(i) != 0) {
                 isRedelivered = true;
             } else if (duesMs.getLong(i) != encoded.dueMs() && !(duesMs.getLong(i) == 0 && isDueOnFullDisk())) {
                 return false;

@@ -1,5 +1,7 @@
 package io.epona.broker.destination.delivery;
 
+import io.epona.broker.message.DeliveryHistory;
+
 /**
  * The reasons why a message in flight returns to its queue, and the table of their effects. Only the application's own failure counts
  * towards {@code maxDeliveries}. The manual's page on redelivery has the same table.
@@ -71,17 +73,20 @@ public enum RedeliveryCause {
         return delay;
     }
 
-    /** Whether a message's stored count goes up. A count of 1 also stands for the mark. */
-    boolean increments(int deliveryCount) {
-        return count != Count.NO || isMarked && deliveryCount == 0;
+    /** Returns a message's {@link DeliveryHistory} after this redelivery. */
+    int applyTo(int history) {
+        if (count != Count.NO) {
+            return DeliveryHistory.withFailure(history);
+        }
+        return isMarked ? DeliveryHistory.withMark(history) : history;
     }
 
-    /** @param deliveryCount the count after this redelivery */
-    boolean reachesLimit(int deliveryCount, int maxDeliveries) {
+    /** @param failures their number after this redelivery */
+    boolean reachesLimit(int failures, int maxDeliveries) {
         return switch (count) {
             case NO -> false;
-            case WITH_ALLOWANCE -> deliveryCount - ALLOWANCE >= maxDeliveries;
-            case YES -> deliveryCount >= maxDeliveries;
+            case WITH_ALLOWANCE -> failures >= Math.min(maxDeliveries + ALLOWANCE, DeliveryHistory.MAX_COUNT);
+            case YES -> failures >= maxDeliveries;
             case AS_LAST -> true;
         };
     }

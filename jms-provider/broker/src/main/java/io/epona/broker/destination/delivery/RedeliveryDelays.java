@@ -60,15 +60,17 @@ final class RedeliveryDelays {
     }
 
     /** Returns the time for which later messages may overtake this one. */
-    long delayMs(RedeliveryCause cause, long number, int count) {
+    long delayMs(RedeliveryCause cause, long number, int failures) {
         return switch (cause.delay()) {
             case NO -> 0;
             case IF_REPEATED -> backoffMs(LONG_BACKOFF_MS, repeat(number) - FREE_RELEASES, MAX_LONG_BACKOFF_MS);
-            case BACKOFF -> policy.redeliveryDelayMs() > 0 ? configuredMs(number, count) : blockedMs(number);
+            case BACKOFF -> policy.redeliveryDelayMs() > 0 ? configuredMs(number, failures) : blockedMs(number);
             case LONG_BACKOFF ->
-                Math.max(configuredMs(number, count), backoffMs(LONG_BACKOFF_MS, repeat(number), MAX_LONG_BACKOFF_MS));
-            case AT_LIMIT -> suspectedMs(count);
-            case CONFIGURED -> configuredMs(number, count);
+                Math.max(
+                        configuredMs(number, failures),
+                        backoffMs(LONG_BACKOFF_MS, repeat(number), MAX_LONG_BACKOFF_MS));
+            case AT_LIMIT -> suspectedMs(failures);
+            case CONFIGURED -> configuredMs(number, failures);
         };
     }
 
@@ -90,9 +92,9 @@ final class RedeliveryDelays {
      * Workers that shut down together pass a good job along quickly, and a backoff lets them leave before it is dead-lettered.
      * A delay reorders the queue, so it begins only at the limit, where the message would otherwise have left the queue.
      */
-    private long suspectedMs(int deliveryCount) {
+    private long suspectedMs(int failures) {
         long maxMs = LONG_BACKOFF_MS << RedeliveryCause.ALLOWANCE - 1;
-        return isLimited ? backoffMs(LONG_BACKOFF_MS, deliveryCount - policy.maxDeliveries(), maxMs) : 0;
+        return isLimited ? backoffMs(LONG_BACKOFF_MS, failures - policy.maxDeliveries(), maxMs) : 0;
     }
 
     private static long backoffMs(long firstMs, int doublings, long maxMs) {
@@ -100,11 +102,11 @@ final class RedeliveryDelays {
     }
 
     /** The jitter depends only on the delivery, so that simulations are reproducible. */
-    private long configuredMs(long number, int deliveryCount) {
-        long seed = (number * 31 + deliveryCount) * 31 + queue.number();
+    private long configuredMs(long number, int failures) {
+        long seed = (number * 31 + failures) * 31 + queue.number();
         return policy.redeliveryDelayMs() == 0
                 ? 0
-                : policy.redeliveryDelayMs(deliveryCount, new SplittableRandom(seed).nextDouble());
+                : policy.redeliveryDelayMs(Math.max(1, failures), new SplittableRandom(seed).nextDouble());
     }
 
     /** Returns how often the batch's first message has been here before. */

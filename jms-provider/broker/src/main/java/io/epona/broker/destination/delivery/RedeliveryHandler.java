@@ -1,6 +1,7 @@
 package io.epona.broker.destination.delivery;
 
 import io.epona.broker.destination.delivery.DeadLetterMover.DeadLetterCause;
+import io.epona.broker.message.DeliveryHistory;
 import io.epona.broker.message.queue.MessageGroupKey;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueConsumer;
@@ -145,15 +146,18 @@ public final class RedeliveryHandler implements QueueEntryVisitor {
             beginBatch();
         }
         batchCount++;
-        long delayMs = delays.delayMs(cause, chunk.number(index), countAfter(chunk.deliveryCount(index)));
-        boolean isIncremented =
-                cause.increments(chunk.deliveryCount(index)) || delayMs > 0 && needsMarkForDelay(chunk, index);
-        if (isIncremented) {
-            chunk.countDelivery(index);
+        int history = cause.applyTo(chunk.history(index));
+        long delayMs = delays.delayMs(cause, chunk.number(index), DeliveryHistory.failures(history));
+        if (delayMs > 0 && needsMarkForDelay(chunk, index)) {
+            history = DeliveryHistory.withMark(history);
+        }
+        boolean isChanged = history != chunk.history(index);
+        if (isChanged) {
+            chunk.setHistory(index, history);
         }
         if (chunk.isExpired(index, nowMs)) {
             expiry.onEntry(chunk, index);
-        } else if (isIncremented || delayMs > 0) {
+        } else if (isChanged || cause.count() != RedeliveryCause.Count.NO || delayMs > 0) {
             redeliver(chunk, index, delayMs);
         } else {
             queue.requeue(chunk, index);
@@ -162,18 +166,15 @@ public final class RedeliveryHandler implements QueueEntryVisitor {
 
     /** An unmarked message would pass for one that its sender has delayed. Its group would not wait, and it would replace newer values. */
     private boolean needsMarkForDelay(QueueEntryChunk chunk, int index) {
-        return chunk.deliveryCount(index) == 0 && (chunk.group(index) != MessageGroupKey.NONE || queue.mayEvict());
-    }
-
-    private int countAfter(int deliveryCount) {
-        return cause.increments(deliveryCount) ? deliveryCount + 1 : deliveryCount;
+        return chunk.group(index) != MessageGroupKey.NONE || queue.mayEvict();
     }
 
     /** Dead-letters a ready message that had to wait for its turn, unless the delivery limit was raised meanwhile. */
     void deadLetterDeferred(QueueEntryChunk chunk, int index) {
         MessageQueue source = MessageQueue.of(chunk);
+        int failures = DeliveryHistory.failures(chunk.history(index));
         if (deadLetters.routes().limitsDeliveries(source.fullName())
-                && chunk.deliveryCount(index) >= deadLetters.policy(source).maxDeliveries()) {
+                && failures >= deadLetters.policy(source).maxDeliveries()) {
             deadLetterReady(chunk, index, DeadLetterCause.MAX_DELIVERIES);
         }
     }
@@ -213,13 +214,13 @@ public final class RedeliveryHandler implements QueueEntryVisitor {
     }
 
     private void redeliver(QueueEntryChunk chunk, int index, long delayMs) {
-        int count = chunk.deliveryCount(index);
+        int history = chunk.history(index);
         long dueMs = delayMs == 0 ? 0 : nowMs + delayMs;
         boolean isRejected = cause == RedeliveryCause.REJECTED;
         if (isRejected && !mayDeadLetter) {
             // Without a delay, a consumer that rejects everything in a dead-letter queue would spin.
             dueMs = nowMs + Math.max(delayMs, RETRY_MS);
-        } else if (mayDeadLetter && cause.reachesLimit(count, policy.maxDeliveries())) {
+        } else if (mayDeadLetter && cause.reachesLimit(DeliveryHistory.failures(history), policy.maxDeliveries())) {
             hasReachedLimit = true;
             dueMs = deadLetter(
                     chunk, index, isRejected ? DeadLetterCause.REJECTED : DeadLetterCause.MAX_DELIVERIES, delayMs);
@@ -228,7 +229,7 @@ public final class RedeliveryHandler implements QueueEntryVisitor {
             }
         }
         if (MessageRemover.isRecorded(queue, chunk, index) && !QueueEntryAttributes.isSpilled(chunk.traits(index))) {
-            requeued.add(chunk.number(index), count, dueMs);
+            requeued.add(chunk.number(index), history, dueMs);
         }
         if (dueMs == 0) {
             queue.requeue(chunk, index);

@@ -14,6 +14,10 @@ final class EntryColumns {
     private static final int POSITION = 1;
     private static final int LENGTH_AND_TRAITS = 2;
     private static final long TRAITS_MASK = 0xFFFFFFFFL;
+
+    /** The flag of the {@link DeliveryHistory} takes the sign bit of the length, since the traits are full. */
+    private static final long FIRST_UNCOUNTED = Long.MIN_VALUE;
+
     private static final int ARRAY_HEADER_BYTES = 16;
 
     /** Three longs per entry: number, position, and length (high half) with {@link QueueEntryAttributes} and state (low half). */
@@ -68,7 +72,16 @@ final class EntryColumns {
     }
 
     int length(int index) {
-        return (int) (fields[index * FIELDS + LENGTH_AND_TRAITS] >>> Integer.SIZE);
+        return (int) (fields[index * FIELDS + LENGTH_AND_TRAITS] >>> Integer.SIZE) & Integer.MAX_VALUE;
+    }
+
+    boolean isFirstUncounted(int index) {
+        return (fields[index * FIELDS + LENGTH_AND_TRAITS] & FIRST_UNCOUNTED) != 0;
+    }
+
+    void setFirstUncounted(int index, boolean isUncounted) {
+        int at = index * FIELDS + LENGTH_AND_TRAITS;
+        fields[at] = isUncounted ? fields[at] | FIRST_UNCOUNTED : fields[at] & ~FIRST_UNCOUNTED;
     }
 
     int traitsWithState(int index) {
@@ -76,10 +89,13 @@ final class EntryColumns {
     }
 
     void setTraitsWithState(int index, int traits) {
-        setLengthAndTraits(index, length(index), traits);
+        int at = index * FIELDS + LENGTH_AND_TRAITS;
+        fields[at] = fields[at] & ~TRAITS_MASK | traits & TRAITS_MASK;
     }
 
+    /** Clears {@link #isFirstUncounted}. */
     void setLengthAndTraits(int index, int length, int traitsWithState) {
+        assert length >= 0;
         fields[index * FIELDS + LENGTH_AND_TRAITS] = (long) length << Integer.SIZE | traitsWithState & TRAITS_MASK;
     }
 

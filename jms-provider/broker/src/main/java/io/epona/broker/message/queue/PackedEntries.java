@@ -26,6 +26,9 @@ public final class PackedEntries {
     /** The lowest bits of the traits are not stored. */
     private static final int TRAITS_SHIFT = 2;
 
+    /** The flag of the {@link DeliveryHistory} is stored above the traits, where older releases ignore it. */
+    private static final long FIRST_UNCOUNTED = 1L << Integer.SIZE;
+
     private static final int CONTINUES = 0x80;
     private static final int SEVEN_BITS = 7;
 
@@ -136,7 +139,8 @@ public final class PackedEntries {
                 put(step << 1 ^ step >> Long.SIZE - 1);
                 put(chunk.length(i));
                 int traits = QueueEntryAttributes.withState(chunk.traits(i), chunk.state(i));
-                put(Integer.toUnsignedLong(isExact ? traits : traits >>> TRAITS_SHIFT));
+                long flag = chunk.load().isFirstUncounted(i) ? FIRST_UNCOUNTED : 0;
+                put(flag | Integer.toUnsignedLong(isExact ? traits : traits >>> TRAITS_SHIFT));
                 put(chunk.expirationMs(i));
                 put(chunk.dueMs(i));
                 inFlightCount += isExact && chunk.isInFlight(i) ? 1 : 0;
@@ -221,10 +225,12 @@ public final class PackedEntries {
             long zigzag = get();
             position += (zigzag >>> 1 ^ -(zigzag & 1)) << shift;
             int messageLength = (int) get();
-            int traits = isExact ? (int) get() : (int) get() << TRAITS_SHIFT;
+            long stored = get();
+            int traits = isExact ? (int) stored : (int) stored << TRAITS_SHIFT;
             long expirationMs = get();
             long dueMs = get();
             chunk.append(number, position, messageLength, expirationMs, dueMs, traits);
+            chunk.load().setFirstUncounted(i, (stored & FIRST_UNCOUNTED) != 0);
             if (isExact && QueueEntryAttributes.state(traits) != chunk.state(i)) {
                 chunk.changeState(i, QueueEntryAttributes.state(traits));
             }

@@ -1,5 +1,7 @@
 package io.epona.broker.message.queue;
 
+import io.epona.broker.message.DeliveryHistory;
+
 /**
  * Packs a queue entry's attributes into an int: the number of queues that share the message, whether it is spilled
  * (skipped on restart), and its delivery count.
@@ -8,12 +10,9 @@ public final class QueueEntryAttributes {
     /** The share count saturates at this value. */
     static final int MAX_SHARES = 0x1FFF;
 
-    static final int MAX_DELIVERY_COUNT = 0xFFFF;
-
     private static final int SPILLED = 1 << 2;
     private static final int SHARES_SHIFT = 3;
     private static final int DELIVERY_COUNT_SHIFT = 16;
-    private static final int ONE_DELIVERY = 1 << DELIVERY_COUNT_SHIFT;
     private static final int STATE_MASK = 3;
     /** Approximate size of a record without its message and its list of queues. */
     private static final int RECORD_OVERHEAD = 64;
@@ -33,7 +32,7 @@ public final class QueueEntryAttributes {
     public static int of(int shares, boolean isSpilled, int deliveryCount) {
         return Math.min(shares, MAX_SHARES) << SHARES_SHIFT
                 | (isSpilled ? SPILLED : 0)
-                | Math.min(deliveryCount, MAX_DELIVERY_COUNT) << DELIVERY_COUNT_SHIFT;
+                | Math.min(deliveryCount, DeliveryHistory.MAX_COUNT) << DELIVERY_COUNT_SHIFT;
     }
 
     /** How many queues share the message. */
@@ -61,10 +60,6 @@ public final class QueueEntryAttributes {
 
     static int withDeliveryCount(int traits, int deliveryCount) {
         return of(shares(traits), isSpilled(traits), deliveryCount);
-    }
-
-    static int countDelivery(int traits) {
-        return deliveryCount(traits) == MAX_DELIVERY_COUNT ? traits : traits + ONE_DELIVERY;
     }
 
     static int withoutState(int traits) {

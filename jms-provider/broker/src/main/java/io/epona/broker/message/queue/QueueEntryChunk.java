@@ -1,5 +1,6 @@
 package io.epona.broker.message.queue;
 
+import io.epona.broker.message.DeliveryHistory;
 import io.epona.broker.message.collections.DeadlineHeap;
 import java.util.function.IntConsumer;
 
@@ -451,9 +452,15 @@ public final class QueueEntryChunk extends DeadlineHeap.Node {
         return load().hasDeadlines();
     }
 
-    /** Increments the delivery count of a message that is being requeued. */
-    public void countDelivery(int index) {
-        setTraits(index, QueueEntryAttributes.countDelivery(traitsWithState(index)));
+    /** See {@link DeliveryHistory}. The {@link #traits} have only its count. */
+    public int history(int index) {
+        return DeliveryHistory.of(deliveryCount(index), load().isFirstUncounted(index));
+    }
+
+    public void setHistory(int index, int history) {
+        int counted = QueueEntryAttributes.withDeliveryCount(traits(index), DeliveryHistory.count(history));
+        setTraits(index, QueueEntryAttributes.withState(counted, state(index)));
+        columns.setFirstUncounted(index, DeliveryHistory.isFirstUncounted(history));
     }
 
     /** Updates an entry whose message was moved, and may now be shared by fewer queues. */

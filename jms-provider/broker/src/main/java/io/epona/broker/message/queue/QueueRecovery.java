@@ -1,5 +1,7 @@
 package io.epona.broker.message.queue;
 
+import io.epona.broker.message.DeliveryHistory;
+
 /** Rebuilds one queue from journal records, which may be replayed out of message order and more than once. */
 public final class QueueRecovery {
     /** Runs of up to this fraction of a chunk are decoded, so that they merge into full chunks. */
@@ -24,6 +26,16 @@ public final class QueueRecovery {
     public void restoreGroup(long messageNumber, int priority, long group) {
         isGrouped = true;
         queue.visit(messageNumber, priority, (chunk, index) -> chunk.setGroup(index, group));
+    }
+
+    /** Completes the {@link DeliveryHistory} of a message that has just been added with the count in its traits. */
+    public void restoreHistory(long messageNumber, int priority, int history) {
+        if (DeliveryHistory.isFirstUncounted(history)) {
+            queue.visit(
+                    messageNumber,
+                    priority,
+                    (chunk, index) -> chunk.setHistory(index, DeliveryHistory.later(chunk.history(index), history)));
+        }
     }
 
     /**
@@ -64,6 +76,7 @@ public final class QueueRecovery {
                     run.expirationMs(i),
                     run.dueMs(i),
                     run.traits(i));
+            restoreHistory(run.number(i), priority, run.history(i));
             if (run.group(i) != MessageGroupKey.NONE) {
                 restoreGroup(run.number(i), priority, run.group(i));
             }
@@ -115,9 +128,10 @@ public final class QueueRecovery {
             // A seek has restored the message, so it starts afresh.
             chunk.setExpiration(index, expirationMs);
         }
-        int deliveryCount =
-                Math.max(wasGone ? 0 : chunk.deliveryCount(index), QueueEntryAttributes.deliveryCount(traits));
-        chunk.overwrite(index, position, length, QueueEntryAttributes.withDeliveryCount(traits, deliveryCount));
+        int history =
+                DeliveryHistory.later(wasGone ? 0 : chunk.history(index), QueueEntryAttributes.deliveryCount(traits));
+        chunk.overwrite(index, position, length, traits);
+        chunk.setHistory(index, history);
         if (dueMs != 0) {
             chunk.delay(index, dueMs);
         }
@@ -143,14 +157,14 @@ public final class QueueRecovery {
         return number > upper.firstNumber() ? upper : chunk;
     }
 
-    /** Restores the delivery count and, unless 0, the redelivery time of a requeued message, if it is present. */
-    public void restoreRequeued(long messageNumber, int deliveryCount, long dueMs) {
+    /** Restores the {@link DeliveryHistory} and, unless 0, the redelivery time of a requeued message, if it is present. */
+    public void restoreRequeued(long messageNumber, int history, long dueMs) {
         QueuePriorityLane lane = queue.laneOf(messageNumber);
         if (lane != null) {
             QueueEntryChunk chunk = lane.foundChunk();
             int index = lane.foundIndex();
-            int traits = QueueEntryAttributes.withDeliveryCount(chunk.traits(index), deliveryCount);
-            chunk.overwrite(index, chunk.position(index), chunk.length(index), traits);
+            chunk.overwrite(index, chunk.position(index), chunk.length(index), chunk.traits(index));
+            chunk.setHistory(index, history);
             if (dueMs != 0) {
                 chunk.delay(index, dueMs);
             }

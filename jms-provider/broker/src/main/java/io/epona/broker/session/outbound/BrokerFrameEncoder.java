@@ -1,6 +1,7 @@
 package io.epona.broker.session.outbound;
 
 import io.epona.broker.destination.delivery.QueuedMessageReader;
+import io.epona.broker.message.DeliveryHistory;
 import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.message.queue.QueueIterator;
 import io.epona.broker.storage.producer.ProducerOutcomes;
@@ -389,7 +390,7 @@ public final class BrokerFrameEncoder {
         browsed.wrapAndApplyHeader(buffer, MessageFrames.offset(socket, message), header)
                 .request(request)
                 .session(session)
-                .deliveryCount(iterator.chunk().deliveryCount(iterator.index()) + 1)
+                .deliveryCount(DeliveryHistory.nextCount(iterator.chunk().history(iterator.index())))
                 .messageNumber(iterator.number())
                 .checksum(message.checksum());
         browsed.flags().clear().persistent(message.isPersistent());

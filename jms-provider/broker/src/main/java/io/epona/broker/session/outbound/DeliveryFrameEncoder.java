@@ -1,6 +1,7 @@
 package io.epona.broker.session.outbound;
 
 import io.epona.broker.destination.delivery.QueuedMessageReader;
+import io.epona.broker.message.DeliveryHistory;
 import io.epona.broker.message.queue.MessageGroupKey;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueEntryChunk;
@@ -39,7 +40,7 @@ final class DeliveryFrameEncoder {
             Object batchKey) {
         long number = chunk.number(index);
         int minCount = number <= MessageQueue.of(chunk).markedUpTo() ? 2 : 1;
-        int newCount = Math.max(minCount, chunk.deliveryCount(index) + 1);
+        int newCount = Math.max(minCount, DeliveryHistory.nextCount(chunk.deliveryCount(index)));
         byte newFlags = flags(message.isPersistent(), chunk.group(index));
         boolean isAppended = batchKey != null
                 && batchKey == key

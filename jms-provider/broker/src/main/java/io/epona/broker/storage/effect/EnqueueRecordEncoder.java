@@ -4,6 +4,7 @@ import io.epona.broker.effects.GroupSizeEncodingEncoder;
 import io.epona.broker.effects.MessageAddedEncoder;
 import io.epona.broker.effects.MessageHeaderEncoder;
 import io.epona.broker.effects.MessageRelocatedEncoder;
+import io.epona.broker.message.DeliveryHistory;
 import io.epona.broker.storage.effect.JournalEffectWriter.ProducerSequence;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.shaded.org.agrona.collections.IntArrayList;
@@ -14,6 +15,9 @@ import org.agrona.MutableDirectBuffer;
 /** Encodes the effects that put a message into queues; the {@link JournalEffectWriter} commits them. */
 final class EnqueueRecordEncoder {
     private static final int HEADER = MessageHeaderEncoder.ENCODED_LENGTH;
+    private static final int COUNT_OFFSET = MessageRelocatedEncoder.TargetsEncoder.deliveryCountEncodingOffset();
+    private static final int DUE_OFFSET = MessageRelocatedEncoder.TargetsEncoder.dueMsEncodingOffset();
+    private static final int FLAG_OFFSET = MessageRelocatedEncoder.TargetsEncoder.firstUncountedEncodingOffset();
 
     private final VersionCheckingEffectSink sink;
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
@@ -52,35 +56,36 @@ final class EnqueueRecordEncoder {
             long number,
             boolean isSpilled,
             IntArrayList targets,
-            IntArrayList deliveryCounts,
+            IntArrayList histories,
             LongArrayList duesMs,
             StoredMessage message) {
-        int targetsLength = MessageRelocatedEncoder.TargetsEncoder.HEADER_SIZE
-                + targets.size() * MessageRelocatedEncoder.TargetsEncoder.sbeBlockLength();
-        int length = HEADER
-                + MessageRelocatedEncoder.BLOCK_LENGTH
-                + targetsLength
-                + MessageRelocatedEncoder.messageHeaderLength()
-                + message.length();
-        MutableDirectBuffer buffer = sink.claim(EffectType.MESSAGE_RELOCATED, length);
-        messageRelocated
-                .wrapAndApplyHeader(buffer, sink.claimOffset(), header)
-                .number(number)
-                .spilled((short) (isSpilled ? 1 : 0))
-                .checksum(message.checksumToKeep());
-        MessageRelocatedEncoder.TargetsEncoder group = messageRelocated.targetsCount(targets.size());
+        // Without a flag, the copy of an older release's record is no larger than that, as a full disk requires.
+        boolean hasFlag = false;
         for (int i = 0; i < targets.size(); i++) {
-            group.next()
-                    .queue(targets.getInt(i))
-                    .deliveryCount(deliveryCounts.getInt(i))
-                    .dueMs(duesMs.getLong(i));
+            hasFlag |= DeliveryHistory.isFirstUncounted(histories.getInt(i));
         }
-        messageRelocated.putMessage(message.buffer(), message.offset(), message.length());
+        int targetLength = hasFlag ? MessageRelocatedEncoder.TargetsEncoder.sbeBlockLength() : FLAG_OFFSET;
+        int at = putRelocated(number, isSpilled, targets, targetLength, message);
+        MutableDirectBuffer buffer = messageRelocated.buffer();
+        for (int i = 0; i < targets.size(); i++) {
+            int history = histories.getInt(i);
+            buffer.putShort(at + COUNT_OFFSET, (short) DeliveryHistory.count(history), ByteOrder.LITTLE_ENDIAN);
+            buffer.putLong(at + DUE_OFFSET, duesMs.getLong(i), ByteOrder.LITTLE_ENDIAN);
+            if (hasFlag) {
+                buffer.putByte(at + FLAG_OFFSET, DeliveryHistory.flag(history));
+            }
+            at += targetLength;
+        }
     }
 
     /** Like {@link #relocated}, with targets that end after the queue number. */
     void relocatedAsSent(long number, boolean isSpilled, IntArrayList targets, StoredMessage message) {
-        int targetLength = MessageRelocatedEncoder.TargetsEncoder.deliveryCountEncodingOffset();
+        putRelocated(number, isSpilled, targets, COUNT_OFFSET, message);
+    }
+
+    /** Returns the offset of the first target. The caller writes the fields that follow each queue number. */
+    private int putRelocated(
+            long number, boolean isSpilled, IntArrayList targets, int targetLength, StoredMessage message) {
         int length = HEADER
                 + MessageRelocatedEncoder.BLOCK_LENGTH
                 + MessageRelocatedEncoder.TargetsEncoder.HEADER_SIZE
@@ -105,5 +110,6 @@ final class EnqueueRecordEncoder {
         }
         messageRelocated.limit(at);
         messageRelocated.putMessage(message.buffer(), message.offset(), message.length());
+        return at - targets.size() * targetLength;
     }
 }

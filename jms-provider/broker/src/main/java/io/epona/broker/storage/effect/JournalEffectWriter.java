@@ -281,7 +281,7 @@ public final class JournalEffectWriter {
      * Writes a copy of a message at the end of the log, for compaction.
      *
      * @param targets the numbers of the queues that contain the message
-     * @param deliveryCounts its delivery count in each queue
+     * @param histories its {@link DeliveryHistory} in each queue
      * @param duesMs its due time in each queue, 0 if it is not delayed
      * @return the journal position of the copy
      */
@@ -289,10 +289,10 @@ public final class JournalEffectWriter {
             long number,
             boolean isSpilled,
             IntArrayList targets,
-            IntArrayList deliveryCounts,
+            IntArrayList histories,
             LongArrayList duesMs,
             StoredMessage message) {
-        messages.relocated(number, isSpilled, targets, deliveryCounts, duesMs, message);
+        messages.relocated(number, isSpilled, targets, histories, duesMs, message);
         return commit();
     }
 

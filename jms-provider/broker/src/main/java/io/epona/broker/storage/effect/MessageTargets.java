@@ -2,6 +2,7 @@ package io.epona.broker.storage.effect;
 
 import io.epona.broker.effects.GroupSizeEncodingDecoder;
 import io.epona.broker.effects.MessageRelocatedDecoder.TargetsDecoder;
+import io.epona.broker.message.DeliveryHistory;
 import io.epona.broker.storage.batch.BatchTargets;
 import java.nio.ByteOrder;
 import org.agrona.DirectBuffer;
@@ -21,7 +22,7 @@ public final class MessageTargets {
     /** @param isRelocated whether a delivery count and a due time may follow each queue number */
     MessageTargets wrap(DirectBuffer buffer, int offset, boolean isRelocated) {
         group.wrap(buffer, offset);
-        hasDeliveryState = isRelocated && group.blockLength() >= TargetsDecoder.sbeBlockLength();
+        hasDeliveryState = isRelocated && group.blockLength() >= TargetsDecoder.firstUncountedEncodingOffset();
         isSelective = false;
         return this;
     }
@@ -45,6 +46,13 @@ public final class MessageTargets {
     public int deliveryCount(int index) {
         int field = offset(index) + TargetsDecoder.deliveryCountEncodingOffset();
         return hasDeliveryState ? Short.toUnsignedInt(group.buffer().getShort(field, ORDER)) : 0;
+    }
+
+    /** See {@link DeliveryHistory}. */
+    public int history(int index) {
+        int field = TargetsDecoder.firstUncountedEncodingOffset();
+        boolean hasFlag = hasDeliveryState && group.blockLength() > field;
+        return DeliveryHistory.of(deliveryCount(index), hasFlag && group.buffer().getByte(offset(index) + field) == 1);
     }
 
     /** @param sentDueMs the message's own due time, which applies unless the record has one for each queue */

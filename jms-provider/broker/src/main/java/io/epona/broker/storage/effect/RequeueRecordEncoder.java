@@ -2,6 +2,7 @@ package io.epona.broker.storage.effect;
 
 import io.epona.broker.effects.MessageHeaderEncoder;
 import io.epona.broker.effects.MessagesReturnedEncoder;
+import io.epona.broker.message.DeliveryHistory;
 import io.epona.protocol.Durability;
 import org.agrona.MutableDirectBuffer;
 
@@ -52,7 +53,8 @@ public final class RequeueRecordEncoder {
         for (int i = start; i < end; i++) {
             group.next()
                     .number(messages.number(i))
-                    .deliveryCount(messages.deliveryCount(i))
+                    .deliveryCount(DeliveryHistory.count(messages.history(i)))
+                    .firstUncounted(DeliveryHistory.flag(messages.history(i)))
                     .dueMs(messages.dueMs(i));
         }
         effects.commit();

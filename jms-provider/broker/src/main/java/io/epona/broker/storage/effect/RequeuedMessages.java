@@ -6,19 +6,22 @@ import io.epona.shaded.org.agrona.collections.LongArrayList;
 /** Messages of one queue that were requeued together, for {@link RequeueRecordEncoder}. Not thread-safe. */
 public final class RequeuedMessages {
     private final LongArrayList numbers = new LongArrayList();
-    private final IntArrayList deliveryCounts = new IntArrayList();
+    private final IntArrayList histories = new IntArrayList();
     private final LongArrayList duesMs = new LongArrayList();
 
     public void clear() {
         numbers.clear();
-        deliveryCounts.clear();
+        histories.clear();
         duesMs.clear();
     }
 
-    /** @param dueMs when the message may be redelivered, 0 for immediately */
-    public void add(long number, int deliveryCount, long dueMs) {
+    /**
+     * @param history see {@link DeliveryHistory}
+     * @param dueMs when the message may be redelivered, 0 for immediately
+     */
+    public void add(long number, int history, long dueMs) {
         numbers.addLong(number);
-        deliveryCounts.addInt(deliveryCount);
+        histories.addInt(history);
         duesMs.addLong(dueMs);
     }
 
@@ -30,8 +33,8 @@ public final class RequeuedMessages {
         return numbers.getLong(i);
     }
 
-    int deliveryCount(int i) {
-        return deliveryCounts.getInt(i);
+    int history(int i) {
+        return histories.getInt(i);
     }
 
     long dueMs(int i) {

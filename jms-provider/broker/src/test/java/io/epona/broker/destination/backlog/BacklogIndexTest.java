@@ -151,7 +151,8 @@ class BacklogIndexTest {
                 apply(entry, queue::remove);
             } else if (former == State.READY) {
                 entry.state = State.IN_FLIGHT;
-                ReclaimedMessageLocks.lockHeld(queue, entry.number, (chunk, index) -> chunk.countDelivery(index));
+                ReclaimedMessageLocks.lockHeld(
+                        queue, entry.number, (chunk, index) -> chunk.setHistory(index, chunk.history(index) + 1));
             } else if (former == State.IN_FLIGHT && random.nextBoolean()) {
                 entry.state = State.AWAITING_REDELIVERY;
                 apply(entry, (chunk, index) -> queue.delay(chunk, index, LATER_MS));

@@ -2,6 +2,7 @@ package io.epona.broker.destination.delivery;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.epona.broker.message.DeliveryHistory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,6 +10,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RedeliveryCauseTest {
     @Test
@@ -44,5 +47,22 @@ class RedeliveryCauseTest {
                 };
         return String.join(" | ", cause.name().toLowerCase(Locale.ROOT), cause.isMarked() ? "yes" : "no", count, delay)
                 + " |";
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 65_534, 65_535})
+    void shouldAllowAsManyFailuresWithAMarkAsWithout(int maxDeliveries) {
+        for (RedeliveryCause first : List.of(RedeliveryCause.UNSEEN, RedeliveryCause.BLOCKED)) {
+            int history = first.applyTo(0);
+            for (int failures = 1; failures <= maxDeliveries; failures++) {
+                int shown = DeliveryHistory.nextCount(history);
+                history = first.applyTo(RedeliveryCause.FAILED.applyTo(history));
+
+                assertEquals(Math.min(shown + 1, 65_535), DeliveryHistory.nextCount(history));
+                assertEquals(
+                        failures == maxDeliveries,
+                        RedeliveryCause.FAILED.reachesLimit(DeliveryHistory.failures(history), maxDeliveries));
+            }
+        }
     }
 }

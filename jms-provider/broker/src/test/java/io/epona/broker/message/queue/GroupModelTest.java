@@ -141,7 +141,7 @@ class GroupModelTest {
                 entries.remove(number);
                 queue.remove(chunk, index);
             } else if (random.nextInt(3) == 0) {
-                chunk.countDelivery(index);
+                chunk.setHistory(index, chunk.history(index) + 1);
                 entries.put(number, entries.get(number).now(QueueEntryState.DELAYED, null));
                 queue.delay(chunk, index, nowMs + 1 + random.nextInt(50));
             } else {

@@ -77,7 +77,7 @@ class GroupedQueueTest {
             boolean[] isFirst = {true};
             consumer.takeInFlight(Long.MIN_VALUE, Long.MAX_VALUE, (chunk, index) -> {
                 if (isFirst[0] && dueMs != 0) {
-                    chunk.countDelivery(index);
+                    chunk.setHistory(index, chunk.history(index) + 1);
                     queue.delay(chunk, index, dueMs);
                 } else {
                     queue.requeue(chunk, index);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.epona.broker.message.DeliveryHistory;
 import io.epona.broker.message.collections.DeadlineHeap;
 import io.epona.broker.message.page.SimulatedScratchFile;
 import io.epona.buffer.NioBuffer;
@@ -38,6 +39,7 @@ class PagedQueueTest {
                         chunk.position(i),
                         chunk.length(i),
                         chunk.traits(i),
+                        chunk.history(i),
                         chunk.state(i),
                         chunk.expirationMs(i),
                         chunk.dueMs(i),
@@ -86,7 +88,10 @@ class PagedQueueTest {
         for (int number = COUNT / 4; number < COUNT / 3; number++) {
             switch (random.nextInt(20)) {
                 case 0 -> ReclaimedMessageLocks.lockNumber(queue, number, (chunk, index) -> {});
-                case 1 -> ReclaimedMessageLocks.lockNumber(queue, number, QueueEntryChunk::countDelivery);
+                case 1 -> {
+                    int history = DeliveryHistory.of(1 + random.nextInt(0xFFFF), random.nextBoolean());
+                    ReclaimedMessageLocks.lockNumber(queue, number, (chunk, index) -> chunk.setHistory(index, history));
+                }
                 default -> queue.recovery().removeNumber(number);
             }
         }
@@ -102,6 +107,18 @@ class PagedQueueTest {
 
         assertEquals(entries(unpaged), entries(paged), "seed=" + seed);
         assertTrue(pager.residentBytes() <= CACHE, "seed=" + seed);
+    }
+
+    @Test
+    void shouldCheckpointHighDeliveryCountsWithAndWithoutTheirFlag() {
+        fill(unpaged);
+        for (int number = 1; number <= COUNT; number++) {
+            unpaged.recovery().restoreRequeued(number, DeliveryHistory.of(-number & 0xFFFF, number % 3 == 0), 0);
+        }
+
+        restore();
+
+        assertEquals(entries(unpaged), entries(paged));
     }
 
     @Test

@@ -106,7 +106,7 @@ class RunEquivalenceTest {
 
         private void settle(QueueEntryChunk chunk, int index) {
             if (random.nextInt(4) == 0) {
-                chunk.countDelivery(index);
+                chunk.setHistory(index, chunk.history(index) + 1);
                 queue.requeue(chunk, index);
             } else {
                 queue.remove(chunk, index);

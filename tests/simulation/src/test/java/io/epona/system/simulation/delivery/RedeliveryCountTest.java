@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.epona.jms.admin.MoveOptions;
 import io.epona.protocol.BranchXid;
 import io.epona.system.simulation.DeliveryFixture;
 import io.epona.system.simulation.world.Coroutine;
@@ -199,6 +200,37 @@ class RedeliveryCountTest {
             assertEquals(List.of(4), Jobs.takeAll(world, "healthy"));
             assertEquals(List.of(3), Jobs.takeAll(world, Jobs.DEAD));
             assertEquals(2, world.admin().queue(Jobs.NAME).messages());
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"nothing", "restart", "move"})
+    void shouldLeaveAMarkedMessageAllItsAttempts(String event) {
+        world.run(() -> {
+            fillTarget();
+            world.fill("out", 1);
+            Jobs.send(world, 1, 0);
+            try (Session session = world.session(Session.SESSION_TRANSACTED, "")) {
+                Jobs.open(session).receive();
+                assertThrows(JMSException.class, () -> world.fill("out", 1));
+                session.rollback();
+            }
+            pass(1_500);
+            if (event.equals("restart")) {
+                world.restartBroker();
+            } else if (event.equals("move")) {
+                world.admin().shards().add(world.secondAddress(), MoveOptions.DEFAULT);
+                world.admin().shards().move("queue://" + Jobs.NAME, List.of(1), false, MoveOptions.DEFAULT);
+            }
+
+            Session session = world.session(Session.SESSION_TRANSACTED, "");
+            MessageConsumer consumer = Jobs.open(session);
+            for (String expected : List.of("0#2", "0#3")) {
+                assertEquals(expected, describe(consumer.receive(10_000)));
+                session.rollback();
+            }
+
+            assertEquals(List.of(0), Jobs.takeAll(world, Jobs.DEAD));
         });
     }
 
