@@ -484,6 +484,13 @@
         <field name="nextDeliveryId" id="3" type="int64" />
     </sbe:message>
 
+    <!-- Asks for the client's turn to work on an isolated message, or gives it back -->
+    <sbe:message name="RequestIsolation" id="277" sinceVersion="28">
+        <field name="ended" id="1" type="uint8" />
+    </sbe:message>
+
+    <sbe:message name="IsolationGranted" id="278" sinceVersion="28" />
+
     <!-- Deliveries that the application has not acknowledged in time: requeued like failed ones -->
     <sbe:message name="TimeOutDeliveries" id="262" sinceVersion="25">
         <field name="request" id="1" type="uint32" />

@@ -23,6 +23,7 @@ import io.epona.protocol.wire.EndBranchEncoder;
 import io.epona.protocol.wire.ExpiredEncoder;
 import io.epona.protocol.wire.FailDeliveriesEncoder;
 import io.epona.protocol.wire.HeldMoreEncoder;
+import io.epona.protocol.wire.IsolationGrantedEncoder;
 import io.epona.protocol.wire.ListBranchesEncoder;
 import io.epona.protocol.wire.LoadEncoder;
 import io.epona.protocol.wire.LookEncoder;
@@ -318,6 +319,9 @@ final class FuzzFrames {
                     .formatId(1)
                     .putGlobalId(id, 0, id.length)
                     .putQualifier(id, 0, id.length)
+.encodedLength()); } else         if (values.oneIn(8)) {
+            return end(new IsolationGrantedEncoder()
+                    .wrapAndApplyHeader(buffer, 0, header)
                     .encodedLength());
         } else if (values.oneIn(3)) {
             return end(new ReportDemandEncoder()

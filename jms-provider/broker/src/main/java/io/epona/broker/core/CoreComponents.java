@@ -169,7 +169,8 @@ final class CoreComponents {
         DeadLetterMover deadLetters = new DeadLetterMover(
                 journal, effects, state.destinations(), state.router(), removal, throttle, statistics, reader);
         ExpiredMessageHandler expiry = new ExpiredMessageHandler(deadLetters, removal, effects);
-        RedeliveryHandler redelivery = new RedeliveryHandler(deadLetters, expiry, removal, effects, clock, loop);
+        RedeliveryHandler redelivery =
+                new RedeliveryHandler(deadLetters, policies, expiry, removal, effects, clock, loop);
         this.deliveries = new DeliveryScheduler(
                 indexedJournal,
                 loop,

@@ -59,6 +59,10 @@ public final class AckTimeoutHandler {
         }
     }
 
+    public void onIsolationGranted(BrokerConnection connection) {
+        deliveries.onIsolationGranted(connection.consumers().isolationTurn());
+    }
+
     /** Requeues the deliveries that a client has taken from its application. A resuming client may repeat the request. */
     public void timeOut(BrokerConnection connection, long request, int number, List<DeliveryIdRange> ranges) {
         BrokerConsumer consumer = connection.consumers().find(number);

@@ -347,6 +347,7 @@ public final class BrokerConnection implements SendingClient {
         isResuming = isResume;
         permits.clear();
         socket.attach(newPeer, newName);
+        consumers.isolationTurn().onNewSocket();
     }
 
     /** Notes that the client has been told to resume, since its socket ends only later. */

@@ -15,7 +15,7 @@ import io.epona.broker.message.queue.QueueConsumer;
 import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.message.queue.QueueEntryFilter;
 import io.epona.broker.message.queue.QueueEntryVisitor;
-import io.epona.broker.message.recall.IsolatedDelivery;
+import io.epona.broker.message.recall.IsolationTurn;
 import io.epona.broker.message.selector.MessageSelector;
 import io.epona.broker.runtime.MessageStageLatencies;
 import io.epona.broker.session.outbound.BrokerFrameEncoder;
@@ -435,8 +435,10 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
      * Takes over a delivery from another consumer of the same queue; does nothing if that consumer no longer has it.
      */
     void load(BrokerConsumer from, long id, long ownId) {
-        from.takeInFlight(id, id, (chunk, index) -> consumer.hold(ownId, chunk, index));
-        consumer.onLoaded(from.consumer, id, ownId);
+        from.takeInFlight(id, id, (chunk, index) -> {
+            consumer.hold(ownId, chunk, index);
+            consumer.onLoaded(from.consumer, id, ownId);
+        });
     }
 
     /**
@@ -506,8 +508,8 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
     }
 
     @Override
-    public IsolatedDelivery isolatedDelivery() {
-        return connection.consumers().isolatedDelivery();
+    public IsolationTurn isolationTurn() {
+        return connection.consumers().isolationTurn();
     }
 
     @Override

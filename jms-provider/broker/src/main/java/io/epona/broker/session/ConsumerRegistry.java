@@ -2,9 +2,10 @@ package io.epona.broker.session;
 
 import io.epona.broker.destination.delivery.RedeliveryCause;
 import io.epona.broker.message.queue.MessageQueue;
-import io.epona.broker.message.recall.IsolatedDelivery;
+import io.epona.broker.message.recall.IsolationTurn;
 import io.epona.broker.runtime.CoreSettings;
 import io.epona.broker.runtime.ProtocolViolationException;
+import io.epona.broker.session.outbound.BrokerFrameEncoder;
 import io.epona.broker.users.Quota;
 import io.epona.protocol.ErrorCode;
 import io.epona.shaded.org.agrona.collections.Int2IntCounterMap;
@@ -26,7 +27,7 @@ public final class ConsumerRegistry {
     /** The number of open consumers of each durable queue. */
     private final Int2IntCounterMap consumersByQueue = new Int2IntCounterMap(0);
 
-    private final IsolatedDelivery isolatedDelivery = new IsolatedDelivery();
+    private final IsolationTurn isolationTurn = new IsolationTurn(this::requestIsolation);
     private long rolledBackMs;
     private boolean hadSeveralWithSuspects;
 
@@ -40,8 +41,12 @@ public final class ConsumerRegistry {
         return consumers.size();
     }
 
-    IsolatedDelivery isolatedDelivery() {
-        return isolatedDelivery;
+    IsolationTurn isolationTurn() {
+        return isolationTurn;
+    }
+
+    private void requestIsolation(boolean hasEnded) {
+        connection.write(socket -> BrokerFrameEncoder.requestIsolation(socket, hasEnded));
     }
 
     /** Called when the connection ends, before its consumers are closed one by one. */

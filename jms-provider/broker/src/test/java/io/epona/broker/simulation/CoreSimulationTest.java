@@ -65,6 +65,8 @@ class CoreSimulationTest {
             "SuspendConsumer",
             "Recall",
             "ReportDemand",
+            "RequestIsolation",
+            "IsolationGranted",
             "TimeOutDeliveries",
             "BranchPreparing",
             "CheckBranchAges",

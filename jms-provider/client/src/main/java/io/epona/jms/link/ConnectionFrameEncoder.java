@@ -9,6 +9,7 @@ import io.epona.protocol.wire.AuthenticateEncoder;
 import io.epona.protocol.wire.DisconnectEncoder;
 import io.epona.protocol.wire.HeartbeatEncoder;
 import io.epona.protocol.wire.HelloEncoder;
+import io.epona.protocol.wire.IsolationGrantedEncoder;
 import io.epona.protocol.wire.ProofEncoder;
 import io.epona.protocol.wire.ResumeCompleteEncoder;
 import io.epona.protocol.wire.ShardMapAppliedEncoder;
@@ -29,6 +30,13 @@ final class ConnectionFrameEncoder {
             AuthenticateEncoder authenticate = new AuthenticateEncoder().wrapAndApplyHeader(buffer, offset, header);
             authenticate.magic(Protocol.MAGIC).protocolVersion(Protocol.VERSION).putClientFirst(text, 0, text.length);
             return Protocol.HEADER_LENGTH + authenticate.encodedLength();
+        });
+    }
+
+    static OutgoingFrame isolationGranted() {
+        return new OutgoingFrame(FIXED_LENGTH, (buffer, offset, header) -> {
+            new IsolationGrantedEncoder().wrapAndApplyHeader(buffer, offset, header);
+            return Protocol.HEADER_LENGTH;
         });
     }
 

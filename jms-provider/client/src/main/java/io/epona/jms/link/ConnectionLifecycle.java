@@ -105,7 +105,7 @@ final class ConnectionLifecycle implements FrameReader.Owner {
         this.temporaryNames = temporaryNames;
         this.consumerHistory = consumerHistory;
         this.onFailure = onFailure;
-        router = new InboundFrameRouter(routingTable, permits, shards, this::checkResumed, this::onMap);
+        router = new InboundFrameRouter(routingTable, permits, shards, lease, writer, this::checkResumed, this::onMap);
         dialer = new BrokerDialer(uri, lease, this::onConnected, this::onRoundFailed);
         reconnects = new ReconnectScheduler(uri, loop, new ReconnectBackoff(random), dialer, this::onResumeTimeout);
         heartbeats = new Heartbeats(loop, writer, site);
@@ -389,7 +389,7 @@ final class ConnectionLifecycle implements FrameReader.Owner {
         boolean wasWelcomed = reader.isWelcomed();
         reader = null;
         heartbeats.stop();
-        writer.detach();
+        router.onLinkEnded();
         ErrorCodeAndText repeated = wasWelcomed ? repeats.onEnded(reason, from.hasReassembled(), loop.nowNs()) : null;
         if (repeated != null) {
             fail(repeated);
@@ -594,6 +594,6 @@ final class ConnectionLifecycle implements FrameReader.Owner {
                 ended.close();
             }
         }
-        writer.detach();
+        router.onLinkEnded();
     }
 }

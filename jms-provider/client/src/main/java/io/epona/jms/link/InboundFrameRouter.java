@@ -4,6 +4,7 @@ import io.epona.jms.receive.ClientConsumer;
 import io.epona.jms.receive.DeliveryCollector;
 import io.epona.jms.receive.InboundDelivery;
 import io.epona.jms.session.ErrorCodeAndText;
+import io.epona.jms.session.FrameWriter;
 import io.epona.jms.xa.XaBranchListDecoder;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.MessageBatch;
@@ -39,6 +40,7 @@ import io.epona.protocol.wire.MessagesHandledDecoder;
 import io.epona.protocol.wire.PrefetchLimitDecoder;
 import io.epona.protocol.wire.ProducerCreditDecoder;
 import io.epona.protocol.wire.RecallDecoder;
+import io.epona.protocol.wire.RequestIsolationDecoder;
 import io.epona.protocol.wire.ResolveBranchDecoder;
 import io.epona.protocol.wire.ResponseDecoder;
 import io.epona.protocol.wire.SendConfirmedDecoder;
@@ -57,6 +59,8 @@ final class InboundFrameRouter {
     private final Runnable afterResponse;
     private final ShardListener shards;
     private final Runnable afterMap;
+    private final IsolationTurns turns;
+    private final FrameWriter writer;
     private final DeliveryCollector collector = new DeliveryCollector();
 
     private final DeliveryDecoder delivery = new DeliveryDecoder();
@@ -73,8 +77,12 @@ final class InboundFrameRouter {
             FrameRoutingTable routingTable,
             SessionPermits permits,
             ShardListener shards,
+            SharedClientEventLoop.Lease lease,
+            FrameWriter writer,
             Runnable afterResponse,
             Runnable afterMap) {
+        this.turns = lease.turns();
+        this.writer = writer;
         this.shards = shards;
         this.afterMap = afterMap;
         this.routingTable = routingTable;
@@ -172,6 +180,8 @@ final class InboundFrameRouter {
         } else if (header.templateId() == BacklogPutDecoder.TEMPLATE_ID) {
             BacklogPutDecoder frame = new BacklogPutDecoder().wrapAndApplyHeader(buffer, offset, header);
             onAdminResponse(frame.request(), BacklogReceipt.decode(frame));
+        } else if (header.templateId() == RequestIsolationDecoder.TEMPLATE_ID) {
+            onIsolation(new RequestIsolationDecoder().wrapAndApplyHeader(buffer, offset, header));
         } else if (header.templateId() == ResolveBranchDecoder.TEMPLATE_ID) {
             shards.onResolution(
                     BranchResolution.decode(new ResolveBranchDecoder().wrapAndApplyHeader(buffer, offset, header)));
@@ -313,6 +323,20 @@ final class InboundFrameRouter {
         if (consumer != null) {
             consumer.handler().onPrefetchLimit(consumer, frame.messages());
         }
+    }
+
+    private void onIsolation(RequestIsolationDecoder frame) {
+        if (frame.ended() == 1) {
+            turns.end(writer);
+        } else {
+            turns.request(writer);
+        }
+    }
+
+    /** Detaches the writer from its link, and passes its turn for an isolated message on. */
+    void onLinkEnded() {
+        writer.detach();
+        turns.end(writer);
     }
 
     private void onRecall(RecallDecoder frame) {

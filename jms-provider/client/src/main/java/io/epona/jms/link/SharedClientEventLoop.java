@@ -35,6 +35,7 @@ final class SharedClientEventLoop {
             SilentAddresses silent,
             KnownEpochs epochs,
             CutTokens cutTokens,
+            IsolationTurns turns,
             SharedDnsLookups lookups,
             LargeArrayAllocator allocator,
             ClientPlatform platform) {}
@@ -53,6 +54,7 @@ final class SharedClientEventLoop {
                     new SilentAddresses(loop),
                     epochs,
                     new CutTokens(loop::nowNs),
+                    new IsolationTurns(),
                     new SharedDnsLookups(loop, platform),
                     new LargeArrayAllocator(task -> platform.offload(task, "epona-client-allocator")),
                     platform);

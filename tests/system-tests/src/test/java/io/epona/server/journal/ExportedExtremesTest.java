@@ -174,7 +174,7 @@ class ExportedExtremesTest {
     void shouldTransferWhatOnlyOtherClientsOrManyDeliveriesProduce() throws Exception {
         List<String> fields = List.of(
                 "\"clientId\":\"a\\u0009" + "b".repeat(2_000) + "\"",
-                "\"deliveryCount\":65535",
+                "\"deliveryCount\":65535,\"firstUncounted\":true",
                 "\"replyTo\":\"queue://\\u000a" + "r".repeat(2_000) + "\"",
                 "\"bodyKind\":\"200\",\"bodyBase64\":\"AAEC\"");
         String line = "{\"destination\":\"topic://t\",\"subscriptions\":[{\"name\":\"n\",%s,%s}],%s,%s}"

@@ -4,6 +4,7 @@ import io.epona.broker.session.AckTimeoutHandler;
 import io.epona.broker.session.BrokerConnection;
 import io.epona.broker.transaction.DeliveryIdRange;
 import io.epona.protocol.wire.Demand;
+import io.epona.protocol.wire.IsolationGrantedDecoder;
 import io.epona.protocol.wire.MessageHeaderDecoder;
 import io.epona.protocol.wire.ReportDemandDecoder;
 import io.epona.protocol.wire.SuspendConsumerDecoder;
@@ -41,6 +42,7 @@ public final class AckTimeoutRequestDecoder {
                         EnumFieldDecoder.of(frame::demand, Demand.NULL_VAL),
                         frame.nextDeliveryId());
             }
+            case IsolationGrantedDecoder.TEMPLATE_ID -> handler.onIsolationGranted(connection);
             case TimeOutDeliveriesDecoder.TEMPLATE_ID ->
                 timeOut(connection, new TimeOutDeliveriesDecoder().wrapAndApplyHeader(buffer, offset, header));
             default -> {

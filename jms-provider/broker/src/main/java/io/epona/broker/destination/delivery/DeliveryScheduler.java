@@ -10,6 +10,7 @@ import io.epona.broker.message.queue.QueueDispatchTurn;
 import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.message.queue.QueueEntryFilter;
 import io.epona.broker.message.queue.QueueObserverView;
+import io.epona.broker.message.recall.IsolationTurn;
 import io.epona.broker.message.selector.MessageSelector;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.MessageStageLatencies;
@@ -204,6 +205,10 @@ public final class DeliveryScheduler {
         if (demand == Demand.WAITING) {
             afterTurn(consumer, () -> recalls.sweepFor(consumer));
         }
+    }
+
+    public void onIsolationGranted(IsolationTurn isolation) {
+        recalls.onGranted(isolation);
     }
 
     /** The time of the clock that dispatch uses. */

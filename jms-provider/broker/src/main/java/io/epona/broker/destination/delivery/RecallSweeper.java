@@ -5,6 +5,7 @@ import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.PrefetchRecall;
 import io.epona.broker.message.queue.QueueConsumer;
 import io.epona.broker.message.queue.QueueScanBudget;
+import io.epona.broker.message.recall.IsolationTurn;
 import io.epona.broker.message.recall.KeptGroup;
 import io.epona.broker.message.recall.PrefetchedDeliveries;
 import io.epona.broker.runtime.BrokerEventLoop;
@@ -22,6 +23,9 @@ final class RecallSweeper {
     private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
     private static final int IDLE_TICKS_AFTER_PAUSE = 5;
+
+    /** A turn that no delivery has used by then is given back, since another consumer may have taken the message. */
+    private static final long UNUSED_TURN_MS = 200;
 
     private final BrokerEventLoop loop;
     private final EpochClock clock;
@@ -41,7 +45,9 @@ final class RecallSweeper {
     private record Poll(QueueConsumer consumer, List<QueueConsumer> holders, Runnable task) {
         boolean isWaiting(long nowMs) {
             return consumer.demand().isPolling()
-                    && holders.stream().anyMatch(holder -> holder.prefetched().isBeingRecalled(nowMs));
+                    && (consumer.isolationTurn().isExpected(nowMs)
+                            || holders.stream()
+                                    .anyMatch(holder -> holder.prefetched().isBeingRecalled(nowMs)));
         }
     }
 
@@ -70,7 +76,7 @@ final class RecallSweeper {
     /**
      * Recalls messages for a poll that has found none.
      *
-     * @return whether the poll has to wait. The task then runs once the other consumers have responded
+     * @return whether the poll has to wait. The task then runs once the clients have responded
      */
     boolean recallFor(QueueConsumer consumer, Runnable task) {
         MessageQueue queue = consumer.queue();
@@ -78,12 +84,23 @@ final class RecallSweeper {
             return false;
         }
         sweepFor(consumer);
-        List<QueueConsumer> holders = new PrefetchRecall(queue).beingRecalled(clock.time());
-        if (!holders.isEmpty()) {
-            polls.add(new Poll(consumer, holders, task));
+        Poll poll = new Poll(consumer, new PrefetchRecall(queue).beingRecalled(clock.time()), task);
+        boolean isWaiting = poll.isWaiting(clock.time());
+        if (isWaiting) {
+            polls.add(poll);
             setTimer();
         }
-        return !holders.isEmpty();
+        return isWaiting;
+    }
+
+    void onGranted(IsolationTurn turn) {
+        if (turn.onGranted()) {
+            loop.schedule(UNUSED_TURN_MS, () -> {
+                turn.endIfUnused();
+                loop.requestCycle();
+            });
+            resumePolls();
+        }
     }
 
     /** See {@link KeptGroup}. An idle consumer looks the same, so there is a timeout. */

@@ -1,7 +1,7 @@
 package io.epona.broker.message.queue;
 
 import io.epona.broker.message.recall.ConsumerDemand;
-import io.epona.broker.message.recall.IsolatedDelivery;
+import io.epona.broker.message.recall.IsolationTurn;
 
 /** Sends a consumer's deliveries to its client. */
 public interface ConsumerDeliverySender {
@@ -25,8 +25,8 @@ public interface ConsumerDeliverySender {
     default void recall(long deliveryId) {}
 
     /** The instance that all consumers of the client's connection share. */
-    default IsolatedDelivery isolatedDelivery() {
-        return new IsolatedDelivery();
+    default IsolationTurn isolationTurn() {
+        return new IsolationTurn(hasEnded -> {});
     }
 
     /** See {@link CpuCachePrefetcher}. */

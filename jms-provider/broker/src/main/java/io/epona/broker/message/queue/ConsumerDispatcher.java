@@ -219,6 +219,10 @@ final class ConsumerDispatcher {
         return !isExclusive && attached.size() > 1;
     }
 
+    boolean isExclusive() {
+        return isExclusive;
+    }
+
     void setExclusive(boolean isNowExclusive) {
         if (isNowExclusive != isExclusive) {
             isExclusive = isNowExclusive;
@@ -461,6 +465,7 @@ final class ConsumerDispatcher {
             consumer.putBack(chunk, index);
             return true;
         } else if (!consumer.admits(chunk, index, turn.nowMs())) {
+            turn.use(chunk.state(index) == QueueEntryState.DELAYED ? 1 : 0);
             return true;
         } else if (!turn.verifier().verifyFirst(chunk, index)) {
             turn.use(1);

@@ -410,6 +410,10 @@ public final class MessageQueue implements DeliveryBudget.Waiter {
         dispatcher.setExclusive(isExclusive);
     }
 
+    public boolean isExclusive() {
+        return dispatcher.isExclusive();
+    }
+
     /** Sets whether a message group stays with its consumer until that closes. Not for an exclusive queue. */
     public void setStickyGroups(boolean isSticky) {
         dispatcher.setStickyGroups(isSticky);

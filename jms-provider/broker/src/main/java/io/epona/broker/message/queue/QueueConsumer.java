@@ -4,7 +4,7 @@ import io.epona.broker.message.MessageNumbers;
 import io.epona.broker.message.collections.LongHeap;
 import io.epona.broker.message.recall.ConsumerDemand;
 import io.epona.broker.message.recall.CrashSuspects;
-import io.epona.broker.message.recall.IsolatedDelivery;
+import io.epona.broker.message.recall.IsolationTurn;
 import io.epona.broker.message.recall.KeptGroup;
 import io.epona.broker.message.recall.PrefetchedDeliveries;
 import io.epona.broker.message.recall.TrackedConsumer;
@@ -70,7 +70,7 @@ public final class QueueConsumer implements TrackedConsumer {
     /** Whether its session has resumed an XA branch that consumed messages of its groups. */
     private boolean isInResumedBranch;
 
-    /** Whether an {@link IsolatedDelivery} holds it up. */
+    /** Whether the isolation of {@link CrashSuspects} holds it up. */
     private boolean isDeferred;
 
     private long lastSingleId;
@@ -274,13 +274,13 @@ public final class QueueConsumer implements TrackedConsumer {
     public void onLoaded(QueueConsumer from, long id, long ownId) {
         if (queue.suspects != null) {
             queue.suspects.isolated().onMoved(from, id, this, ownId);
-            isolatedOnConnection().onMoved(from, id, this, ownId);
+            isolationTurn().delivery().onMoved(from, id, this, ownId);
         }
     }
 
     @Override
-    public IsolatedDelivery isolatedOnConnection() {
-        return sender.isolatedDelivery();
+    public IsolationTurn isolationTurn() {
+        return sender.isolationTurn();
     }
 
     @Override
@@ -422,9 +422,14 @@ public final class QueueConsumer implements TrackedConsumer {
 
     /** Whether a message that was found for this consumer may be sent now. If not, it will be found again. */
     boolean admits(QueueEntryChunk chunk, int index, long nowMs) {
-        boolean isAdmitted = (queue.suspects == null
-                        || queue.suspects.admits(this, chunk.number(index), chunk.deliveryCount(index), nowMs))
-                && sender.admits(chunk, index);
+        CrashSuspects.Admission admission = queue.suspects == null
+                ? CrashSuspects.Admission.DELIVER
+                : queue.suspects.admit(this, chunk.number(index), chunk.deliveryCount(index), nowMs);
+        if (admission == CrashSuspects.Admission.SET_ASIDE) {
+            queue.delay(chunk, index, queue.suspects.setAsideUntilMs(nowMs));
+            return false;
+        }
+        boolean isAdmitted = admission == CrashSuspects.Admission.DELIVER && sender.admits(chunk, index);
         if (!isAdmitted) {
             putBack(chunk, index);
         }

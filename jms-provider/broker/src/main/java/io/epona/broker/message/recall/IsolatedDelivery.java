@@ -2,18 +2,17 @@ package io.epona.broker.message.recall;
 
 /** The latest delivery of a repeated {@linkplain CrashSuspects suspect} from one queue, or to one connection. */
 public final class IsolatedDelivery {
-    /** The longest time for which it holds up another delivery. */
-    static final long TIMEOUT_MS = 5_000;
-
     private TrackedConsumer consumer;
     private long deliveryId;
     private long sinceMs;
+    private boolean hadTurn;
 
-    /** Called just before the delivery. */
-    public void begin(TrackedConsumer receiver, long nowMs) {
+    /** Called just before the delivery. A further one to the same batch does not extend the isolation. */
+    void begin(TrackedConsumer receiver, long nowMs) {
+        sinceMs = holder() == receiver ? sinceMs : nowMs;
         consumer = receiver;
         deliveryId = receiver.lastDeliveryId() + 1;
-        sinceMs = nowMs;
+        hadTurn = receiver.isolationTurn().isGranted();
     }
 
     public void onMoved(TrackedConsumer from, long id, TrackedConsumer to, long newId) {
@@ -25,13 +24,23 @@ public final class IsolatedDelivery {
 
     /** The consumer that has yet to settle it; null if there is none. */
     TrackedConsumer holder() {
-        if (consumer != null && !consumer.hasAnyInFlight(deliveryId, deliveryId)) {
-            consumer = null;
-        }
-        return consumer;
+        return consumer != null && consumer.hasAnyInFlight(deliveryId, deliveryId) ? consumer : null;
     }
 
-    public boolean holdsUp(TrackedConsumer other, long nowMs) {
-        return holder() != null && consumer != other && Math.abs(nowMs - sinceMs) < TIMEOUT_MS;
+    /** Returns true once after the delivery has been settled or requeued. */
+    boolean endIfSettled() {
+        boolean hasEnded = consumer != null && holder() == null;
+        consumer = hasEnded ? null : consumer;
+        return hasEnded;
+    }
+
+    /** Whether a consumer has this delivery and no other, and got it in its connection's {@link IsolationTurn}. */
+    public boolean isAloneWith(TrackedConsumer receiver) {
+        return holder() == receiver && hadTurn && receiver.inFlightCount() == 1;
+    }
+
+    /** Whether it is in flight, and younger than the timeout. */
+    boolean lasts(long nowMs, long timeoutMs) {
+        return holder() != null && Math.abs(nowMs - sinceMs) < timeoutMs;
     }
 }

@@ -34,7 +34,7 @@ public interface TrackedConsumer {
     void deliverNextSingly();
 
     /** The instance that all consumers of its connection share. */
-    IsolatedDelivery isolatedOnConnection();
+    IsolationTurn isolationTurn();
 
     /** A deferred consumer accepts no message. */
     void setDeferred(boolean isDeferred);

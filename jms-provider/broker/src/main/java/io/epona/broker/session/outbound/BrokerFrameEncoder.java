@@ -31,6 +31,7 @@ import io.epona.protocol.wire.MessageHeaderEncoder;
 import io.epona.protocol.wire.PrefetchLimitEncoder;
 import io.epona.protocol.wire.ProducerCreditEncoder;
 import io.epona.protocol.wire.RecallEncoder;
+import io.epona.protocol.wire.RequestIsolationEncoder;
 import io.epona.protocol.wire.ResponseEncoder;
 import io.epona.protocol.wire.SendConfirmedEncoder;
 import io.epona.protocol.wire.SendRateLimitEncoder;
@@ -321,6 +322,15 @@ public final class BrokerFrameEncoder {
                 .wrapAndApplyHeader(buffer, socket.offset(), header)
                 .consumer(consumer)
                 .deliveryId(deliveryId);
+        socket.end(length);
+    }
+
+    public static void requestIsolation(ClientSocket socket, boolean hasEnded) {
+        int length = HEADER + RequestIsolationEncoder.BLOCK_LENGTH;
+        MutableDirectBuffer buffer = socket.begin(length);
+        new RequestIsolationEncoder()
+                .wrapAndApplyHeader(buffer, socket.offset(), new MessageHeaderEncoder())
+                .ended((short) (hasEnded ? 1 : 0));
         socket.end(length);
     }
 

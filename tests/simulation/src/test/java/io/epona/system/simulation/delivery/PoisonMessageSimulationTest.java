@@ -81,8 +81,8 @@ class PoisonMessageSimulationTest {
         void check() throws JMSException {
             world.set(Jobs.NAME, "maxDeliveries", 4);
             world.set("out", "atLimit", "refuse");
-            // Shards isolate their suspects independently, so a worker may have one of each in work.
-            if (threadCount == 1 && !style.isBatch()) {
+            boolean isSharded = random.nextInt(3) > 0;
+            if (isSharded) {
                 Jobs.spreadOverShards(world);
             }
             Jobs.send(world, JOB_COUNT, random.nextBoolean() ? 0 : 7);
@@ -101,7 +101,8 @@ class PoisonMessageSimulationTest {
                 pass(100 + random.nextInt(1_000));
             }
 
-            String run = "style=" + style + " threads=" + threadCount + " crashing=" + crashing;
+            String run = "style=" + style + " threads=" + threadCount + " crashing=" + crashing + " sharded="
+                    + isSharded;
             assertEquals(
                     List.copyOf(poison),
                     Jobs.takeAll(world, Jobs.DEAD).stream().sorted().toList(),

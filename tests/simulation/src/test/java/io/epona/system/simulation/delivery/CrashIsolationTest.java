@@ -1,0 +1,180 @@
+package io.epona.system.simulation.delivery;
+
+import static io.epona.system.simulation.DeliveryFixture.pass;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.epona.system.simulation.DeliveryFixture;
+import io.epona.system.simulation.world.Coroutine;
+import io.epona.system.simulation.world.SimulatedProcess;
+import io.epona.testing.Extended;
+import io.epona.testing.Full;
+import jakarta.jms.Connection;
+import jakarta.jms.JMSException;
+import jakarta.jms.Message;
+import jakarta.jms.MessageConsumer;
+import jakarta.jms.Session;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Workers that do not finish an isolated message within the isolation's timeout, or do not wait for it. One job crashes them. */
+class CrashIsolationTest {
+    private static final int MAX_DELIVERIES = 4;
+    private static final int BATCH = 4;
+    private static final int POISON = 1;
+
+    private final DeliveryFixture world = new DeliveryFixture();
+    private final Map<String, Integer> lastOfGroup = new HashMap<>();
+    private SimulatedProcess worker;
+    private int crashCount;
+    private int highestHealthyCount;
+
+    @AfterEach
+    void stop() {
+        world.close();
+    }
+
+    @Extended
+    @ParameterizedTest
+    @CsvSource({"false, 0", "false, 17", "true, 0"})
+    void shouldFindTheCulpritInABatchThatIsCollectedWithoutATimeout(boolean isSharded, int groupCount) {
+        world.run(() -> {
+            send(isSharded, 201, groupCount);
+
+            restartUntil(() -> world.admin().queue(Jobs.NAME).messages() < BATCH, () -> runBatches(true));
+
+            assertEquals(List.of(POISON), Jobs.takeAll(world, Jobs.DEAD));
+            assertTrue(highestHealthyCount <= (isSharded ? 6 : 4), "count=" + highestHealthyCount);
+        });
+    }
+
+    @Extended
+    @ParameterizedTest
+    @CsvSource({"0, 5", "1, 10"})
+    void shouldNeedNoCompanionsForABatchThatIsProcessedAsItArrives(int groupCount, int expectedCrashes) {
+        world.run(() -> {
+            send(false, BATCH + 1, groupCount);
+
+            restartUntil(this::isEmpty, () -> runBatches(false));
+
+            assertEquals(List.of(POISON), Jobs.takeAll(world, Jobs.DEAD));
+            assertEquals(expectedCrashes, crashCount);
+        });
+    }
+
+    @Full
+    @Test
+    void shouldEndTheCrashesOfABatchWithoutOtherMessages() {
+        world.run(() -> {
+            send(false, BATCH, 0);
+
+            restartUntil(() -> world.admin().queue(Jobs.NAME).messages() < BATCH, () -> runBatches(true));
+
+            assertTrue(crashCount > MAX_DELIVERIES + 5, "crashes=" + crashCount);
+        });
+    }
+
+    @Extended
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldSpareALongJobOfAnotherThread(boolean isSharded) {
+        world.run(() -> {
+            send(isSharded, 4, 4);
+
+            restartUntil(this::isEmpty, () -> {
+                Connection connection = world.connection(worker, "");
+                for (int i = 0; i < 4; i++) {
+                    Jobs.open(connection.createSession()).setMessageListener(Jobs.listener((number, job) -> {
+                        pass(number == POISON ? 100 : 15_000);
+                        process(job);
+                    }));
+                }
+            });
+
+            assertEquals(List.of(POISON), Jobs.takeAll(world, Jobs.DEAD));
+        });
+    }
+
+    @Test
+    void shouldDeliverAnIsolatedMessageToTheFirstPoll() {
+        world.run(() -> {
+            send(false, POISON + 1, 0);
+            restartUntil(() -> crashCount == 2, () -> {
+                MessageConsumer consumer =
+                        Jobs.open(world.connection(worker, "").createSession());
+                consumer.setMessageListener(Jobs.listener((number, job) -> process(job)));
+            });
+
+            assertEquals("1#3", DeliveryFixture.describe(Jobs.open(world, "").receiveNoWait()));
+        });
+    }
+
+    private void send(boolean isSharded, int count, int groupCount) throws JMSException {
+        world.set(Jobs.NAME, "maxDeliveries", MAX_DELIVERIES);
+        if (isSharded) {
+            Jobs.spreadOverShards(world);
+        }
+        Jobs.send(world, count, isSharded ? count : groupCount);
+    }
+
+    private boolean isEmpty() throws JMSException {
+        return world.admin().queue(Jobs.NAME).messages() == 0;
+    }
+
+    private void restartUntil(Callable<Boolean> isDone, Coroutine.Body main) throws Exception {
+        while (!isDone.call()) {
+            if (worker == null || !worker.isAlive()) {
+                worker = new SimulatedProcess(world.scheduler());
+                Coroutine.start(worker, "main", main);
+            }
+            pass(5_000);
+            // The broker first waits for a lost worker to resume.
+            pass(worker.isAlive() ? 0 : 7_000);
+        }
+    }
+
+    private void runBatches(boolean isCollected) throws JMSException {
+        Session session = world.connection(worker, "").createSession(Session.SESSION_TRANSACTED);
+        MessageConsumer consumer = Jobs.open(session);
+        while (true) {
+            List<Message> batch = new ArrayList<>();
+            for (int i = 0; i < BATCH; i++) {
+                batch.add(consumer.receive());
+                if (!isCollected) {
+                    process(batch.get(i));
+                }
+            }
+            for (int i = 0; i < BATCH && isCollected; i++) {
+                process(batch.get(i));
+            }
+            session.commit();
+            for (Message job : batch) {
+                checkOrder(job.getStringProperty("JMSXGroupID"), job.getIntProperty("number"));
+            }
+        }
+    }
+
+    private void checkOrder(String group, int number) {
+        Integer previous = lastOfGroup.put(group, number);
+        assertTrue(group == null || previous == null || previous < number, "overtaken: number=" + number);
+    }
+
+    private void process(Message job) throws JMSException {
+        pass(20);
+        if (job.getIntProperty("number") == POISON) {
+            crashCount++;
+            world.network().kill(worker, false);
+            pass(1);
+        } else {
+            highestHealthyCount = Math.max(highestHealthyCount, job.getIntProperty("JMSXDeliveryCount"));
+        }
+    }
+}
