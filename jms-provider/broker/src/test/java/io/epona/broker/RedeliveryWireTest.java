@@ -117,8 +117,12 @@ class RedeliveryWireTest {
                         List.of("m2:2", "m3:2"), deliveries(third, 2), "seen or not, they were not what killed it");
                 lose(third);
             }
-            try (WireClient fourth = consume(broker, "DEAD.orders", 3)) {
-                assertEquals(List.of("m1:1", "m2:1"), deliveries(fourth, 2), "one for each loss");
+            try (WireClient fourth = consume(broker, "orders", 1)) {
+                assertEquals(List.of("m2:3"), deliveries(fourth, 1), "its mark has used up no attempt");
+                lose(fourth);
+            }
+            try (WireClient fifth = consume(broker, "DEAD.orders", 3)) {
+                assertEquals(List.of("m1:1", "m2:1"), deliveries(fifth, 2), "one for each two losses");
             }
         }
     }

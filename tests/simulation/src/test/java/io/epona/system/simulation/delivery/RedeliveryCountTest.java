@@ -204,8 +204,8 @@ class RedeliveryCountTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"nothing", "restart", "move"})
-    void shouldLeaveAMarkedMessageAllItsAttempts(String event) {
+    @CsvSource({"false, false", "false, true", "true, true"})
+    void shouldLeaveAMarkedMessageAllItsAttempts(boolean isMoved, boolean isRestarted) {
         world.run(() -> {
             fillTarget();
             world.fill("out", 1);
@@ -216,11 +216,14 @@ class RedeliveryCountTest {
                 session.rollback();
             }
             pass(1_500);
-            if (event.equals("restart")) {
-                world.restartBroker();
-            } else if (event.equals("move")) {
+            if (isMoved) {
                 world.admin().shards().add(world.secondAddress(), MoveOptions.DEFAULT);
-                world.admin().shards().move("queue://" + Jobs.NAME, List.of(1), false, MoveOptions.DEFAULT);
+                for (int shard : List.of(1, 0)) {
+                    world.admin().shards().move("queue://" + Jobs.NAME, List.of(shard), false, MoveOptions.DEFAULT);
+                }
+            }
+            if (isRestarted) {
+                world.restartBroker();
             }
 
             Session session = world.session(Session.SESSION_TRANSACTED, "");
