@@ -483,6 +483,16 @@
         <!-- The report is out of date if the broker has made this delivery -->
         <field name="nextDeliveryId" id="3" type="int64" />
     </sbe:message>
+    <sbe:message name="StartFetch" id="273" sinceVersion="28">
+        <field name="consumer" id="1" type="uint32" />
+        <!-- How many messages of a backlog the client needs at first; 0 for all that its credit allows -->
+        <field name="firstRation" id="2" type="uint16" />
+        <!-- The list is out of date if the broker has made this delivery -->
+        <field name="nextDeliveryId" id="3" type="int64" />
+        <group name="cached" id="4" dimensionType="groupSizeEncoding">
+            <field name="messageNumber" id="1" type="int64" />
+        </group>
+    </sbe:message>
 
     <!-- Asks for the client's turn to work on an isolated message, or gives it back -->
     <sbe:message name="RequestIsolation" id="277" sinceVersion="28">

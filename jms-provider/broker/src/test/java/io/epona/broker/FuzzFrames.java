@@ -36,6 +36,7 @@ import io.epona.protocol.wire.ReportDemandEncoder;
 import io.epona.protocol.wire.ResumeCompleteEncoder;
 import io.epona.protocol.wire.SendEncoder;
 import io.epona.protocol.wire.StartBranchEncoder;
+import io.epona.protocol.wire.StartFetchEncoder;
 import io.epona.protocol.wire.SubscriptionScopeEncoder;
 import io.epona.protocol.wire.SuspendConsumerEncoder;
 import io.epona.protocol.wire.TimeOutDeliveriesEncoder;
@@ -309,6 +310,16 @@ final class FuzzFrames {
         return end(frame.encodedLength());
     }
 
+    private byte[] startFetch() {
+        StartFetchEncoder frame = new StartFetchEncoder()
+                .wrapAndApplyHeader(buffer, 0, header)
+                .consumer(consumer())
+                .firstRation((int) values.near(1))
+                .nextDeliveryId(values.near(lastDelivery + 1));
+        frame.cachedCount(1).next().messageNumber(values.number(9));
+        return end(frame.encodedLength());
+    }
+
     private byte[] ackTimeout() {
         if (values.oneIn(4)) {
             byte[] id = globalId();
@@ -323,6 +334,7 @@ final class FuzzFrames {
             return end(new IsolationGrantedEncoder()
                     .wrapAndApplyHeader(buffer, 0, header)
                     .encodedLength());
+} else if (values.oneIn(4)) {            return startFetch();
         } else if (values.oneIn(3)) {
             return end(new ReportDemandEncoder()
                     .wrapAndApplyHeader(buffer, 0, header)

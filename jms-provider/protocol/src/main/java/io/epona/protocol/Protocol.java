@@ -117,6 +117,12 @@ public final class Protocol {
     /** The first version with {@code CheckBranchAges} and {@code BranchAge}. */
     public static final int BRANCH_AGE_VERSION = 28;
 
+    /** The first version with {@code StartFetch}. */
+    public static final int START_FETCH_VERSION = 28;
+
+    /** The most messages that {@code StartFetch} lists as cached. */
+    public static final int MAX_CACHED_COUNT = 1024;
+
     /** The maximum number of connections that share a socket. */
     public static final int MAX_LINKS = 1_000;
     /** Length of the length field in front of each frame. */

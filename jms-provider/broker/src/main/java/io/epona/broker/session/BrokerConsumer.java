@@ -11,6 +11,7 @@ import io.epona.broker.destination.delivery.RedeliveryHandler;
 import io.epona.broker.destination.flow.ConsumerBackpressure;
 import io.epona.broker.message.queue.ConsumerDeliverySender;
 import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.message.queue.PrefetchRecall;
 import io.epona.broker.message.queue.QueueConsumer;
 import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.message.queue.QueueEntryFilter;
@@ -20,6 +21,7 @@ import io.epona.broker.message.selector.MessageSelector;
 import io.epona.broker.runtime.MessageStageLatencies;
 import io.epona.broker.session.outbound.BrokerFrameEncoder;
 import io.epona.broker.session.outbound.ClientSocket;
+import io.epona.broker.session.outbound.DeliveryEncoding;
 import io.epona.broker.storage.memory.ReferenceCountCheck;
 import io.epona.broker.transaction.DeliveryIdRange;
 import io.epona.logging.AsyncLogger;
@@ -65,8 +67,8 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
     /** The generation of the socket that had no memory for the next message; -1 for none. */
     private int refusedGeneration = -1;
 
-    /** Identifies this consumer on its current socket to the encoder; null if it accepts no batches. */
-    private Object batchKey;
+    /** Replaced whenever the consumer is opened on a socket. */
+    private DeliveryEncoding encoding = new DeliveryEncoding(false);
 
     /** The trace event shared by all deliveries to this consumer; null before the first delivery. */
     private DeliveryTrace.DeliveryTraceDetail traceEvent;
@@ -268,7 +270,6 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
         generation = connection.generation();
         // The client's address may have changed.
         traceEvent = null;
-        batchKey = null;
         prefetchLimit = 0;
     }
 
@@ -294,7 +295,14 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
         consumer.setPriority(options.priority());
         consumer.configureGroups(options.loads(), options.reportsStarvation());
         consumer.onOpened(options.isRecallable());
-        batchKey = options.acceptsBatches() ? new Object() : null;
+        new PrefetchRecall(queue()).onConsumerOpened();
+        encoding = new DeliveryEncoding(options.acceptsBatches());
+    }
+
+    /** Handles {@code StartFetch}. What a non-durable subscription has not sent slows its publishers, and is lost in a restart. */
+    public void startFetch(int firstRation, long nextDeliveryId, long[] cachedNumbers) {
+        new PrefetchRecall(queue()).beginSlowStart(consumer, subscription == null ? firstRation : 0);
+        encoding.setCached(nextDeliveryId > consumer.lastDeliveryId() ? cachedNumbers : new long[0]);
     }
 
     /** Notes that the application waits for more messages before it settles those that it has. */
@@ -367,10 +375,6 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
         }
         consumer.allowOverdraft(overdraft, deliveries.nowMs());
         consumer.addCredit(messages, bytes);
-    }
-
-    void clearCredit() {
-        consumer.clearCredit();
     }
 
     void requestDispatch() {
@@ -558,7 +562,7 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
             if (!connection.supportsCompression()) {
                 consumer.chargeBytes(message.decompress());
             }
-            frames.delivery(socket, number, firstId + i, chunk, from + i, message, batchKey);
+            frames.delivery(socket, number, firstId + i, chunk, from + i, message, encoding);
         }
     }
 

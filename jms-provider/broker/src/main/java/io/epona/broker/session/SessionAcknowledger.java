@@ -148,7 +148,7 @@ public final class SessionAcknowledger implements LocalTransactionCommitter.Unac
             // Whatever a closed consumer still has in flight has reached the application, unless it was loaded.
             boolean isSeen = consumer.isClosed() && !consumer.isLoaded();
             consumer.requeueAll(isSeen ? cause : RedeliveryCause.UNSEEN);
-            consumer.clearCredit();
+            consumer.revokeCredit();
             connectionConsumers.removeIfSettled(consumer);
         }
     }

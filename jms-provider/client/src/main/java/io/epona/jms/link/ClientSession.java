@@ -81,7 +81,7 @@ public final class ClientSession implements SessionXaBranches.Owner {
         requests = new RequestsAwaitingResponse(writer, link, () -> transport.addRequest(sessionNumber));
         consumers = new SessionConsumerSet(writer);
         acknowledgements = new AcknowledgementBatcher(sessionNumber, writer, link, consumers);
-        flow = new ConsumerFlowControl(writer, consumers.orderGuard());
+        flow = new ConsumerFlowControl(writer, transport, consumers.orderGuard());
         ConsumerOpener consumerOpening =
                 new ConsumerOpener(sessionNumber, uri, writer, lock, consumers, flow, requests, transport);
         transaction = new LocalTransactionState(sends, consumers, consumerOpening);

@@ -210,6 +210,14 @@ final class InboundFrameRouter {
         batch.wrap(buffer, start + length, batchEnd);
         while (true) {
             byte[] message = large == null ? copy(buffer, start, length) : large.bytes();
+            if (message.length == 0) {
+                message = consumer.handler().takeCached(consumer, number);
+                if (message == null && consumer.handler().isReceiving(consumer)) {
+                    throw new DamagedMessageException(number);
+                } else if (message == null) {
+                    return;
+                }
+            }
             verify(message, large, checksum, number);
             InboundDelivery received = new InboundDelivery(id++, number++, count, isPersistent, message);
             received.setGroup(isGrouped, isFirstInGroup);

@@ -227,6 +227,21 @@ public final class ClientConsumer {
         }
     }
 
+    /** Whether the broker sends messages only on demand just now, so that a short timeout may pass while it has some. */
+    boolean mayLackReadyMessages() {
+        return prefetch.isNone()
+                || suspension == Suspension.REFETCHING
+                || hasReportedDemand && prefetch.slowStart().mayWithhold();
+    }
+
+    /** Notes that the broker has sent what it had when it was polled. */
+    void onPolled() {
+        onRefetched();
+        if (!deliveries.hasPrefetched()) {
+            prefetch.slowStart().onBacklogEnded();
+        }
+    }
+
     ConsumerStallTimer stallTimer() {
         if (stallTimer == null) {
             stallTimer = new ConsumerStallTimer();
@@ -254,6 +269,9 @@ public final class ClientConsumer {
                     "illegal consumer state transition: consumer=" + number + " from=" + state + " to=" + next);
         }
         state = next;
+        if (isClosing()) {
+            deliveries.cache().clear();
+        }
     }
 
     boolean isClosing() {
@@ -314,6 +332,10 @@ public final class ClientConsumer {
 
     void setOpenOnLink(boolean isOpen) {
         isOpenOnLink = isOpen;
+        if (!isOpen) {
+            // The next broker may use the same numbers for other messages.
+            deliveries.cache().clear();
+        }
         // No acknowledgement can succeed during an outage, so the time begins again after it.
         stallTimer = null;
     }

@@ -23,6 +23,7 @@ public final class ConsumerDeliveryTracker {
     private final UnsettledDeliveryRing delivered = new UnsettledDeliveryRing();
     private final PrefetchBuffer prefetched;
     private final DeliveryIdRanges unsent = new DeliveryIdRanges();
+    private final ReturnedMessageCache cache = new ReturnedMessageCache();
     /**
      * Ids that the application received and had not acknowledged when they went to other consumers; null until the
      * first.
@@ -53,12 +54,17 @@ public final class ConsumerDeliveryTracker {
 
     /** Touches each of its components to warm the CPU cache. */
     int touchComponents() {
-        return prefetched.count() + delivered.touch() + unsent.count();
+        return prefetched.count() + delivered.touch() + unsent.count() + cache.touch();
     }
 
     void add(DeliveryBatch batch) {
         nextId = batch.lastId() + 1;
         prefetched.add(batch);
+        cache.onDelivered(batch.lastMessageNumber());
+    }
+
+    ReturnedMessageCache cache() {
+        return cache;
     }
 
     /** Records the ids of deliveries that are dropped. */

@@ -2,6 +2,7 @@ package io.epona.jms.receive;
 
 import io.epona.jms.session.FrameWriter;
 import io.epona.jms.session.RequestsAwaitingResponse;
+import io.epona.protocol.Protocol;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -11,6 +12,7 @@ import java.util.List;
  */
 public final class ConsumerFlowControl {
     private final FrameWriter writer;
+    private final SessionTransport transport;
     /** Consumers that get no credit until the connection starts, since nobody would consume what they prefetch. */
     private final List<ClientConsumer> waiting = new ArrayList<>();
 
@@ -22,9 +24,10 @@ public final class ConsumerFlowControl {
     /** The request of the latest recovery, or of an earlier one that is in doubt; null before the first. */
     private RequestsAwaitingResponse.Request recovery;
 
-    public ConsumerFlowControl(FrameWriter writer, XaMessageGroupOrderGuard orderGuard) {
+    public ConsumerFlowControl(FrameWriter writer, SessionTransport transport, XaMessageGroupOrderGuard orderGuard) {
         this.orderGuard = orderGuard;
         this.writer = writer;
+        this.transport = transport;
     }
 
     void setStarted(boolean started) {
@@ -85,7 +88,36 @@ public final class ConsumerFlowControl {
             waiting.removeIf(other -> other == consumer || other.isClosing());
             waiting.add(consumer);
         } else if (isFlowing(consumer) && !orderGuard.isDraining() && !consumer.isSuspended()) {
+            startFetch(consumer);
             consumer.prefetch().grantAll(consumer, writer);
+        }
+    }
+
+    private void startFetch(ClientConsumer consumer) {
+        if (transport.protocolVersion() < Protocol.START_FETCH_VERSION) {
+            return;
+        }
+        PrefetchCredit credit = consumer.prefetch();
+        ConsumerDeliveryTracker deliveries = consumer.deliveries();
+        // A connection consumer needs enough messages for whole loads.
+        int ration = consumer.spec().isLoading() ? 0 : credit.slowStart().take();
+        if (ration > 0 || deliveries.cache().hasUnlisted()) {
+            long[] cached = deliveries.cache().list(credit.maxBytes());
+            writer.write(SessionRequestEncoder.startFetch(consumer.number(), ration, deliveries.nextId(), cached));
+        }
+    }
+
+    /** Caches the prefetched messages, which are about to be returned and then fetched again by {@link #grant}. */
+    void cachePrefetched(ClientConsumer consumer) {
+        cache(consumer, consumer.deliveries().firstPrefetched(Protocol.MAX_CACHED_COUNT));
+    }
+
+    /** Like {@link #cachePrefetched}, for any deliveries that the application has not received. */
+    void cache(ClientConsumer consumer, List<InboundDelivery> returned) {
+        if (consumer.isOpenOnLink()
+                && !consumer.isClosing()
+                && transport.protocolVersion() >= Protocol.START_FETCH_VERSION) {
+            consumer.deliveries().cache().addAll(returned);
         }
     }
 }

@@ -10,6 +10,12 @@ public interface ConsumerFrameHandler {
     /** Receives the collected batches from index {@code from} up to, but excluding, {@code to}. */
     void onDeliveries(DeliveryCollector collector, int from, int to);
 
+    /** Returns the message that the broker has omitted from a delivery; null if it is not cached. */
+    byte[] takeCached(ClientConsumer consumer, long messageNumber);
+
+    /** Whether the consumer is open on this link. Any other has emptied its cache, and drops its deliveries. */
+    boolean isReceiving(ClientConsumer consumer);
+
     /**
      * @param hasHoldEnded whether the consumer's unacknowledged messages were available to other consumers meanwhile
      * @param mayCloseEarly whether it keeps nothing from other clients while it has neither credit nor messages

@@ -35,11 +35,13 @@ public final class ConsumerRollbackHandler {
     public void beginRecovery() {
         assert lock.isHeld();
         acknowledgements.write();
+        consumers.all().forEach(flow::cachePrefetched);
         consumers.returnOvertaken();
         flow.setRecovering(true);
         for (ClientConsumer consumer : consumers.all()) {
             consumer.deliveries().dropPrefetched();
             consumer.prefetch().revoke();
+            consumer.prefetch().slowStart().onRolledBack();
         }
     }
 

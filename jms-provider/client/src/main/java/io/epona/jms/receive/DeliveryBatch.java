@@ -83,6 +83,10 @@ final class DeliveryBatch {
         return deliveries[end - 1].id();
     }
 
+    long lastMessageNumber() {
+        return deliveries[end - 1].messageNumber();
+    }
+
     int priority() {
         return priority;
     }

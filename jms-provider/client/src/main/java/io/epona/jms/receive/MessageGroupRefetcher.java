@@ -52,6 +52,7 @@ final class MessageGroupRefetcher {
     }
 
     private void onDrained(ClientConsumer consumer) {
+        flow.cachePrefetched(consumer);
         consumers.returnPrefetched(consumer);
         orderGuard.endDrain();
         if (!orderGuard.isDraining()) {

@@ -17,6 +17,7 @@ final class PrefetchCredit {
     private final int configuredMessages;
     private final int bytes;
     private final PrefetchOverdraft overdraft;
+    private final SlowStartRequest slowStart;
     /** The window: the configured one, unless the broker has {@linkplain #limit limited} it. */
     private int messages;
 
@@ -41,7 +42,10 @@ final class PrefetchCredit {
         configuredMessages = uri.option(UriOption.PREFETCH_MESSAGES);
         messages = configuredMessages;
         bytes = uri.option(UriOption.PREFETCH_BYTES);
-        overdraft = new PrefetchOverdraft(messages, uri.option(UriOption.MAX_PREFETCH_MESSAGES));
+        int maxMessages = uri.option(UriOption.MAX_PREFETCH_MESSAGES);
+        overdraft = new PrefetchOverdraft(messages, maxMessages);
+        // A window of a fixed size applies at once.
+        slowStart = new SlowStartRequest(!isOnDemand() && maxMessages > messages);
     }
 
     /** Grants full credit, minus what is already prefetched. The credit must be zero. */
@@ -93,7 +97,7 @@ final class PrefetchCredit {
 
     /** See {@link ConsumerDeliveryTracker#touch}. */
     int touch() {
-        return usedMessages + overdraft.touch();
+        return usedMessages + overdraft.touch() + slowStart.touch();
     }
 
     /** Whether a message has been requested on demand, and not been taken. */
@@ -117,8 +121,19 @@ final class PrefetchCredit {
         starvedAt = 0;
     }
 
-    PrefetchOverdraft overdraft() {
-        return overdraft;
+    SlowStartRequest slowStart() {
+        return slowStart;
+    }
+
+    int maxBytes() {
+        return bytes;
+    }
+
+    /** The application has taken a message. */
+    void onTaken(InboundDelivery delivery) {
+        use(delivery);
+        overdraft.onTaken();
+        slowStart.onTaken();
     }
 
     boolean hasGroups() {

@@ -51,7 +51,10 @@ public final class SessionConsumerSet {
 
     /** Drops all prefetched deliveries of a session that the broker has closed or will close. */
     public void dropPrefetched() {
-        list.forEach(consumer -> consumer.deliveries().dropPrefetched());
+        for (ClientConsumer consumer : list) {
+            consumer.deliveries().dropPrefetched();
+            consumer.deliveries().cache().clear();
+        }
     }
 
     boolean contains(ClientConsumer consumer) {

@@ -221,8 +221,7 @@ public final class SessionReceiver implements ConsumerFrameHandler {
     public InboundDelivery take(ClientConsumer consumer) {
         assert lock.isHeld();
         InboundDelivery delivery = consumer.deliveries().deliverNext();
-        consumer.prefetch().use(delivery);
-        consumer.prefetch().overdraft().onTaken();
+        consumer.prefetch().onTaken(delivery);
         consumer.setReportedDemand(false);
         consumer.setWorkingOnGroup(delivery.isInGroup());
         return delivery;
@@ -239,9 +238,7 @@ public final class SessionReceiver implements ConsumerFrameHandler {
         if (refetch.await() && flow.mayDeliver(consumer)) {
             consumer.prefetch().requestOne(consumer.number(), writer);
         }
-        if (!hasNotWaited
-                        && !consumer.prefetch().isNone()
-                        && consumer.suspension() != ClientConsumer.Suspension.REFETCHING
+        if (!hasNotWaited && !consumer.mayLackReadyMessages()
                 || !flow.mayDeliver(consumer)
                 || !link.allows(LinkCall.POLL)
                 || transport.protocolVersion() < Protocol.HOLD_VERSION) {
@@ -252,7 +249,7 @@ public final class SessionReceiver implements ConsumerFrameHandler {
         boolean endsCredit = consumer.prefetch().isNone();
         RequestsAwaitingResponse.Request request =
                 requests.begin(number -> SessionRequestEncoder.look(number, consumer.number(), endsCredit), () -> {
-                    consumer.onRefetched();
+                    consumer.onPolled();
                     if (endsCredit) {
                         consumer.prefetch().onEnded();
                         // If the response is late, another receive may be waiting, and needs new credit.
@@ -430,9 +427,30 @@ public final class SessionReceiver implements ConsumerFrameHandler {
         }
     }
 
+    @Override
+    public byte[] takeCached(ClientConsumer consumer, long messageNumber) {
+        lock.lock();
+        try {
+            return consumer.deliveries().cache().take(messageNumber);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    @Override
+    public boolean isReceiving(ClientConsumer consumer) {
+        lock.lock();
+        try {
+            return consumer.isOpenOnLink() && !consumer.isClosing() && !requests.isSealed();
+        } finally {
+            lock.unlock();
+        }
+    }
+
     private void onBatch(ClientConsumer consumer, DeliveryBatch batch) {
         if (flow.isRecovering() || consumer.isClosing() || !consumer.isOpenOnLink()) {
             consumer.deliveries().skip(batch);
+            flow.cache(consumer, batch.remaining());
             return;
         }
         if (transport.protocolVersion() < Protocol.HOLD_VERSION) {

@@ -23,6 +23,7 @@ import io.epona.protocol.wire.OpenSessionEncoder;
 import io.epona.protocol.wire.RecoverEncoder;
 import io.epona.protocol.wire.ReleaseEncoder;
 import io.epona.protocol.wire.ReportDemandEncoder;
+import io.epona.protocol.wire.StartFetchEncoder;
 import io.epona.protocol.wire.SuspendConsumerEncoder;
 import io.epona.protocol.wire.TimeOutDeliveriesEncoder;
 import io.epona.protocol.wire.UnsubscribeEncoder;
@@ -172,6 +173,18 @@ public final class SessionRequestEncoder {
         return new OutgoingFrame(FIXED_LENGTH, (buffer, offset, header) -> {
             ReportDemandEncoder frame = new ReportDemandEncoder().wrapAndApplyHeader(buffer, offset, header);
             frame.consumer(consumer).demand(demand).nextDeliveryId(nextDeliveryId);
+            return Protocol.HEADER_LENGTH + frame.encodedLength();
+        });
+    }
+
+    static OutgoingFrame startFetch(int consumer, int firstRation, long nextDeliveryId, long[] cachedNumbers) {
+        return new OutgoingFrame(FIXED_LENGTH + Long.BYTES * cachedNumbers.length, (buffer, offset, header) -> {
+            StartFetchEncoder frame = new StartFetchEncoder().wrapAndApplyHeader(buffer, offset, header);
+            frame.consumer(consumer).firstRation(firstRation).nextDeliveryId(nextDeliveryId);
+            StartFetchEncoder.CachedEncoder group = frame.cachedCount(cachedNumbers.length);
+            for (long number : cachedNumbers) {
+                group.next().messageNumber(number);
+            }
             return Protocol.HEADER_LENGTH + frame.encodedLength();
         });
     }

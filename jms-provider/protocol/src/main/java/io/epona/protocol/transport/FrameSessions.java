@@ -48,6 +48,7 @@ import io.epona.protocol.wire.SendRateLimitDecoder;
 import io.epona.protocol.wire.SendRejectedDecoder;
 import io.epona.protocol.wire.SessionOpenedDecoder;
 import io.epona.protocol.wire.StartBranchDecoder;
+import io.epona.protocol.wire.StartFetchDecoder;
 import io.epona.protocol.wire.SuspendConsumerDecoder;
 import io.epona.protocol.wire.TimeOutDeliveriesDecoder;
 import java.nio.ByteOrder;
@@ -192,6 +193,7 @@ public final class FrameSessions {
             case CheckAckTimeoutDecoder.TEMPLATE_ID -> CheckAckTimeoutDecoder.consumerEncodingOffset();
             case RecallDecoder.TEMPLATE_ID -> RecallDecoder.consumerEncodingOffset();
             case ReportDemandDecoder.TEMPLATE_ID -> ReportDemandDecoder.consumerEncodingOffset();
+            case StartFetchDecoder.TEMPLATE_ID -> StartFetchDecoder.consumerEncodingOffset();
             case SuspendConsumerDecoder.TEMPLATE_ID -> SuspendConsumerDecoder.consumerEncodingOffset();
             case TimeOutDeliveriesDecoder.TEMPLATE_ID -> TimeOutDeliveriesDecoder.consumerEncodingOffset();
             default -> ABSENT;

@@ -268,7 +268,7 @@ record Scenario(
                         + "&sendTimeoutMs=" + oneOf(random, List.of(500, 3_000));
         // A window of 2 is small enough to be overdrawn at the workload's rate.
         return timeouts + "&prefetchMessages=" + oneOf(random, List.of(0, 1, 5, 2, 1_000))
-                + "&maxPrefetchMessages=1000"
+                + "&maxPrefetchMessages=2000"
                 + "&prefetchBytes=" + oneOf(random, List.of(2_000, MIB))
                 + "&transactionReplayBytes=" + oneOf(random, List.of(1_000, 16 * MIB, 16 * MIB))
                 + "&completionBacklogBytes=" + oneOf(random, List.of(2_000, 16 * MIB, 16 * MIB))

@@ -50,6 +50,9 @@ public final class SimulationLog extends AppenderBase<ILoggingEvent> implements 
             errors.add(line);
         } else if (isHealthy && line.contains(ErrorCode.PEER_SILENT.label())) {
             errors.add("heartbeat timeout without a fault: " + line);
+        } else if (line.contains("received message failed its checksum")) {
+            // The network damages nothing, so the broker has referred to a message that its client had not cached.
+            errors.add(line);
         }
     }
 

@@ -2,18 +2,21 @@ package io.epona.broker.core.inbound;
 
 import io.epona.broker.session.AckTimeoutHandler;
 import io.epona.broker.session.BrokerConnection;
+import io.epona.broker.session.BrokerConsumer;
 import io.epona.broker.transaction.DeliveryIdRange;
+import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.Demand;
 import io.epona.protocol.wire.IsolationGrantedDecoder;
 import io.epona.protocol.wire.MessageHeaderDecoder;
 import io.epona.protocol.wire.ReportDemandDecoder;
+import io.epona.protocol.wire.StartFetchDecoder;
 import io.epona.protocol.wire.SuspendConsumerDecoder;
 import io.epona.protocol.wire.TimeOutDeliveriesDecoder;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.DirectBuffer;
 
-/** Decodes the frames with which a client applies the acknowledgement timeout, and answers a recall. Event loop only. */
+/** Decodes the frames with which a client applies the acknowledgement timeout, answers a recall and starts to fetch. Event loop only. */
 public final class AckTimeoutRequestDecoder {
     private final AckTimeoutHandler handler;
 
@@ -43,6 +46,8 @@ public final class AckTimeoutRequestDecoder {
                         frame.nextDeliveryId());
             }
             case IsolationGrantedDecoder.TEMPLATE_ID -> handler.onIsolationGranted(connection);
+            case StartFetchDecoder.TEMPLATE_ID ->
+                startFetch(connection, new StartFetchDecoder().wrapAndApplyHeader(buffer, offset, header));
             case TimeOutDeliveriesDecoder.TEMPLATE_ID ->
                 timeOut(connection, new TimeOutDeliveriesDecoder().wrapAndApplyHeader(buffer, offset, header));
             default -> {
@@ -50,6 +55,18 @@ public final class AckTimeoutRequestDecoder {
             }
         }
         return true;
+    }
+
+    private static void startFetch(BrokerConnection connection, StartFetchDecoder frame) {
+        BrokerConsumer consumer = connection.consumers().find((int) frame.consumer());
+        StartFetchDecoder.CachedDecoder cached = frame.cached();
+        long[] numbers = new long[Math.min(cached.count(), Protocol.MAX_CACHED_COUNT)];
+        for (int i = 0; i < numbers.length; i++) {
+            numbers[i] = cached.next().messageNumber();
+        }
+        if (consumer != null) {
+            consumer.startFetch(frame.firstRation(), frame.nextDeliveryId(), numbers);
+        }
     }
 
     private void timeOut(BrokerConnection connection, TimeOutDeliveriesDecoder frame) {

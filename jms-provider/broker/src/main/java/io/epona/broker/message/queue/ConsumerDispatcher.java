@@ -69,6 +69,11 @@ final class ConsumerDispatcher {
             groups.discard();
         }
         groups = newGroups;
+        endSlowStarts();
+    }
+
+    void endSlowStarts() {
+        attached.forEach(consumer -> consumer.demand().slowStart().end());
     }
 
     void setStickyGroups(boolean isSticky) {

@@ -1,6 +1,7 @@
 package io.epona.broker.message.queue;
 
 import io.epona.broker.message.recall.PrefetchedDeliveries;
+import io.epona.broker.message.recall.SlowStart;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -110,13 +111,31 @@ public final class PrefetchRecall {
         return true;
     }
 
-    /** A consumer that is out of its ration would lose its groups, and its precedence over those of a lower priority. */
     private boolean mayRation() {
+        return queue.hasCompetingConsumers() && isRationHarmless();
+    }
+
+    /**
+     * A consumer that is out of its ration would lose its groups, and its precedence over those of a lower priority. A limit could evict
+     * the messages that it would have prefetched.
+     */
+    private boolean isRationHarmless() {
         ConsumerDispatcher dispatcher = queue.dispatcher();
-        return queue.hasCompetingConsumers()
-                && dispatcher.groups() == null
-                && !dispatcher.hasPriorities()
-                && !queue.mayEvict();
+        return !queue.mayEvict()
+                && (!queue.hasCompetingConsumers() || dispatcher.groups() == null && !dispatcher.hasPriorities());
+    }
+
+    /** Begins a consumer's {@link SlowStart} where that is harmless, or ends it if the ration is 0. */
+    public void beginSlowStart(QueueConsumer consumer, int firstRation) {
+        boolean isAllowed = consumer.demand().isRecallable() && isRationHarmless();
+        consumer.demand().slowStart().begin(isAllowed ? firstRation : 0, queue.readyCount() * queue.averageLength());
+    }
+
+    /** Called when a consumer has been opened, which the others may now lose their groups or their precedence to. */
+    public void onConsumerOpened() {
+        if (!isRationHarmless()) {
+            queue.dispatcher().endSlowStarts();
+        }
     }
 
     /** Called before a consumer returns its prefetched deliveries. It has no credit until its application asks for a message. */

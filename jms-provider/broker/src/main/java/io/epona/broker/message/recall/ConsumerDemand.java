@@ -19,6 +19,7 @@ public final class ConsumerDemand {
     private static final int MAX_RATION = 256;
 
     private final TrackedConsumer consumer;
+    private final SlowStart slowStart;
     private boolean isRecallable;
     private boolean isAsked;
 
@@ -31,6 +32,11 @@ public final class ConsumerDemand {
 
     public ConsumerDemand(TrackedConsumer consumer) {
         this.consumer = consumer;
+        this.slowStart = new SlowStart(consumer);
+    }
+
+    public SlowStart slowStart() {
+        return slowStart;
     }
 
     /** Called whenever the consumer is opened on a socket. */
@@ -40,6 +46,7 @@ public final class ConsumerDemand {
         reported = Demand.NONE;
         allowance = UNRATIONED;
         roundsLeft = 0;
+        slowStart.end();
     }
 
     /** Whether the client reports its demand, and returns prefetched messages on request. */
@@ -78,8 +85,9 @@ public final class ConsumerDemand {
         isAsked = false;
         if (nextDeliveryId > consumer.lastDeliveryId()) {
             reported = demand;
+            slowStart.onDemand();
             renewRation();
-        } else if (allowance == 0) {
+        } else if (allowance() == 0) {
             ask();
         }
     }
@@ -88,21 +96,22 @@ public final class ConsumerDemand {
         if (reported != Demand.NONE) {
             reported = Demand.NONE;
         }
-        if (isRationed()) {
+        if (allowance != UNRATIONED) {
             allowance -= count;
-            if (allowance == 0) {
-                ask();
-            }
+        }
+        slowStart.onDelivered(count);
+        if (allowance() == 0) {
+            ask();
         }
     }
 
     /** How many more messages the consumer may receive before its next demand. */
     public int allowance() {
-        return allowance;
+        return Math.min(allowance, slowStart.allowance());
     }
 
     public boolean isRationed() {
-        return allowance != UNRATIONED;
+        return allowance != UNRATIONED || slowStart.isActive();
     }
 
     /** Allows only so many deliveries until the next demand. */

@@ -375,12 +375,7 @@ public final class BrokerFrameEncoder {
         socket.end(HEADER + frame.encodedLength());
     }
 
-    /**
-     * Delivers the message of a queue entry.
-     *
-     * @param batchKey stands for one consumer on one socket; null if it accepts no batches. Keeping the socket instead
-     *     would keep a closed in-process client, and its class loader, from being collected
-     */
+    /** Delivers the message of a queue entry. */
     public void delivery(
             ClientSocket socket,
             long consumer,
@@ -388,8 +383,8 @@ public final class BrokerFrameEncoder {
             QueueEntryChunk chunk,
             int index,
             QueuedMessageReader message,
-            Object batchKey) {
-        deliveries.write(socket, consumer, deliveryId, chunk, index, message, batchKey);
+            DeliveryEncoding encoding) {
+        deliveries.write(socket, consumer, deliveryId, chunk, index, message, encoding);
     }
 
     /** Sends the iterator's current message to a browser. */

@@ -24,8 +24,8 @@ final class DeliveryFrameEncoder {
     private int deliveryCount;
     private byte flags;
 
-    /** The batch key and the frame of the previous delivery. */
-    private Object key;
+    /** The encoding and the frame of the previous delivery. The encoding is null if nothing may be appended. */
+    private DeliveryEncoding key;
 
     private long frame;
 
@@ -37,11 +37,13 @@ final class DeliveryFrameEncoder {
             QueueEntryChunk chunk,
             int index,
             QueuedMessageReader message,
-            Object batchKey) {
+            DeliveryEncoding encoding) {
         long number = chunk.number(index);
         int minCount = number <= MessageQueue.of(chunk).markedUpTo() ? 2 : 1;
         int newCount = Math.max(minCount, DeliveryHistory.nextCount(chunk.deliveryCount(index)));
         byte newFlags = flags(message.isPersistent(), chunk.group(index));
+        boolean isCached = encoding.takeCached(number);
+        DeliveryEncoding batchKey = encoding.acceptsBatches() && !isCached ? encoding : null;
         boolean isAppended = batchKey != null
                 && batchKey == key
                 && number == nextNumber
@@ -56,7 +58,11 @@ final class DeliveryFrameEncoder {
         if (!isAppended) {
             deliveryCount = newCount;
             flags = newFlags;
-            writeFrame(socket, consumer, deliveryId, number, message);
+            if (isCached) {
+                writeReference(socket, consumer, deliveryId, number, message.checksum());
+            } else {
+                writeFrame(socket, consumer, deliveryId, number, message);
+            }
             if (key != batchKey) {
                 // Skipping a redundant store avoids the garbage collector's write barrier.
                 key = batchKey;
@@ -73,17 +79,29 @@ final class DeliveryFrameEncoder {
     private void writeFrame(
             ClientSocket socket, long consumer, long deliveryId, long number, QueuedMessageReader message) {
         MutableDirectBuffer buffer = MessageFrames.begin(socket, OVERHEAD, message);
+        encodeHead(buffer, MessageFrames.offset(socket, message), consumer, deliveryId, number, message.checksum());
+        MessageFrames.end(socket, buffer, OVERHEAD, number, message);
+        frame = socket.lastFrame();
+    }
+
+    /** Writes a delivery with an empty message, for which the client substitutes its cached copy. */
+    private void writeReference(ClientSocket socket, long consumer, long deliveryId, long number, int checksum) {
+        MutableDirectBuffer buffer = socket.begin(OVERHEAD);
+        encodeHead(buffer, socket.offset(), consumer, deliveryId, number, checksum);
+        buffer.putInt(socket.offset() + OVERHEAD - Integer.BYTES, 0);
+        socket.end(OVERHEAD);
+    }
+
+    private void encodeHead(
+            MutableDirectBuffer buffer, int offset, long consumer, long deliveryId, long number, int checksum) {
         // Allocate the encoders each time: storing each peer's buffer in a long-lived one would make work for the
         // garbage collector.
-        DeliveryEncoder delivery = new DeliveryEncoder()
-                .wrapAndApplyHeader(buffer, MessageFrames.offset(socket, message), new MessageHeaderEncoder());
+        DeliveryEncoder delivery = new DeliveryEncoder().wrapAndApplyHeader(buffer, offset, new MessageHeaderEncoder());
         delivery.consumer(consumer)
                 .deliveryCount(deliveryCount)
                 .deliveryId(deliveryId)
                 .messageNumber(number)
-                .checksum(message.checksum());
+                .checksum(checksum);
         buffer.putByte(delivery.offset() + DeliveryEncoder.flagsEncodingOffset(), flags);
-        MessageFrames.end(socket, buffer, OVERHEAD, number, message);
-        frame = socket.lastFrame();
     }
 }
