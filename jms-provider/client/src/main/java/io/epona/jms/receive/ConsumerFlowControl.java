@@ -93,7 +93,8 @@ public final class ConsumerFlowControl {
         }
     }
 
-    private void startFetch(ClientConsumer consumer) {
+    /** Asks for a slow start and lists the cached messages, if either is due. Call this before a window is granted. */
+    void startFetch(ClientConsumer consumer) {
         if (transport.protocolVersion() < Protocol.START_FETCH_VERSION) {
             return;
         }

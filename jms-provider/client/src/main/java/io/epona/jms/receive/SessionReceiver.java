@@ -166,6 +166,7 @@ public final class SessionReceiver implements ConsumerFrameHandler {
         returner.onDemand(consumer);
         if (flow.mayDeliver(consumer) && consumer.prefetch().endSingle()) {
             consumer.setSuspension(ClientConsumer.Suspension.REFETCHING);
+            flow.startFetch(consumer);
             replenish(consumer);
         }
     }

@@ -114,6 +114,26 @@ class PrefetchTrafficTest {
         });
     }
 
+    @Test
+    @Extended
+    void shouldStartSlowlyIfAConsumerTakesMoreThanItsPredecessors() {
+        world.run(() -> {
+            fill(40, null);
+            Session session = world.session(Session.AUTO_ACKNOWLEDGE, "");
+            for (int number = 0; number < 3; number++) {
+                try (MessageConsumer consumer = Jobs.open(session)) {
+                    consumer.receive();
+                }
+            }
+            MessageConsumer consumer = Jobs.open(session);
+            consumer.receive();
+
+            assertNotNull(consumer.receive(1));
+
+            assertEquals(3, inFlight());
+        });
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"", FIXED})
     void shouldNotFetchPrefetchedMessagesAgainAfterARollback(String options) {
