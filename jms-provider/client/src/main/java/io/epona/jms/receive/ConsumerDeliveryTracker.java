@@ -35,6 +35,7 @@ public final class ConsumerDeliveryTracker {
 
     private long nextId = 1;
     private long deliveredTo;
+    private boolean isListedAsActive;
 
     /** @param table the session's table of prefetched deliveries */
     ConsumerDeliveryTracker(PrefetchSlotTable table) {
@@ -97,7 +98,7 @@ public final class ConsumerDeliveryTracker {
         return isRecoveryInDoubt || !hasUnacknowledged() ? deliveredTo : firstUnacknowledgedId() - 1;
     }
 
-    /** Takes the next delivery for the application; null if there is none. */
+    /** For {@link SessionConsumerSet#deliverNext}. */
     InboundDelivery deliverNext() {
         InboundDelivery delivery = prefetched.poll();
         if (delivery != null) {
@@ -191,6 +192,13 @@ public final class ConsumerDeliveryTracker {
 
     boolean hasUnacknowledged() {
         return delivered.unacknowledgedCount() > 0;
+    }
+
+    /** Sets the flag that keeps the {@link SessionConsumerSet} from listing the consumer twice, and returns whether that has changed. */
+    boolean setListedAsActive(boolean isListed) {
+        boolean isChanged = isListed != isListedAsActive;
+        isListedAsActive = isListed;
+        return isChanged;
     }
 
     int unacknowledgedCount() {

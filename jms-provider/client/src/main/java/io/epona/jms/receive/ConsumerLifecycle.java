@@ -186,13 +186,14 @@ public final class ConsumerLifecycle {
 
     private void onClosed(ClientConsumer consumer) {
         consumer.moveTo(ClientConsumer.State.CLOSED);
+        consumers.noteIfClosed(consumer);
         forgetIfSettled(consumer);
     }
 
     /** Removes closed consumers whose deliveries are all settled. Lock held. */
     public void forgetSettled() {
         assert lock.isHeld();
-        consumers.all().forEach(this::forgetIfSettled);
+        consumers.closed().forEach(this::forgetIfSettled);
     }
 
     void forgetIfSettled(ClientConsumer consumer) {

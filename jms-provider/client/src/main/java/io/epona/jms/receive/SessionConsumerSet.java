@@ -16,6 +16,11 @@ public final class SessionConsumerSet {
     /** The consumers with unsent acknowledgements, which are usually few even among thousands. */
     private final ChunkedQueue<ClientConsumer> marked = new ChunkedQueue<>();
 
+    /** The consumers that may have unacknowledged deliveries, so that a commit need not visit the others. */
+    private final List<ClientConsumer> active = new ArrayList<>();
+    /** The closed consumers, which wait for their deliveries to be settled. */
+    private final Set<ClientConsumer> closed = new LinkedHashSet<>();
+
     private final PrefetchSlotTable waiting = new PrefetchSlotTable();
     private final XaMessageGroupOrderGuard orderGuard = new XaMessageGroupOrderGuard();
     private final TimedOutDeliveries timedOut = new TimedOutDeliveries();
@@ -40,10 +45,26 @@ public final class SessionConsumerSet {
 
     void add(ClientConsumer consumer) {
         list.add(consumer);
+        noteIfClosed(consumer);
+    }
+
+    void noteIfClosed(ClientConsumer consumer) {
+        if (consumer.state() == ClientConsumer.State.CLOSED && list.contains(consumer)) {
+            closed.add(consumer);
+        }
+    }
+
+    /** Returns a copy. */
+    List<ClientConsumer> closed() {
+        return List.copyOf(closed);
     }
 
     void remove(ClientConsumer consumer) {
         list.remove(consumer);
+        closed.remove(consumer);
+        if (consumer.deliveries().setListedAsActive(false)) {
+            active.remove(consumer);
+        }
         if (consumer.deliveries().hasUnsentAcknowledgement()) {
             marked.remove(consumer);
         }
@@ -73,8 +94,17 @@ public final class SessionConsumerSet {
         return list.isEmpty();
     }
 
+    /** Takes a consumer's next delivery for the application; null if there is none. */
+    InboundDelivery deliverNext(ClientConsumer consumer) {
+        InboundDelivery delivery = consumer.deliveries().deliverNext();
+        if (delivery != null && consumer.deliveries().setListedAsActive(true)) {
+            active.add(consumer);
+        }
+        return delivery;
+    }
+
     public boolean hasUnacknowledged() {
-        for (ClientConsumer consumer : list) {
+        for (ClientConsumer consumer : active) {
             if (consumer.deliveries().hasUnacknowledged()) {
                 return true;
             }
@@ -97,7 +127,7 @@ public final class SessionConsumerSet {
     /** Marks everything delivered to the application as acknowledged, in no more ranges than fit one frame. */
     public void acknowledgeDelivered() {
         int passedOver = 0;
-        for (ClientConsumer consumer : list) {
+        for (ClientConsumer consumer : active) {
             if (consumer.deliveries().hasUnacknowledged()
                     && consumer.deliveries().isReordered()) {
                 // Each prefetched delivery that was overtaken may split a range.
@@ -105,8 +135,9 @@ public final class SessionConsumerSet {
             }
         }
         boolean isTooMuch = passedOver + list.size() > Protocol.MAX_GROUP_COUNT;
-        for (ClientConsumer consumer : list) {
+        for (ClientConsumer consumer : active) {
             ConsumerDeliveryTracker deliveries = consumer.deliveries();
+            deliveries.setListedAsActive(false);
             if (deliveries.hasUnacknowledged()) {
                 if (isTooMuch && deliveries.isReordered()) {
                     returnPrefetched(consumer);
@@ -119,6 +150,7 @@ public final class SessionConsumerSet {
                 }
             }
         }
+        active.clear();
     }
 
     /** Returns a consumer's prefetched deliveries to the broker, which may give them to other consumers. */

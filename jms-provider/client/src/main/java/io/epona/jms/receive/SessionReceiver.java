@@ -221,7 +221,7 @@ public final class SessionReceiver implements ConsumerFrameHandler {
     /** Takes the first prefetched delivery, which must exist, such as one that a run has claimed. Lock held. */
     public InboundDelivery take(ClientConsumer consumer) {
         assert lock.isHeld();
-        InboundDelivery delivery = consumer.deliveries().deliverNext();
+        InboundDelivery delivery = consumers.deliverNext(consumer);
         consumer.prefetch().onTaken(delivery);
         consumer.setReportedDemand(false);
         consumer.setWorkingOnGroup(delivery.isInGroup());
@@ -324,7 +324,7 @@ public final class SessionReceiver implements ConsumerFrameHandler {
         assert lock.isHeld();
         link.checkAlive();
         onReceiving(loaded);
-        return flow.mayDeliverLoaded(loaded) ? loaded.deliveries().deliverNext() : null;
+        return flow.mayDeliverLoaded(loaded) ? consumers.deliverNext(loaded) : null;
     }
 
     /** Flushes the batched DUPS_OK acknowledgements, since no more may follow for a while. Lock held. */
