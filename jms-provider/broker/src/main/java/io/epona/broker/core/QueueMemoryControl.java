@@ -24,6 +24,9 @@ final class QueueMemoryControl implements HeapBudget.Census {
     /** The share for sticky groups that have no message in flight. */
     private static final int PIN_CEILING = 2;
 
+    /** The share for the indexes by which selectors find queued messages. */
+    private static final int KEY_INDEX_CEILING = 1;
+
     private static final int RETRY_MS = 100;
     private static final long WARNING_INTERVAL_NS = TimeUnit.MINUTES.toNanos(1);
 
@@ -45,11 +48,13 @@ final class QueueMemoryControl implements HeapBudget.Census {
         this.loop = loop;
         this.warnedNs = loop.nanoTime() - WARNING_INTERVAL_NS;
         memory.pinBudget().setLimit(heap.limit() / SIXTEENTHS * PIN_CEILING);
+        memory.keyIndexBudget().setLimit(heap.limit() / SIXTEENTHS * KEY_INDEX_CEILING);
     }
 
     @Override
     public void count(HeapBudget.Tally tally) {
         others.count(tally);
+        tally.add(memory.keyIndexBudget().usedBytes());
         if (memory.isPaged()) {
             deliveryBudget.setGroupBytes(tally.groupBytes());
             countedDeliveryBytes = deliveryBudget.usedBytes();

@@ -37,6 +37,7 @@ public final class DestinationHeapEstimator {
     }
 
     private static void countSubscriptions(Topic topic, Tally tally) {
+        tally.add(topic.indexBytes());
         for (MessageQueue subscription : topic.ownSubscriptions()) {
             QueueName name = subscription.fullName();
             SubscriptionFilter filter = topic.admissions().getOrDefault(subscription, SubscriptionFilter.ALL);

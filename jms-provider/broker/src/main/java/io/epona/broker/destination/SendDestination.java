@@ -177,6 +177,11 @@ public final class SendDestination {
         return queues;
     }
 
+    /** An upper bound of the number of queues that accept one message. */
+    public int maxFanOut() {
+        return topic == null || isDeleted ? queues.size() : topic.maxFanOut();
+    }
+
     /** Whether any of the queues filters messages. */
     public boolean isSelective() {
         return !admissions.isEmpty();
@@ -194,10 +199,11 @@ public final class SendDestination {
             return queues;
         }
         scratch.clear();
-        for (int i = 0; i < queues.size(); i++) {
-            SubscriptionFilter filter = admissions.get(queues.get(i));
+        List<MessageQueue> candidates = isDeleted ? queues : topic.candidates(message);
+        for (int i = 0; i < candidates.size(); i++) {
+            SubscriptionFilter filter = admissions.get(candidates.get(i));
             if (filter == null || filter.admits(message, sender)) {
-                scratch.add(queues.get(i));
+                scratch.add(candidates.get(i));
             }
         }
         return scratch;

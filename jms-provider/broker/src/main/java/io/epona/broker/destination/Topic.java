@@ -1,7 +1,9 @@
 package io.epona.broker.destination;
 
+import io.epona.broker.message.match.SelectorIndex;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.settings.NamePattern;
+import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
@@ -17,6 +19,9 @@ public final class Topic {
     /** A message record lists all durable subscriptions that receive it, and has room for slightly more than this. */
     static final int MAX_SUBSCRIPTIONS = 60_000;
 
+    /** A wildcard subscription may join very many topics, so a few of them do not justify an index in each. */
+    private static final int MIN_INDEXED_WILDCARDS = 16;
+
     private final int number;
     private final String name;
     /** Null unless the name is a wildcard pattern. */
@@ -29,6 +34,9 @@ public final class Topic {
     private final Map<MessageQueue, SubscriptionFilter> admissions = new IdentityHashMap<>();
     /** The topics that this wildcard matches; empty for a plain topic. */
     private final Set<Topic> matching;
+
+    /** Has all subscriptions. Null until several have filters. */
+    private SelectorIndex<MessageQueue> index;
 
     private long publishedCount;
     private int subscribedCount;
@@ -84,6 +92,33 @@ public final class Topic {
         if (!filter.isAll()) {
             admissions.put(subscription, filter);
         }
+        if (index != null) {
+            index.add(subscription, keysOf(subscription));
+        } else if (!isPattern() && admissions.size() >= (own.isEmpty() ? MIN_INDEXED_WILDCARDS : 2)) {
+            index = new SelectorIndex<>();
+            subscriptions.forEach(each -> index.add(each, keysOf(each)));
+        }
+    }
+
+    private int[] keysOf(MessageQueue subscription) {
+        SubscriptionFilter filter = admissions.getOrDefault(subscription, SubscriptionFilter.ALL);
+        return index.chooseKeys(filter.selector());
+    }
+
+    /** The subscriptions whose filters may admit a message, in the order of {@link #subscriptions}. Valid until the next call. */
+    List<MessageQueue> candidates(StoredMessage message) {
+        boolean hasKeys = index != null
+                && index.fieldCount() > 0
+                && index.messageKeys().read(message.buffer(), message.offset(), message.length());
+        return hasKeys ? index.candidates() : subscriptions;
+    }
+
+    int maxFanOut() {
+        return index == null ? subscriptions.size() : index.maxMatches();
+    }
+
+    long indexBytes() {
+        return index == null ? 0 : index.heapBytes();
     }
 
     /**
@@ -112,6 +147,9 @@ public final class Topic {
         if (!filter.isAll()) {
             admissions.put(subscription, filter);
         }
+        if (index != null) {
+            index.replace(subscription, keysOf(subscription));
+        }
     }
 
     public void remove(MessageQueue subscription) {
@@ -123,6 +161,11 @@ public final class Topic {
     private void detach(MessageQueue subscription) {
         subscriptions.remove(subscription);
         removeAdmission(subscription);
+        if (admissions.isEmpty()) {
+            index = null;
+        } else if (index != null) {
+            index.remove(subscription);
+        }
     }
 
     /** Whether this wildcard and another may match the same name. */

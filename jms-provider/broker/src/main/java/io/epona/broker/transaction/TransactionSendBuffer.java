@@ -132,7 +132,7 @@ public final class TransactionSendBuffer {
     private int queueCount(SendDestination destination, StoredMessage message) {
         boolean isExact =
                 destination.isSelective() && fanOutBytes > throttle.heap().limit() / EXACT_FAN_OUT_PARTS;
-        return (isExact ? destination.selected(message, null, new ArrayList<>()) : destination.queues()).size();
+        return isExact ? destination.selected(message, null, new ArrayList<>()).size() : destination.maxFanOut();
     }
 
     /**

@@ -3,6 +3,7 @@ package io.epona.broker.destination.delivery;
 import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.message.queue.QueueEntryFilter;
 import io.epona.broker.message.queue.QueueScanBudget;
+import io.epona.broker.message.selector.MessageKeys;
 import io.epona.broker.message.selector.MessageSelector;
 import io.epona.broker.storage.index.SelectorIndexPrefilter;
 
@@ -20,6 +21,11 @@ record SelectorFilter(MessageSelector selector, SelectorIndexPrefilter prefilter
     @Override
     public boolean mayMatch(QueueEntryChunk chunk, int index, QueueScanBudget budget) {
         return prefilter.mayMatch(chunk.position(index), chunk.length(index), budget);
+    }
+
+    @Override
+    public boolean readKeys(QueueEntryChunk chunk, int index, MessageKeys keys) {
+        return message.read(chunk, index) && keys.read(message.buffer(), message.offset(), message.length());
     }
 
     @Override

@@ -56,9 +56,7 @@ public final class SendCapacityCheck {
 
     /** Until the commit a transacted message is one entry, however many subscriptions it is for. */
     private static long entryBytes(SendMode mode, SendDestination destination, int count) {
-        return (long) ObjectSizeEstimates.ENTRY
-                * count
-                * (mode == SendMode.TRANSACTED ? 1 : destination.queues().size());
+        return (long) ObjectSizeEstimates.ENTRY * count * (mode == SendMode.TRANSACTED ? 1 : destination.maxFanOut());
     }
 
     private boolean tryCharge(SendMode mode, long bytes) {

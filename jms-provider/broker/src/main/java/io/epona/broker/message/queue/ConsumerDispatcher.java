@@ -1,5 +1,6 @@
 package io.epona.broker.message.queue;
 
+import io.epona.broker.message.collections.RoundRobinLine;
 import io.epona.broker.message.recall.CrashSuspects;
 import io.epona.protocol.MessageBatch;
 import java.util.ArrayDeque;
@@ -28,14 +29,12 @@ final class ConsumerDispatcher {
 
     private final QueuePriorityLane[] lanes;
     private final Runnable onWork;
-    /** The single waiting consumer; null if there is none, or once {@link #waiting} exists. */
-    private QueueConsumer onlyConsumer;
-    /** Null until two consumers wait: there may be very many queues, and most have one consumer. */
-    private ArrayDeque<QueueConsumer> waiting;
+    private final RoundRobinLine<QueueConsumer> waiting = new RoundRobinLine<>();
     /** How many messages the first waiting consumer has received in its turn, which takes several runs if it spans records. */
     private int turnCount;
 
-    private final List<QueueConsumer> selectiveConsumers = new ArrayList<>(0);
+    /** Null until a consumer is selective. */
+    private SelectorCursorSet cursors;
 
     /** The first consumer skipped in this turn because the scan budget was spent. The next turn starts with it. */
     private QueueConsumer firstSkipped;
@@ -76,6 +75,15 @@ final class ConsumerDispatcher {
         attached.forEach(consumer -> consumer.demand().slowStart().end());
     }
 
+    /** Called when the queue is deleted, or has neither messages nor consumers. */
+    void onLanesDropped() {
+        setGroups(null);
+        if (cursors != null) {
+            cursors.dropIndex();
+            cursors = attached.isEmpty() ? null : cursors;
+        }
+    }
+
     void setStickyGroups(boolean isSticky) {
         boolean wasSticky = hasStickyGroups;
         hasStickyGroups = isSticky;
@@ -112,30 +120,36 @@ final class ConsumerDispatcher {
     }
 
     private boolean hasSeveralWaiting() {
-        return waiting != null && waiting.size() > 1;
-    }
-
-    private void addLast(QueueConsumer consumer) {
-        if (waiting == null && onlyConsumer == null) {
-            onlyConsumer = consumer;
-            return;
-        } else if (waiting == null) {
-            waiting = new ArrayDeque<>();
-
-            waiting.add(onlyConsumer);
-            onlyConsumer = null;
-        }
-        waiting.addLast(consumer);
+        return waiting.size() > 1;
     }
 
     private QueueConsumer pollFirst() {
         turnCount = 0;
-        if (waiting != null) {
-            return waiting.pollFirst();
+        return waiting.remove(first());
+    }
+
+    SelectorCursorSet cursors() {
+        return cursors;
+    }
+
+    SelectorQueueCursor newCursor(QueueEntryFilter filter, QueueConsumer taker) {
+        return new SelectorQueueCursor(lanes, filter, key -> groups.admits(taker, key), () -> waiting.wake(taker));
+    }
+
+    private void addCursor(QueueConsumer consumer) {
+        if (consumer.isSelective()) {
+            if (cursors == null) {
+                cursors = new SelectorCursorSet(lanes, consumer.queue().memory.keyIndexBudget());
+            }
+            cursors.add(consumer.cursor());
         }
-        QueueConsumer polled = onlyConsumer;
-        onlyConsumer = null;
-        return polled;
+    }
+
+    private void removeCursor(QueueConsumer consumer) {
+        if (consumer.isSelective() && cursors != null) {
+            cursors.remove(consumer.cursor());
+            waiting.wake(consumer);
+        }
     }
 
     void attach(QueueConsumer consumer) {
@@ -144,9 +158,7 @@ final class ConsumerDispatcher {
         if (restriction != null) {
             consumer.restrict(restriction);
         }
-        if (consumer.isSelective()) {
-            selectiveConsumers.add(consumer);
-        }
+        addCursor(consumer);
         if (groups != null) {
             groups.attach(consumer);
         }
@@ -159,12 +171,10 @@ final class ConsumerDispatcher {
             return;
         }
         restriction = filter;
-        selectiveConsumers.clear();
         for (QueueConsumer consumer : attached) {
+            removeCursor(consumer);
             consumer.restrict(filter);
-            if (consumer.isSelective()) {
-                selectiveConsumers.add(consumer);
-            }
+            addCursor(consumer);
             if (groups != null) {
                 groups.dropOffers(consumer);
             }
@@ -181,15 +191,9 @@ final class ConsumerDispatcher {
         consumer.setAttached(false);
         attached.remove(consumer);
         exclusiveConsumer = exclusiveConsumer == consumer ? null : exclusiveConsumer;
-        selectiveConsumers.remove(consumer);
-
+        removeCursor(consumer);
         if (consumer.isInLine()) {
-            consumer.setInLine(false);
-            if (waiting == null) {
-                onlyConsumer = null;
-            } else {
-                waiting.remove(consumer);
-            }
+            waiting.remove(consumer);
         }
         if (groups != null) {
             groups.detach(consumer);
@@ -206,7 +210,6 @@ final class ConsumerDispatcher {
         if (consumer.isInLine() || !isEligible(consumer)) {
             return false;
         }
-        consumer.setInLine(true);
         enqueue(consumer);
         return true;
     }
@@ -266,7 +269,7 @@ final class ConsumerDispatcher {
 
     /** The consumer whose turn is next, or null if none is waiting. */
     QueueConsumer first() {
-        return waiting == null ? onlyConsumer : waiting.peekFirst();
+        return waiting.first();
     }
 
     int lockedCount() {
@@ -298,47 +301,45 @@ final class ConsumerDispatcher {
     /** Enqueues a consumer after all consumers of equal or higher priority. */
     private void enqueue(QueueConsumer consumer) {
         ArrayDeque<QueueConsumer> lower = null;
-        while (hasPriorities && !isEmpty() && last().priority() < consumer.priority()) {
+        while (hasPriorities && !isEmpty() && waiting.last().priority() < consumer.priority()) {
             lower = lower == null ? new ArrayDeque<>() : lower;
-            lower.addFirst(waiting == null ? pollFirst() : waiting.pollLast());
+            lower.addFirst(waiting.remove(waiting.last()));
         }
-        addLast(consumer);
+        waiting.addLast(consumer);
         if (lower != null) {
-            lower.forEach(this::addLast);
+            lower.forEach(waiting::addLast);
         }
     }
 
-    private QueueConsumer last() {
-        return waiting == null ? onlyConsumer : waiting.peekLast();
+    void onAdded(int priority, long messageNumber) {
+        if (cursors != null) {
+            cursors.onAdded(priority, messageNumber);
+        }
     }
 
     /** Called when a message becomes ready again. */
     void onReturned(QueueEntryChunk chunk, int index) {
-        for (QueueConsumer consumer : selectiveConsumers) {
-            consumer.cursor().onReturned(chunk, index);
+        if (cursors != null) {
+            cursors.onReturned(chunk, index);
         }
     }
 
     /** The heap size of the messages that selective consumers have skipped. */
     long skippedBytes() {
         long bytes = 0;
-        for (QueueConsumer consumer : selectiveConsumers) {
-            bytes += consumer.cursor().skippedBytes();
+        for (QueueConsumer consumer : attached) {
+            bytes += consumer.isSelective() ? consumer.cursor().skippedBytes() : 0;
         }
         return bytes;
     }
 
     boolean hasSelective() {
-        return !selectiveConsumers.isEmpty();
+        return cursors != null && !cursors.isEmpty();
     }
 
     /** Makes selective consumers revisit the messages they skipped in a group. Returns whether there are any. */
     boolean offerSkipped(long key) {
-        boolean isOffered = false;
-        for (QueueConsumer consumer : selectiveConsumers) {
-            isOffered |= consumer.cursor().offerSkipped(key);
-        }
-        return isOffered;
+        return cursors != null && cursors.offerSkipped(key);
     }
 
     /** Delivers messages until no consumer can accept more or the turn's limit is reached. */
@@ -347,18 +348,22 @@ final class ConsumerDispatcher {
         if (groups != null) {
             groups.beginTurn();
         }
+        if (cursors != null && !isEmpty()) {
+            cursors.purge(first().queue().messageCount(), first().queue().removedCount());
+            cursors.beginTurn(turn);
+        }
         DispatchStopReason result = dispatchAll(turn);
-        if (firstSkipped != null && firstSkipped.isInLine()) {
-            while (first() != firstSkipped) {
-                rotate();
-            }
+        if (firstSkipped != null && firstSkipped.isInLine() && firstSkipped != first()) {
+            turnCount = 0;
+            waiting.rotateTo(firstSkipped);
         }
         firstSkipped = null;
         sortByPriority();
         if (turn.isThrottled()) {
             return DispatchStopReason.THROTTLED;
         }
-        return groups != null && groups.hasNewWork() ? DispatchStopReason.LIMIT : result;
+        boolean isIndexBehind = cursors != null && !isEmpty() && cursors.isBehind();
+        return isIndexBehind || groups != null && groups.hasNewWork() ? DispatchStopReason.LIMIT : result;
     }
 
     /** Restores priority order after consumers that found no matching message were rotated to the back. */
@@ -369,37 +374,40 @@ final class ConsumerDispatcher {
                 inOrder.add(pollFirst());
             }
             inOrder.sort(Comparator.comparingInt(QueueConsumer::priority).reversed());
-            inOrder.forEach(this::addLast);
+            inOrder.forEach(waiting::addLast);
         }
     }
 
     private DispatchStopReason dispatchAll(QueueDispatchTurn turn) {
-        int fruitlessCount = 0;
+        waiting.beginLap();
         while (!turn.isOver()) {
             QueueConsumer consumer = nextEligible(turn.nowMs());
+            boolean hasPassed = waiting.hasPassed();
             if (consumer == null) {
                 return DispatchStopReason.DONE;
-            } else if (fruitlessCount >= (hasSeveralWaiting() ? waiting.size() : 1)) {
+            } else if (waiting.isLapComplete()) {
                 return turn.result();
             } else if (dispatch(turn, consumer)) {
-                if (fruitlessCount > 0) {
+                if (hasPassed) {
                     sortByPriority();
+                    waiting.beginLap();
                 }
-                fruitlessCount = 0;
-            } else if (selectiveConsumers.isEmpty() && (groups == null || !groups.hasOffers())) {
+            } else if (!hasSelective() && (groups == null || !groups.hasOffers())) {
                 return turn.isOver() ? DispatchStopReason.LIMIT : turn.result();
-            } else {
-                fruitlessCount++;
-                rotate();
+            } else if (!isEmpty()) {
+                pass(consumer);
             }
         }
         return DispatchStopReason.LIMIT;
     }
 
-    private void rotate() {
-        if (hasSeveralWaiting()) {
-            addLast(pollFirst());
+    /** Passes the turn on from a consumer that has found no message. Sorting by priority would wake it again. */
+    private void pass(QueueConsumer consumer) {
+        if (consumer.isSelective() && consumer.cursor().isIdle() && !hasPriorities) {
+            waiting.skipUntilWoken(consumer);
         }
+        turnCount = hasSeveralWaiting() ? 0 : turnCount;
+        waiting.pass();
     }
 
     /** Delivers a run that begins with the consumer's next eligible message, and returns whether there was one. */
@@ -410,7 +418,7 @@ final class ConsumerDispatcher {
             return false;
         } else if (consumer.isSelective()) {
             SelectorQueueCursor cursor = consumer.cursor();
-            return cursor.find(turn) && dispatch(turn, consumer, cursor.foundChunk(), cursor.foundIndex());
+            return cursors.find(cursor, turn) && dispatch(turn, consumer, cursor.foundChunk(), cursor.foundIndex());
         } else if (groups != null) {
             return dispatchGrouped(turn, consumer);
         }
@@ -488,8 +496,11 @@ final class ConsumerDispatcher {
         int share = isInTurn ? Math.max(1, turnLength(turn, consumer) - turnCount) : Integer.MAX_VALUE;
         int count = lockRun(turn, consumer, chunk, index, Math.min(share, Math.min(limit, consumer.room())));
         turn.onDelivered(count);
-        if (count == share) {
+        if (count == share && hasPriorities) {
             enqueue(pollFirst());
+        } else if (count == share) {
+            turnCount = 0;
+            waiting.rotate();
         } else if (isInTurn) {
             turnCount += count;
         }
@@ -541,13 +552,12 @@ final class ConsumerDispatcher {
      * which also finds the skipped messages of its groups, so their offers are dropped.
      */
     private void skipTooLong(QueueConsumer consumer, int length) {
-        if (!consumer.isSelective()) {
-            selectiveConsumers.add(consumer);
-        }
+        removeCursor(consumer);
         if (groups != null) {
             groups.dropOffers(consumer);
         }
         consumer.skipTooLong(length, restriction);
+        addCursor(consumer);
     }
 
     /** Returns the first consumer that can accept a message, and dequeues those before it that cannot. */
@@ -559,7 +569,6 @@ final class ConsumerDispatcher {
                 return consumer;
             }
             pollFirst();
-            consumer.setInLine(false);
         }
         return null;
     }

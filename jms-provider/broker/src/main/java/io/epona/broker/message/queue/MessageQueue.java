@@ -156,7 +156,7 @@ public final class MessageQueue implements DeliveryBudget.Waiter {
         byteCount = 0;
         delayedCount = 0;
         awaitedHolders.clear();
-        dispatcher.setGroups(null);
+        dispatcher.onLanesDropped();
     }
 
     @Override
@@ -305,6 +305,7 @@ public final class MessageQueue implements DeliveryBudget.Waiter {
             long messageNumber, long position, int length, int priority, long expirationMs, long dueMs, int traits) {
         QueuePriorityLane lane = lane(priority);
         QueueEntryChunk chunk = lane.append(messageNumber, position, length, expirationMs, dueMs, traits);
+        dispatcher.onAdded(priority, messageNumber);
         if ((expirationMs | dueMs) != 0) {
             delayedCount += dueMs == 0 ? 0 : 1;
             lane.scheduleDeadline(chunk, chunk.size() - 1);
@@ -400,7 +401,7 @@ public final class MessageQueue implements DeliveryBudget.Waiter {
     void shrinkIfIdle() {
         if (messageCount == 0 && consumerCount == 0) {
             Arrays.fill(lanes, null);
-            dispatcher.setGroups(null);
+            dispatcher.onLanesDropped();
             suspects = null;
         }
     }
@@ -429,11 +430,6 @@ public final class MessageQueue implements DeliveryBudget.Waiter {
         if (dispatcher.add(consumer)) {
             onWork.accept(this);
         }
-    }
-
-    /** Creates the cursor of a selective consumer. */
-    SelectorQueueCursor cursor(QueueEntryFilter filter, QueueConsumer consumer) {
-        return new SelectorQueueCursor(lanes, filter, key -> dispatcher.groups().admits(consumer, key));
     }
 
     ConsumerDispatcher dispatcher() {

@@ -36,6 +36,7 @@ public final class OrderedQueueInserter {
                         entry.dueMs(),
                         entry.traits());
         queue.addedCount++;
+        queue.dispatcher().onAdded(entry.priority(), entry.number());
         queue.delayedCount += entry.dueMs() == 0 ? 0 : 1;
         if (entry.group() != MessageGroupKey.NONE) {
             queue.requireGroups();

@@ -80,8 +80,8 @@ public final class PrefetchRecall {
 
     /** Returns false if the budget has not lasted. */
     private boolean recallStale(long nowMs, QueueScanBudget budget) {
-        List<QueueConsumer> waiting = new ArrayList<>();
-        List<QueueConsumer> waitingOrWorking = new ArrayList<>();
+        RecallScan.Takers waiting = new RecallScan.Takers();
+        RecallScan.Takers waitingOrWorking = new RecallScan.Takers();
         for (QueueConsumer consumer : consumers) {
             boolean isWaiting = consumer.canAccept() && consumer.demand().isWaiting();
             // A limit may evict a returned message that its consumer was about to receive, so only stalled consumers
@@ -100,7 +100,7 @@ public final class PrefetchRecall {
             queue.nextHolder = (queue.nextHolder + 1) % consumers.size();
             QueueConsumer holder = consumers.get(queue.nextHolder);
             boolean isStalled = holder.prefetched().isStalled(nowMs);
-            List<QueueConsumer> takers = isStalled ? waitingOrWorking : waiting;
+            RecallScan.Takers takers = isStalled ? waitingOrWorking : waiting;
             if (!takers.isEmpty() && holder.prefetched().hasStale()) {
                 holder.prefetched().recall(new RecallScan(holder, takers, isStalled, budget).run(), nowMs);
                 if (budget.isSpent()) {

@@ -2,6 +2,7 @@ package io.epona.broker.message.queue;
 
 import io.epona.broker.message.MessageNumbers;
 import io.epona.broker.message.collections.LongHeap;
+import io.epona.broker.message.collections.RoundRobinLine;
 import io.epona.broker.message.recall.ConsumerDemand;
 import io.epona.broker.message.recall.CrashSuspects;
 import io.epona.broker.message.recall.IsolationTurn;
@@ -14,7 +15,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /** A consumer attached to a queue: its flow-control credit and its in-flight messages. */
-public final class QueueConsumer implements TrackedConsumer {
+public final class QueueConsumer extends RoundRobinLine.Member implements TrackedConsumer {
     /** An offer has the rank of its priority above its message number, so that offers sort in the order of delivery. */
     private static final int OFFER_RANK_SHIFT = MessageNumbers.BITS;
 
@@ -51,9 +52,6 @@ public final class QueueConsumer implements TrackedConsumer {
     private long nextDeliveryId = 1;
     private int priority;
     private boolean isActive;
-    /** Whether the consumer is enqueued for dispatch. */
-    private boolean isInLine;
-
     /** Whether the consumer receives from its queue, and not only from other consumers. */
     private boolean isAttached;
     /** Whether its application has stalled. It has no credit then, and cannot own an exclusive queue. */
@@ -98,7 +96,7 @@ public final class QueueConsumer implements TrackedConsumer {
     /** Gives the consumer a new cursor, for the messages that both its own filter and this one accept. Either may be null. */
     void restrict(QueueEntryFilter restriction) {
         QueueEntryFilter both = QueueEntryFilter.both(restriction, filter);
-        cursor = both == null ? null : queue.cursor(both, this);
+        cursor = both == null ? null : queue.dispatcher().newCursor(both, this);
     }
 
     public MessageQueue queue() {
@@ -445,14 +443,6 @@ public final class QueueConsumer implements TrackedConsumer {
 
     void setAttached(boolean isNowAttached) {
         isAttached = isNowAttached;
-    }
-
-    boolean isInLine() {
-        return isInLine;
-    }
-
-    void setInLine(boolean isInLine) {
-        this.isInLine = isInLine;
     }
 
     /** Delivers a run of locked entries: see {@link ConsumerDeliverySender#deliver}. */

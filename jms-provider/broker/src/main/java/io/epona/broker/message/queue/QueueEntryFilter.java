@@ -1,5 +1,8 @@
 package io.epona.broker.message.queue;
 
+import io.epona.broker.message.selector.MessageKeys;
+import io.epona.broker.message.selector.MessageSelector;
+
 /** Decides which messages of a queue a consumer accepts. The result for a message never changes. */
 @FunctionalInterface
 public interface QueueEntryFilter {
@@ -16,7 +19,17 @@ public interface QueueEntryFilter {
         return 0;
     }
 
-    /** Accepts what both filters do. Null stands for no filter. */
+    /** A selector that all accepted messages match, or null. */
+    default MessageSelector selector() {
+        return null;
+    }
+
+    /** Reads the keys of any message of the queue, and returns whether it could. Only called if there is a {@link #selector}. */
+    default boolean readKeys(QueueEntryChunk chunk, int index, MessageKeys keys) {
+        return false;
+    }
+
+    /** Accepts what both filters do, and has the selector of the second. Null stands for no filter. */
     static QueueEntryFilter both(QueueEntryFilter first, QueueEntryFilter second) {
         if (first == null || second == null) {
             return first == null ? second : first;
@@ -35,6 +48,16 @@ public interface QueueEntryFilter {
             @Override
             public int cost() {
                 return first.cost() + second.cost();
+            }
+
+            @Override
+            public MessageSelector selector() {
+                return second.selector();
+            }
+
+            @Override
+            public boolean readKeys(QueueEntryChunk chunk, int index, MessageKeys keys) {
+                return second.readKeys(chunk, index, keys);
             }
         };
     }

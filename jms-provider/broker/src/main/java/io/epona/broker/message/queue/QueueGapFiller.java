@@ -61,6 +61,7 @@ public final class QueueGapFiller {
                 lane.addChunk(lane.chunks().indexAtOrBefore(firstNumber + i) + 1, chunk);
             }
             append(queue, chunk, firstNumber + i, entries.get(i));
+            queue.dispatcher().onAdded(priority, firstNumber + i);
         }
         lane.resetCursor();
         queue.wake();

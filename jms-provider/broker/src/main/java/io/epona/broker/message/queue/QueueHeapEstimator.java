@@ -19,6 +19,9 @@ public final class QueueHeapEstimator {
         if (groups != null) {
             bytes.accept(groups.spareBytes());
         }
+        if (queue.dispatcher().cursors() != null) {
+            bytes.accept(queue.dispatcher().cursors().heapBytes());
+        }
         for (QueuePriorityLane lane : queue.lanes) {
             if (lane != null && queue.isPaged()) {
                 bytes.accept(LANE + (long) CHUNK * lane.chunks().size() + uncachedBytes(lane.last()));

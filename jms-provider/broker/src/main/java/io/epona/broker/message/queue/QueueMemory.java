@@ -1,5 +1,6 @@
 package io.epona.broker.message.queue;
 
+import io.epona.broker.message.match.KeyIndexBudget;
 import io.epona.broker.message.page.PageFile;
 
 /** Bounds the heap that the queues of one broker take together: for removed entries, for backlogs and for deliveries. */
@@ -8,6 +9,7 @@ public final class QueueMemory {
     private final QueuePager pager;
     private final DeliveryBudget deliveryBudget = new DeliveryBudget();
     private final GroupPinBudget pinBudget = new GroupPinBudget();
+    private final KeyIndexBudget keyIndexBudget = new KeyIndexBudget();
 
     public QueueMemory(QueueMemorySettings settings) {
         compactor = new SparseChunkCompactor(settings.chunkCapacity());
@@ -38,5 +40,9 @@ public final class QueueMemory {
 
     public GroupPinBudget pinBudget() {
         return pinBudget;
+    }
+
+    public KeyIndexBudget keyIndexBudget() {
+        return keyIndexBudget;
     }
 }

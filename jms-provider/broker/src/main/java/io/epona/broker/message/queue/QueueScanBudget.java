@@ -22,6 +22,15 @@ public final class QueueScanBudget {
         remaining = Math.max(MIN_BUDGET, MAX_BUDGET / Math.max(1, sharers));
     }
 
+    void refillLike(QueueScanBudget other) {
+        remaining = other.remaining;
+    }
+
+    /** Charges for looking up this many keys in an index. */
+    void chargeLookup(int keyCount) {
+        remaining -= keyCount;
+    }
+
     /** Whether the scan should stop. */
     public boolean isSpent() {
         return remaining <= 0;

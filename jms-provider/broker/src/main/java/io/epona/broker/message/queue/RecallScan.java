@@ -2,14 +2,17 @@ package io.epona.broker.message.queue;
 
 import io.epona.broker.message.recall.PrefetchedDeliveries;
 import io.epona.protocol.Protocol;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /** One search of a consumer's stale deliveries for a message that other consumers could take. */
 final class RecallScan implements InFlightDeliveries.Visitor {
     private final QueueConsumer holder;
-    private final List<QueueConsumer> takers;
+    private final Takers takers;
     private final boolean isStalled;
     private final QueueScanBudget budget;
     private final Set<Long> visitedGroups = new HashSet<>();
@@ -18,7 +21,27 @@ final class RecallScan implements InFlightDeliveries.Visitor {
     private long wantedId;
     private boolean isComplete = true;
 
-    RecallScan(QueueConsumer holder, List<QueueConsumer> takers, boolean isStalled, QueueScanBudget budget) {
+    /** The consumers that a sweep recalls for. A scan visits the indexed ones only for the messages that they may match. */
+    static final class Takers {
+        private final List<QueueConsumer> unindexed = new ArrayList<>();
+        private final Map<SelectorQueueCursor, QueueConsumer> indexed = new HashMap<>();
+        private long indexedFingerprint;
+
+        void add(QueueConsumer taker) {
+            if (taker.isSelective() && taker.cursor().isIndexed()) {
+                indexed.put(taker.cursor(), taker);
+                indexedFingerprint = 31 * indexedFingerprint + 2 * taker.ordinal();
+            } else {
+                unindexed.add(taker);
+            }
+        }
+
+        boolean isEmpty() {
+            return unindexed.isEmpty() && indexed.isEmpty();
+        }
+    }
+
+    RecallScan(QueueConsumer holder, Takers takers, boolean isStalled, QueueScanBudget budget) {
         this.holder = holder;
         this.takers = takers;
         this.isStalled = isStalled;
@@ -30,9 +53,9 @@ final class RecallScan implements InFlightDeliveries.Visitor {
     long run() {
         PrefetchedDeliveries prefetched = holder.prefetched();
         boolean hasGroups = holder.queue().dispatcher().groups() != null;
-        long fingerprint = isStalled ? 1 : 0;
-        int takerCount = 0;
-        for (QueueConsumer taker : takers) {
+        long fingerprint = takers.indexedFingerprint + (isStalled ? 1 : 0);
+        int takerCount = takers.indexed.size();
+        for (QueueConsumer taker : takers.unindexed) {
             budget.chargeEntry();
             if (mayTakeFromHolder(taker)) {
                 if (taker.filter() == null && !hasGroups) {
@@ -86,8 +109,19 @@ final class RecallScan implements InFlightDeliveries.Visitor {
     }
 
     private boolean isWanted(QueueEntryChunk chunk, int index) {
-        for (QueueConsumer taker : takers) {
+        for (QueueConsumer taker : takers.unindexed) {
             if (mayTakeFromHolder(taker) && matches(taker.filter(), chunk, index)) {
+                return true;
+            }
+        }
+        if (takers.indexed.isEmpty()) {
+            return false;
+        }
+        budget.chargeMessage(chunk.length(index), 0);
+        for (SelectorQueueCursor cursor : holder.queue().dispatcher().cursors().candidates(chunk, index)) {
+            QueueConsumer taker = takers.indexed.get(cursor);
+            budget.chargeEntry();
+            if (taker != null && mayTakeFromHolder(taker) && matches(taker.filter(), chunk, index)) {
                 return true;
             }
         }

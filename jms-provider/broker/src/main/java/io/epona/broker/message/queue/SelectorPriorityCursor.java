@@ -25,12 +25,50 @@ final class SelectorPriorityCursor {
     private int foundIndex;
     /** Whether the last search stopped at a busy group, because there was no room to skip its message. */
     private boolean isBlocked;
+    /** Whether the last search has reached the end of the lane, or of its index. */
+    private boolean isAtEnd;
+
+    /** Null unless the consumer is indexed. */
+    private LaneIndexer indexer;
+
+    private int[] keys;
 
     /** @param isFree tests by group key whether the consumer may receive more of a group */
     SelectorPriorityCursor(QueuePriorityLane lane, QueueEntryFilter filter, LongPredicate isFree) {
         this.lane = lane;
         this.filter = filter;
         this.isFree = isFree;
+    }
+
+    /** From now on, examines only the messages that may have one of these keys. */
+    void useIndex(int[] newKeys, LaneIndexer newIndexer) {
+        keys = newKeys;
+        indexer = newIndexer;
+    }
+
+    /** Passes the messages that were indexed while the cursor was idle, since none of them was offered to it. */
+    void skipIndexed() {
+        skipThrough(indexer.keys().to());
+    }
+
+    private void skipThrough(long number) {
+        if (number > lastScannedNumber) {
+            lastScannedNumber = number;
+            chunk = null;
+        }
+    }
+
+    /** Whether the cursor has nothing to examine until a message is offered to it. */
+    boolean isDrained() {
+        return isAtEnd && requeued.isEmpty();
+    }
+
+    boolean isIndexBehind() {
+        return indexer != null && indexer.isBehind();
+    }
+
+    private boolean awaitsIndex(long number) {
+        return indexer != null && !indexer.hasOfferedThrough(number);
     }
 
     QueuePriorityLane lane() {
@@ -50,8 +88,11 @@ final class SelectorPriorityCursor {
      */
     boolean find(QueueDispatchTurn turn) {
         isBlocked = false;
+        isAtEnd = false;
         while (lane.findReadyIn(requeued)) {
-            if (isStopped(turn) || isHidden(turn, lane.foundChunk(), lane.foundIndex())) {
+            if (isStopped(turn)
+                    || awaitsIndex(requeued.first())
+                    || isHidden(turn, lane.foundChunk(), lane.foundIndex())) {
                 return false;
             }
             requeued.removeThrough(requeued.first());
@@ -62,8 +103,11 @@ final class SelectorPriorityCursor {
                 return false;
             }
         }
-        while (hasNext()) {
+        while (hasNext(turn.budget())) {
             if (isStopped(turn)) {
+                return false;
+            } else if (awaitsIndex(chunk.number(index))) {
+                isAtEnd = chunk.number(index) > indexer.keys().to();
                 return false;
             } else if (isHidden(turn, chunk, index)) {
                 return false;
@@ -74,8 +118,11 @@ final class SelectorPriorityCursor {
                 return true;
             } else if (isBlocked) {
                 return false;
+            } else if (indexer != null) {
+                indexer.onMiss(lastScannedNumber);
             }
         }
+        isAtEnd = true;
         return false;
     }
 
@@ -107,6 +154,10 @@ final class SelectorPriorityCursor {
 
     boolean isBlocked() {
         return isBlocked;
+    }
+
+    boolean hasSkipped() {
+        return skipped != null && !skipped.isEmpty();
     }
 
     long skippedBytes() {
@@ -143,7 +194,11 @@ final class SelectorPriorityCursor {
         return chunk.state(index) == QueueEntryState.READY;
     }
 
-    private boolean hasNext() {
+    private boolean hasNext(QueueScanBudget budget) {
+        if (indexer != null && indexer.keys().coversNext(lastScannedNumber)) {
+            budget.chargeLookup(keys.length);
+            skipThrough(indexer.keys().skip(lastScannedNumber, keys));
+        }
         // Since the last call, the chunk may have grown, or may have been compacted, dropped or reused.
         if (chunk == null || index == 0 || index >= chunk.size() || chunk.number(index - 1) != lastScannedNumber) {
             chunk = lane.chunks().chunkBeyond(lastScannedNumber);

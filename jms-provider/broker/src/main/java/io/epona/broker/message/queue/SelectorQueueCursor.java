@@ -1,5 +1,6 @@
 package io.epona.broker.message.queue;
 
+import java.util.function.IntFunction;
 import java.util.function.LongPredicate;
 
 /** A selective consumer's position in a queue: one cursor per priority, created on demand. */
@@ -8,44 +9,127 @@ final class SelectorQueueCursor {
     private final QueueEntryFilter filter;
     private final LongPredicate isFree;
     private final SelectorPriorityCursor[] cursors;
+    private final Runnable onWake;
     private SelectorPriorityCursor found;
+
+    /** Null unless the consumer is indexed. */
+    private int[] keys;
+
+    private IntFunction<LaneIndexer> indexers;
+    private boolean isIdle;
+    private boolean isListedAsSkipping;
 
     /**
      * Creates a cursor before the first message.
      *
      * @param lanes the queue's own array, to which the queue adds lanes
      * @param isFree tests by group key whether the consumer may receive more of a group
+     * @param onWake runs when the cursor ceases to be {@linkplain #isIdle idle}
      */
-    SelectorQueueCursor(QueuePriorityLane[] lanes, QueueEntryFilter filter, LongPredicate isFree) {
+    SelectorQueueCursor(QueuePriorityLane[] lanes, QueueEntryFilter filter, LongPredicate isFree, Runnable onWake) {
         this.lanes = lanes;
         this.filter = filter;
         this.isFree = isFree;
+        this.onWake = onWake;
         this.cursors = new SelectorPriorityCursor[lanes.length];
+    }
+
+    QueueEntryFilter filter() {
+        return filter;
+    }
+
+    /** @param newIndexers returns the indexer of a priority */
+    void useIndex(int[] newKeys, IntFunction<LaneIndexer> newIndexers) {
+        keys = newKeys;
+        indexers = newIndexers;
+        for (int priority = 0; priority < cursors.length; priority++) {
+            if (cursors[priority] != null) {
+                cursors[priority].useIndex(keys, indexers.apply(priority));
+            }
+        }
+    }
+
+    boolean isIndexed() {
+        return keys != null;
+    }
+
+    /** Whether the cursor is indexed, and will find nothing until a message is offered to it. */
+    boolean isIdle() {
+        return isIdle;
+    }
+
+    private void wake() {
+        if (isIdle) {
+            isIdle = false;
+            for (SelectorPriorityCursor cursor : cursors) {
+                if (cursor != null) {
+                    cursor.skipIndexed();
+                }
+            }
+            onWake.run();
+        }
     }
 
     /** As {@link SelectorPriorityCursor#find}, the highest priority first. */
     boolean find(QueueDispatchTurn turn) {
+        if (isIdle) {
+            return false;
+        }
+        SelectorPriorityCursor higher = null;
         for (int priority = lanes.length - 1; priority >= 0; priority--) {
-            if (lanes[priority] != null && cursor(priority).find(turn)) {
+            if (lanes[priority] == null) {
+                continue;
+            } else if (higher != null && (higher.isBlocked() || higher.isIndexBehind())) {
+                // Do not try lower priorities: their messages could overtake those that the higher cursor has not
+                // reached, even within a group.
+                return false;
+            } else if (cursor(priority).find(turn)) {
                 found = cursors[priority];
                 return true;
             } else if (turn.isOver() || turn.budget().isSpent()) {
                 turn.noteUnfinished();
                 return false;
-            } else if (lanes[priority] != null && cursors[priority].isBlocked()) {
-                // Do not try lower priorities: their messages could overtake those of the same group that the blocked
-                // cursor has not reached.
+            }
+            higher = cursors[priority];
+        }
+        isIdle = isIndexed() && isDrained();
+        return false;
+    }
+
+    private boolean isDrained() {
+        for (SelectorPriorityCursor cursor : cursors) {
+            if (cursor != null && !cursor.isDrained()) {
                 return false;
             }
         }
-        return false;
+        return true;
     }
 
     private SelectorPriorityCursor cursor(int priority) {
         if (cursors[priority] == null) {
             cursors[priority] = new SelectorPriorityCursor(lanes[priority], filter, isFree);
+            if (isIndexed()) {
+                cursors[priority].useIndex(keys, indexers.apply(priority));
+            }
         }
         return cursors[priority];
+    }
+
+    boolean hasSkipped() {
+        for (SelectorPriorityCursor cursor : cursors) {
+            if (cursor != null && cursor.hasSkipped()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    boolean isListedAsSkipping() {
+        return isListedAsSkipping;
+    }
+
+    void setListedAsSkipping(boolean isListed) {
+        isListedAsSkipping = isListed;
     }
 
     long skippedBytes() {
@@ -72,11 +156,15 @@ final class SelectorQueueCursor {
         for (SelectorPriorityCursor cursor : cursors) {
             isOffered |= cursor != null && cursor.offerSkipped(key);
         }
+        if (isOffered) {
+            wake();
+        }
         return isOffered;
     }
 
-    /** Called when a message becomes ready again. */
+    /** Called when a message becomes ready again, or when the index offers one. */
     void onReturned(QueueEntryChunk chunk, int index) {
+        wake();
         for (SelectorPriorityCursor cursor : cursors) {
             if (cursor != null && cursor.lane() == chunk.lane()) {
                 cursor.onReturned(chunk.number(index));

@@ -80,7 +80,7 @@ public final class IndexedFieldHashes {
         return text(seed, message.buffer(), message.offset(part), message.length(part));
     }
 
-    private static int of(long seed, SelectorValue value) {
+    static int of(long seed, SelectorValue value) {
         return switch (value.type()) {
             case TEXT -> text(seed, value.text(), value.textOffset(), value.textLength());
             case BOOLEAN -> number(seed, FLAG, value.integer());
@@ -155,7 +155,7 @@ public final class IndexedFieldHashes {
         return product ^ product >>> Integer.SIZE;
     }
 
-    private static long seed(String field) {
+    static long seed(String field) {
         long hash = 0;
         for (byte each : field.getBytes(StandardCharsets.UTF_8)) {
             hash = mix(hash ^ each);
