@@ -122,6 +122,7 @@ class CoreSimulationTest {
         assertTrue(coverage.isCompactedInRecovery, "no sparse chunk was compacted during recovery");
         assertTrue(coverage.isPagedOutAfterRecovery, "no recovery left a chunk on disk");
         assertTrue(coverage.isPagedIn, "no chunk was paged in");
+        assertTrue(coverage.hasKeyIndex, "no queue indexed its messages for selectors");
     }
 
     private List<String> unusedFrames() throws IOException {

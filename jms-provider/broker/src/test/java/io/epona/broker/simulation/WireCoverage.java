@@ -40,6 +40,7 @@ final class WireCoverage {
     boolean isPagedOutAfterRecovery;
 
     boolean isPagedIn;
+    boolean hasKeyIndex;
 
     /** The types of the records that were seen in a journal. */
     final Set<Integer> recordTypes = new TreeSet<>();

@@ -17,6 +17,7 @@ import io.epona.testing.driver.ModelMessage;
 import io.epona.testing.driver.ObservedDelivery;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.agrona.DirectBuffer;
 
@@ -49,12 +50,13 @@ final class WireMessages {
                 .clear()
                 .persistent(message.isPersistent())
                 .hasMessageId(true)
+                .hasCorrelationId(message.correlationId() != null)
                 .hasBody(true)
                 .delayed(message.deliveryTimeMs() != 0)
                 .grouped(message.properties().group() != null);
         encoder.destination(message.destination().name())
                 .messageId(messageId(message))
-                .correlationId("")
+                .correlationId(Objects.requireNonNullElse(message.correlationId(), ""))
                 .jmsType("")
                 .replyTo("")
                 .putProperties(values, 0, values.length)

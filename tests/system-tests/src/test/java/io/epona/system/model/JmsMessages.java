@@ -54,6 +54,7 @@ final class JmsMessages {
         BytesMessage sent = session.createBytesMessage();
         sent.writeBytes(message.body().bytes());
         sent.setStringProperty(ModelMessage.ID, message.id());
+        sent.setJMSCorrelationID(message.correlationId());
         for (Map.Entry<String, String> property :
                 message.properties().properties().entrySet()) {
             sent.setStringProperty(property.getKey(), property.getValue());

@@ -19,9 +19,17 @@ public record ModelMessage(
     public static final String ID = "id";
     public static final int DEFAULT_PRIORITY = 4;
 
+    /** Begins the id of a random message that a producer sends. */
+    public static final String SENT_PREFIX = "m";
+
     /** Whether a restart may lose it, wherever it is. */
     public boolean isVolatile() {
         return !isPersistent || destination.isTemporary();
+    }
+
+    /** The {@code JMSCorrelationID}, or null. It repeats the color, but a schedule cannot set one. */
+    public String correlationId() {
+        return id.startsWith(SENT_PREFIX) && !properties.color().isEmpty() ? properties.color() : null;
     }
 
     public ModelMessage asPersistent() {

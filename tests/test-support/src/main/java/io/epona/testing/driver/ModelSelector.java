@@ -5,18 +5,24 @@ import java.util.function.Predicate;
 
 /** The message selectors in use, each with what it selects. */
 public enum ModelSelector {
-    ALL("", color -> true),
-    RED("color = 'red'", "red"::equals),
-    NOT_RED("color <> 'red'", color -> !color.isEmpty() && !"red".equals(color)),
-    GREEN_OR_BLUE("color IN ('green', 'blue')", Set.of("green", "blue")::contains),
-    UNCOLORED("color IS NULL", String::isEmpty);
+    ALL("", message -> true),
+    RED("color = 'red'", byColor("red"::equals)),
+    NOT_RED("color <> 'red'", byColor(color -> !color.isEmpty() && !"red".equals(color))),
+    REPLY_OR_BLUE(
+            "JMSCorrelationID = 'green' OR color IN ('tan', 'blue')",
+            byColor(Set.of("tan", "blue")::contains).or(message -> "green".equals(message.correlationId()))),
+    UNCOLORED("color IS NULL", byColor(String::isEmpty));
 
     private final String text;
-    private final Predicate<String> colors;
+    private final Predicate<ModelMessage> condition;
 
-    ModelSelector(String text, Predicate<String> colors) {
+    ModelSelector(String text, Predicate<ModelMessage> condition) {
         this.text = text;
-        this.colors = colors;
+        this.condition = condition;
+    }
+
+    private static Predicate<ModelMessage> byColor(Predicate<String> colors) {
+        return message -> colors.test(message.properties().color());
     }
 
     public String text() {
@@ -24,6 +30,6 @@ public enum ModelSelector {
     }
 
     public boolean selects(ModelMessage message) {
-        return colors.test(message.properties().color());
+        return condition.test(message);
     }
 }

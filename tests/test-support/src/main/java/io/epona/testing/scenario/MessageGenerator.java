@@ -42,7 +42,7 @@ final class MessageGenerator {
         boolean mayHaveId =
                 isPersistent || setup.has(ModelTestFeature.VIRTUAL_TIME) && !setup.has(ModelTestFeature.CRASHES);
         return new ModelMessage(
-                "m" + ++count,
+                ModelMessage.SENT_PREFIX + ++count,
                 destination,
                 isPersistent,
                 has(ModelTestFeature.PRIORITIES, random, 2) ? random.nextInt(4) * 3 : ModelMessage.DEFAULT_PRIORITY,

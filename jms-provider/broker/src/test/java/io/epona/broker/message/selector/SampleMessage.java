@@ -12,7 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /** An encoded message with the headers and properties that a test wants, not at the start of its buffer. */
-final class SampleMessage {
+public final class SampleMessage {
     private static final int OFFSET = 24;
 
     private final Map<String, Object> properties = new LinkedHashMap<>();
@@ -25,7 +25,7 @@ final class SampleMessage {
     private NioBuffer encoded;
     private int length;
 
-    SampleMessage with(String property, Object value) {
+    public SampleMessage with(String property, Object value) {
         properties.put(property, value);
         encoded = null;
         return this;
@@ -46,7 +46,7 @@ final class SampleMessage {
         return this;
     }
 
-    SampleMessage texts(String newMessageId, String newCorrelationId, String newType) {
+    public SampleMessage texts(String newMessageId, String newCorrelationId, String newType) {
         messageId = newMessageId;
         correlationId = newCorrelationId;
         type = newType;
@@ -69,7 +69,7 @@ final class SampleMessage {
     }
 
     /** The encoded message, from {@link #OFFSET} on. */
-    byte[] bytes() {
+    public byte[] bytes() {
         encode();
         byte[] bytes = new byte[length];
         encoded.getBytes(OFFSET, bytes);
