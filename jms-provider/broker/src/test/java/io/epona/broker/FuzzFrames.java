@@ -330,11 +330,13 @@ final class FuzzFrames {
                     .formatId(1)
                     .putGlobalId(id, 0, id.length)
                     .putQualifier(id, 0, id.length)
-.encodedLength()); } else         if (values.oneIn(8)) {
+                    .encodedLength());
+        } else if (values.oneIn(8)) {
             return end(new IsolationGrantedEncoder()
                     .wrapAndApplyHeader(buffer, 0, header)
                     .encodedLength());
-} else if (values.oneIn(4)) {            return startFetch();
+        } else if (values.oneIn(4)) {
+            return startFetch();
         } else if (values.oneIn(3)) {
             return end(new ReportDemandEncoder()
                     .wrapAndApplyHeader(buffer, 0, header)

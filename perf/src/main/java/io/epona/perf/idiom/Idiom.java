@@ -12,7 +12,8 @@ public enum Idiom {
     CONNECTION_PER_SEND(SendIdioms::connectionPerSend),
     REPLY_TEMPORARY_QUEUE(ReplyIdioms::toTemporaryQueue),
     REPLY_BY_SELECTOR(clients -> ReplyIdioms.bySelector(clients, 0)),
-    REPLY_BY_SELECTOR_STALE(clients -> ReplyIdioms.bySelector(clients, clients.sizes().staleReplies())),
+    REPLY_BY_SELECTOR_STALE(
+            clients -> ReplyIdioms.bySelector(clients, clients.sizes().staleReplies())),
     RECEIVE_AUTO(clients -> ReceiveIdioms.drain(clients, Session.AUTO_ACKNOWLEDGE)),
     RECEIVE_CLIENT_ACK(clients -> ReceiveIdioms.drain(clients, Session.CLIENT_ACKNOWLEDGE)),
     RECEIVE_COMMIT(clients -> ReceiveIdioms.drain(clients, Session.SESSION_TRANSACTED)),

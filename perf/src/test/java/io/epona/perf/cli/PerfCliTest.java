@@ -255,7 +255,8 @@ class PerfCliTest {
         assumeTrue(option.equals("--rtt-us") || Files.isExecutable(Path.of("/usr/bin/cc")), "needs a C compiler");
         Path json = directory.resolve("delayed.json");
 
-        int code = perf("run", option + "=50000", "--messages=9", "--warmup=0", "--data=" + directory, "--json=" + json);
+        int code =
+                perf("run", option + "=50000", "--messages=9", "--warmup=0", "--data=" + directory, "--json=" + json);
 
         assertEquals(0, code, err + " " + out);
         // A busy machine cannot violate a lower bound.
@@ -270,7 +271,8 @@ class PerfCliTest {
         assertEquals(1, perf("run", "--rtt-us=1", "--url=" + broker.uri() + ",127.0.0.1:" + Ports.next()));
 
         List<String> lines = err.toString().lines().toList();
-        assertEquals(3, lines.stream().filter(line -> line.contains("fsync delay")).count(), err.toString());
+        assertEquals(
+                3, lines.stream().filter(line -> line.contains("fsync delay")).count(), err.toString());
         assertTrue(lines.get(3).contains("one address"), err.toString());
     }
 

@@ -6,4 +6,3 @@
  * {@code selector} filters them, {@code match} indexes them for selectors, and {@code collections} has the data structures.
  */
 package io.epona.broker.message;
-

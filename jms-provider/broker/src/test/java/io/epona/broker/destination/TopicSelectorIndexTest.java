@@ -51,7 +51,8 @@ class TopicSelectorIndexTest {
 
             List<MessageQueue> expected = new ArrayList<>(topic.subscriptions());
             Map<MessageQueue, SubscriptionFilter> filters = topic.admissions();
-            expected.removeIf(each -> filters.containsKey(each) && !filters.get(each).admits(message, null));
+            expected.removeIf(
+                    each -> filters.containsKey(each) && !filters.get(each).admits(message, null));
             assertEquals(expected, destination.selected(message, null, new ArrayList<>()), "step=" + step);
             assertTrue(expected.size() <= destination.maxFanOut(), "step=" + step);
         }

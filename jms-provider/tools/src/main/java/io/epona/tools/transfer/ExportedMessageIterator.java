@@ -78,10 +78,7 @@ public final class ExportedMessageIterator {
             int index = iterator.index();
             number = chunk.number(index);
             entries.add(new QueueEntry(
-                    iterator.sends().messages(),
-                    chunk.position(index),
-                    chunk.history(index),
-                    chunk.dueMs(index)));
+                    iterator.sends().messages(), chunk.position(index), chunk.history(index), chunk.dueMs(index)));
             step();
         }
         return !entries.isEmpty();

@@ -46,8 +46,12 @@ public record QueuedMessageState(
     /** @param dueTime null if it is the one that the sender set */
     record Delivery(
             @Column(omit = IF_EMPTY) int deliveryCount,
-            @Column(value = "firstUncounted", omit = IF_EMPTY) boolean isFirstUncounted,
-            @Column(omit = IF_NULL) Long dueTime) implements Row {
+
+            @Column(value = "firstUncounted", omit = IF_EMPTY)
+            boolean isFirstUncounted,
+
+            @Column(omit = IF_NULL) Long dueTime)
+            implements Row {
         Delivery undelivered() {
             return new Delivery(0, false, dueTime);
         }

@@ -248,7 +248,11 @@ class SimulatedDeliveryRateTest {
 
             long inFlight = admin.queue(QUEUE).inFlight();
             // The broker has recalled the messages of those that had stalled while another one waited.
-            assertTrue(inFlight > (isExclusive ? 50 : 0) && inFlight <= 100, "inFlight=" + inFlight);
+            // That one may just have used up its ration.
+            assertTrue((inFlight > 50 || !isExclusive) && inFlight <= 100, "inFlight=" + inFlight);
+            for (MessageConsumer consumer : consumers.subList(0, isExclusive ? 1 : 4)) {
+                receive(consumer, 1);
+            }
         });
     }
 

@@ -184,7 +184,8 @@ public final class MessageKeyIndex {
         nextPurged = nextPurged < blocks.size() - 1 ? nextPurged : 0;
         Block block = blocks.get(nextPurged);
         purge(block);
-        if (nextPurged > 0 && block.table.size() + blocks.get(nextPurged - 1).table.size() <= MAX_CAPACITY) {
+        if (nextPurged > 0
+                && block.table.size() + blocks.get(nextPurged - 1).table.size() <= MAX_CAPACITY) {
             count(block, -1);
             block.table.addAll(remove(--nextPurged).table);
             count(block, 1);

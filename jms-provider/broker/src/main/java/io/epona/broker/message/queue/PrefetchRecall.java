@@ -2,7 +2,6 @@ package io.epona.broker.message.queue;
 
 import io.epona.broker.message.recall.PrefetchedDeliveries;
 import io.epona.broker.message.recall.SlowStart;
-import java.util.ArrayList;
 import java.util.List;
 
 /**

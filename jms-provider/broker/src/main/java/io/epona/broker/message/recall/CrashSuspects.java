@@ -172,8 +172,7 @@ public final class CrashSuspects {
     private boolean mustSettleFirst(TrackedConsumer consumer, boolean needsIsolation, long nowMs) {
         if (needsIsolation ? consumer.inFlightCount() == 0 : isolated.holder() != consumer) {
             return false;
-        } else if (Math.abs(nowMs - unsettledSinceMs.computeIfAbsent(consumer, any -> nowMs))
-                >= TIMEOUT_MS) {
+        } else if (Math.abs(nowMs - unsettledSinceMs.computeIfAbsent(consumer, any -> nowMs)) >= TIMEOUT_MS) {
             batching.add(consumer);
         }
         return !batching.contains(consumer);

@@ -52,7 +52,8 @@ public final class MessageTargets {
     public int history(int index) {
         int field = TargetsDecoder.firstUncountedEncodingOffset();
         boolean hasFlag = hasDeliveryState && group.blockLength() > field;
-        return DeliveryHistory.of(deliveryCount(index), hasFlag && group.buffer().getByte(offset(index) + field) == 1);
+        return DeliveryHistory.of(
+                deliveryCount(index), hasFlag && group.buffer().getByte(offset(index) + field) == 1);
     }
 
     /** @param sentDueMs the message's own due time, which applies unless the record has one for each queue */

@@ -109,8 +109,8 @@ class IndexedDispatchPropertyTest {
             String selector = isLagging ? "a = " + random.nextInt(5) : random.nextInt(10) == 0 ? null : draw.selector();
             int priority = random.nextInt(consumerPriorities);
             int credit = random.nextInt(20);
-            Stream<String> taken =
-                    indexed.consumers.stream().map(each -> each.filter().selector().text());
+            Stream<String> taken = indexed.consumers.stream()
+                    .map(each -> each.filter().selector().text());
             if (!isLagging || taken.noneMatch(selector::equals)) {
                 both(each -> each.open(selector, priority, credit));
             }

@@ -8,8 +8,8 @@ import java.util.Random;
 public final class RandomSelectors {
     private static final List<Object> VALUES = List.of(
             "x", "y", "z", "1", "é", "", true, 0, -0.0, 1, 1L, 1f, (byte) 2, 0.1f, 0.1, 16_777_217, 0x1p24f, 0x1p53);
-    private static final List<String> LITERALS = List.of(
-            "'x' 'y' '1' 'é' '' TRUE 0 1 1.0 2L 0.1 0.1f 16777217 16777216f 9007199254740993".split(" "));
+    private static final List<String> LITERALS =
+            List.of("'x' 'y' '1' 'é' '' TRUE 0 1 1.0 2L 0.1 0.1f 16777217 16777216f 9007199254740993".split(" "));
     private static final List<String> TEXTS = List.of("x", "y", "z");
     private static final List<String> PROPERTIES = List.of("a", "b");
     private static final List<String> TEXT_FIELDS = List.of("a", "JMSCorrelationID", "JMSMessageID", "JMSType");

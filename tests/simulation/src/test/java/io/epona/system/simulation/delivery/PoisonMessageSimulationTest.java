@@ -101,8 +101,8 @@ class PoisonMessageSimulationTest {
                 pass(100 + random.nextInt(1_000));
             }
 
-            String run = "style=" + style + " threads=" + threadCount + " crashing=" + crashing + " sharded="
-                    + isSharded;
+            String run =
+                    "style=" + style + " threads=" + threadCount + " crashing=" + crashing + " sharded=" + isSharded;
             assertEquals(
                     List.copyOf(poison),
                     Jobs.takeAll(world, Jobs.DEAD).stream().sorted().toList(),

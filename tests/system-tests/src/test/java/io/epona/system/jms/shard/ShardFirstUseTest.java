@@ -7,6 +7,7 @@ import io.epona.jms.destination.EponaQueue;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.HeartbeatDecoder;
 import io.epona.protocol.wire.SessionOpenedDecoder;
+import io.epona.protocol.wire.WelcomeDecoder;
 import io.epona.system.proxy.FrameProxy;
 import jakarta.jms.CompletionListener;
 import jakarta.jms.Connection;
@@ -47,6 +48,15 @@ class ShardFirstUseTest extends ShardedJmsTest {
 
     @Test
     void shouldRouteAnAsynchronousSendByTheMapThatItsShardHasConfirmed() throws Exception {
+        // Without a permit, the send has to wait until the shard has opened the session.
+        proxy.rule((isToBroker, template, frame) -> {
+            if (template == WelcomeDecoder.TEMPLATE_ID) {
+                frame.put(
+                        Protocol.LENGTH_PREFIX + Protocol.HEADER_LENGTH + WelcomeDecoder.sessionPermitsEncodingOffset(),
+                        (byte) 0);
+            }
+            return frame.limit();
+        });
         Session session = connect(uri(0) + "?connectionsPerSocket=1").createSession(Session.SESSION_TRANSACTED);
         CompletionListener listener = new CompletionListener() {
             @Override
