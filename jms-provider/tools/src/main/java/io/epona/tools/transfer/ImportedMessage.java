@@ -28,7 +28,7 @@ public record ImportedMessage(
      * A queue or durable subscription that has the message.
      *
      * @param subscription null for a queue
-     * @param history the message's {@link DeliveryHistory} there
+     * @param history the message's {@code DeliveryHistory} there
      * @param dueMs its due time there: 0 for at once, or {@link #AS_SENT}
      */
     public record Target(DurableSubscriptionDefinition subscription, int history, long dueMs) {

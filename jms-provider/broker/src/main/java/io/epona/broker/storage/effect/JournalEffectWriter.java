@@ -281,7 +281,7 @@ public final class JournalEffectWriter {
      * Writes a copy of a message at the end of the log, for compaction.
      *
      * @param targets the numbers of the queues that contain the message
-     * @param histories its {@link DeliveryHistory} in each queue
+     * @param histories its {@code DeliveryHistory} in each queue
      * @param duesMs its due time in each queue, 0 if it is not delayed
      * @return the journal position of the copy
      */

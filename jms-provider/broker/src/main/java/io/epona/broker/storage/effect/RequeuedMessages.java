@@ -16,7 +16,7 @@ public final class RequeuedMessages {
     }
 
     /**
-     * @param history see {@link DeliveryHistory}
+     * @param history see {@code DeliveryHistory}
      * @param dueMs when the message may be redelivered, 0 for immediately
      */
     public void add(long number, int history, long dueMs) {

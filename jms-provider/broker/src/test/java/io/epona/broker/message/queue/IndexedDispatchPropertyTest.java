@@ -128,7 +128,7 @@ class IndexedDispatchPropertyTest {
                 consumer.takeInFlight(consumer.lastDeliveryId() - count, Long.MAX_VALUE, queue::requeue);
             } else {
                 consumer.takeInFlight(0, Long.MAX_VALUE, (chunk, index) -> {
-                    chunk.countDelivery(index);
+                    chunk.setHistory(index, chunk.history(index) + 1);
                     queue.delay(chunk, index, nowMs + count);
                 });
             }
