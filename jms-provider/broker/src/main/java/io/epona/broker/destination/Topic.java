@@ -35,7 +35,7 @@ public final class Topic {
     /** The topics that this wildcard matches; empty for a plain topic. */
     private final Set<Topic> matching;
 
-    /** Has all subscriptions. Null until several have filters. */
+    /** The index of all subscriptions. Null until several have filters. */
     private SelectorIndex<MessageQueue> index;
 
     private long publishedCount;

@@ -1,7 +1,6 @@
 package io.epona.jms.link;
 
 import io.epona.jms.errors.JmsExceptionFactory;
-import io.epona.jms.receive.ConsumerHistory;
 import io.epona.jms.session.CutTokens;
 import io.epona.jms.session.ErrorCodeAndText;
 import io.epona.jms.session.FrameWriter;
@@ -21,7 +20,6 @@ import io.epona.protocol.transport.FrameLink;
 import io.epona.protocol.transport.FrameListener;
 import io.epona.protocol.transport.FrameSessions;
 import io.epona.protocol.wire.WelcomeDecoder;
-import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -41,8 +39,7 @@ final class ConnectionLifecycle implements FrameReader.Owner {
     private final FailureScope scope;
     private final FrameWriter writer;
     private final FrameRoutingTable routingTable;
-    private final TemporaryDestinationRegistry temporaryNames;
-    private final ConsumerHistory consumerHistory;
+    private final ConnectionResumer resumer;
     private final InboundFrameRouter router;
     private final LargeArrayAllocator allocator;
     private final Consumer<ErrorCodeAndText> onFailure;
@@ -58,9 +55,6 @@ final class ConnectionLifecycle implements FrameReader.Owner {
     private FrameReader reader;
     /** Completed when the first connect or the first handshake ends. */
     private CompletableFuture<Void> waiting = new CompletableFuture<>();
-
-    /** The sessions still to check during a resume, starting with the first that had not resumed at the last check. */
-    private final ArrayDeque<ClientSession> resuming = new ArrayDeque<>();
 
     private final ReconnectBackoff initialBackoff;
     /** The deadline for retrying the initial connect. */
@@ -84,8 +78,7 @@ final class ConnectionLifecycle implements FrameReader.Owner {
             FailureScope scope,
             FrameWriter writer,
             FrameRoutingTable routingTable,
-            TemporaryDestinationRegistry temporaryNames,
-            ConsumerHistory consumerHistory,
+            ConnectionResumer resumer,
             ShardListener shards,
             Consumer<ErrorCodeAndText> onFailure) {
         this.shards = shards;
@@ -102,8 +95,7 @@ final class ConnectionLifecycle implements FrameReader.Owner {
         this.allocator = lease.allocator();
         this.writer = writer;
         this.routingTable = routingTable;
-        this.temporaryNames = temporaryNames;
-        this.consumerHistory = consumerHistory;
+        this.resumer = resumer;
         this.onFailure = onFailure;
         router = new InboundFrameRouter(routingTable, permits, shards, lease, writer, this::checkResumed, this::onMap);
         dialer = new BrokerDialer(uri, lease, this::onConnected, this::onRoundFailed);
@@ -279,14 +271,11 @@ final class ConnectionLifecycle implements FrameReader.Owner {
         } else {
             outage = null;
             reconnects.onWelcomed();
-            resuming.clear();
-            resuming.addAll(routingTable.sessions());
             if (loss != null) {
                 routingTable.sessions().forEach(session -> session.events().onForcedPromotion());
                 onFailure.accept(loss);
             }
-            temporaryNames.reopen(writer);
-            routingTable.sessions().forEach(session -> session.events().onLink(isSameRun));
+            resumer.begin(isSameRun);
             checkResumed();
         }
     }
@@ -333,12 +322,7 @@ final class ConnectionLifecycle implements FrameReader.Owner {
         if (state != ConnectionState.LOST || reader == null || !reader.isWelcomed()) {
             return;
         }
-        while (!resuming.isEmpty()
-                && (isClosed(resuming.peek()) || resuming.peek().events().isResumed())) {
-            resuming.poll();
-        }
-        if (resuming.isEmpty()) {
-            writer.write(ConnectionFrameEncoder.resumeComplete(consumerHistory.hasHadShortLived()));
+        if (resumer.tryComplete()) {
             moveTo(ConnectionState.LIVE);
             if (hasBeenLost) {
                 LOG.info(
@@ -349,10 +333,6 @@ final class ConnectionLifecycle implements FrameReader.Owner {
             reconnects.onLive();
             shards.onAttemptEnded(true);
         }
-    }
-
-    private boolean isClosed(ClientSession session) {
-        return routingTable.session(session.number()) != session;
     }
 
     /** Registers a session, which is opened now or on the next resume. */

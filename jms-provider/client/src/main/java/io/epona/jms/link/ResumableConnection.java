@@ -86,8 +86,7 @@ public final class ResumableConnection implements XaSessionTransport {
                 scope,
                 writer,
                 routingTable,
-                temporaryNames,
-                consumerHistory,
+                new ConnectionResumer(writer, routingTable, temporaryNames, consumerHistory),
                 shards,
                 failure -> onFailure.accept(failure.toException()));
         loop.failures().watch(failureWatcher);

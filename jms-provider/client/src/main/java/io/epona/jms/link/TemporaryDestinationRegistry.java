@@ -1,6 +1,7 @@
 package io.epona.jms.link;
 
 import io.epona.jms.receive.SessionRequestEncoder;
+import io.epona.jms.session.CloseDeadline;
 import io.epona.jms.session.FrameWriter;
 import io.epona.jms.session.RequestsAwaitingResponse;
 import io.epona.protocol.ErrorCode;
@@ -116,9 +117,10 @@ public final class TemporaryDestinationRegistry {
         if (kind == DestinationKind.QUEUE && lastNumber.get() > 1 && !countsUsage.getAsBoolean()) {
             requestSpare();
         }
+        CloseDeadline deadline = session().closeDeadline();
         boolean isDeleted = false;
         while (!isDeleted) {
-            isDeleted = tryDelete(name);
+            isDeleted = tryDelete(name, !deadline.hasRequestTimedOut());
         }
         names.remove(name);
     }
@@ -141,7 +143,7 @@ public final class TemporaryDestinationRegistry {
     }
 
     /** Returns false if the request may have met a closed consumer, which a resume opens and closes again. */
-    private boolean tryDelete(Name name) throws JMSException {
+    private boolean tryDelete(Name name, boolean mayRetry) throws JMSException {
         long reopensBefore = reopenCount.get();
         boolean wasConnected = isConnected.getAsBoolean();
         RequestsAwaitingResponse.Request request = session()
@@ -150,7 +152,7 @@ public final class TemporaryDestinationRegistry {
                         "delete temporary destination=" + name.text());
         ErrorCode code =
                 request.rejection() == null ? null : request.rejection().code();
-        if (code == ErrorCode.DESTINATION_IN_USE && (!wasConnected || reopenCount.get() != reopensBefore)) {
+        if (code == ErrorCode.DESTINATION_IN_USE && mayRetry && (!wasConnected || reopenCount.get() != reopensBefore)) {
             return false;
         }
         boolean wasDoneBefore = request.isRepeated() && code == ErrorCode.INVALID_DESTINATION;

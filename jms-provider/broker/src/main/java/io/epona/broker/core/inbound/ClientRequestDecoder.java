@@ -156,12 +156,7 @@ public final class ClientRequestDecoder {
                         .onMapApplied(new ShardMapAppliedDecoder()
                                 .wrap(buffer, body, blockLength, version)
                                 .mapVersion());
-            case ResumeCompleteDecoder.TEMPLATE_ID ->
-                connection.finishResume(blockLength > 0
-                        && new ResumeCompleteDecoder()
-                                        .wrap(buffer, body, blockLength, version)
-                                        .shortLived()
-                                == 1);
+            case ResumeCompleteDecoder.TEMPLATE_ID -> connection.finishResume(hadShortLived(buffer, offset));
             case HeartbeatDecoder.TEMPLATE_ID -> {
                 // Receiving the heartbeat is all that matters.
             }
@@ -192,6 +187,14 @@ public final class ClientRequestDecoder {
         } catch (RequestRejectedException e) {
             responses.reject(connection, frame.request(), e);
         }
+    }
+
+    private boolean hadShortLived(DirectBuffer buffer, int offset) {
+        return header.blockLength() > 0
+                && new ResumeCompleteDecoder()
+                                .wrapAndApplyHeader(buffer, offset, header)
+                                .shortLived()
+                        == 1;
     }
 
     private static long nonZero(long producerId) {

@@ -152,7 +152,7 @@ public final class RoundRobinLine<T extends RoundRobinLine.Member> {
         }
     }
 
-    /** Has {@link #pass} skip a member until {@link #wake}. */
+    /** Makes {@link #pass} skip a member until {@link #wake}. */
     public void skipUntilWoken(Member member) {
         if (size > 1 && member.isInLine() && !member.isAsleep) {
             if (awake == null) {

@@ -61,7 +61,7 @@ public final class CrashSuspects {
     /** After an isolation, the next suspect should get the uncounted companions, so they wait for its return. */
     private long pausedUntilMs;
 
-    /** What becomes of a consumer's next message. */
+    /** The decision about a consumer's next message. */
     public enum Admission {
         DELIVER,
         /** The consumer accepts no message until that may have changed. */
